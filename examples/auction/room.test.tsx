@@ -8,7 +8,7 @@ import { auction } from './auction.ts';
 import { Bidder } from './bidder.tsx';
 import { RIGHTS } from './rules.ts';
 
-test('a bid is sealed until the clock closes the lot, which not even the host can do', async () => {
+test('bids stay sealed until a timer closes the lot, and even the host cannot close it', async () => {
   const network = createTestNetwork({ seed: 1, latencyMs: 100 });
   const options = { app: 'auction', signaling: '/signaling', codec: 'json' } as const;
 

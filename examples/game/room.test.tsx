@@ -16,7 +16,7 @@ function show({ cluster }: ClusterTab<Json>, name: string) {
   return within(container);
 }
 
-test('a spectator takes over from a player whose tab has crashed, and an unused turn passes', async () => {
+test('a spectator replaces a player whose tab has crashed, and an unused turn is skipped', async () => {
   const network = createTestNetwork({ seed: 1 });
   const [host, guest] = await network.openTabs(3, { app: 'game', codec: 'json', quorum: 'dynamic' });
   const ada = show(host, 'Ada');
@@ -34,7 +34,7 @@ test('a spectator takes over from a player whose tab has crashed, and an unused 
   await network.verify();
 });
 
-test('a keeper is no spectator', async () => {
+test('a keeper is not listed as a spectator', async () => {
   const network = createTestNetwork({ seed: 1 });
   const options = { app: 'game', codec: 'json', quorum: 'dynamic' } as const;
   const [host] = await network.openTabs(1, options);

@@ -21,7 +21,7 @@ async function openTwo(): Promise<[Cluster, Cluster]> {
 }
 
 describe('keys', () => {
-  test('come in their order, by prefix or bounds, from either end', async () => {
+  test('are listed in ascending or descending order, by prefix or range', async () => {
     const [first, second] = await openTwo();
     const puts = ['b/2', 'a', 'b/10', 'c', 'b/1'].map((put) => ({ put, value: put.toUpperCase() }));
     const { revision } = await first.transact({ then: puts });
@@ -42,7 +42,7 @@ describe('keys', () => {
     await expect(second.entries({ limit: 0 })).rejects.toThrow('limit: expected');
   });
 
-  test('are compared by revision and version, with an alternative', async () => {
+  test('can be compared by revision and version in a transaction with an else branch', async () => {
     const [first, second] = await openTwo();
     const { revision } = await first.put('seat', 'Ada');
     const take = (name: string) =>
@@ -63,7 +63,7 @@ describe('keys', () => {
     );
   });
 
-  test('that go with their tab are gone once it is', async () => {
+  test('that are ephemeral are deleted when their tab leaves', async () => {
     const [first, second] = await openTwo();
     await second.put('online/bo', 'yes', { ephemeral: true });
     const changes = first.watch({ key: 'online/bo' }, { previous: true });
@@ -74,7 +74,7 @@ describe('keys', () => {
   });
 });
 
-test('a watch from a revision tells every change since then', async () => {
+test('a watch from a revision delivers every change since that revision', async () => {
   const [first, second] = await openTwo();
   const { revision } = await first.put('a', '1');
   await first.put('a', '2');
@@ -86,7 +86,7 @@ test('a watch from a revision tells every change since then', async () => {
 });
 
 describe('a lock', () => {
-  test('is held by one tab at a time, and its token rises', async () => {
+  test('is held by one tab at a time, and its fencing token increases', async () => {
     const [first, second] = await openTwo();
     const tokens: number[] = [];
     let held = 0;
@@ -105,7 +105,7 @@ describe('a lock', () => {
     expect(tokens).toEqual([...new Set(tokens)].sort((a, b) => a - b));
   });
 
-  test('is shared, rejected, waited for and stolen as navigator.locks has it', async () => {
+  test('can be shared, refused, awaited and stolen, as with navigator.locks', async () => {
     const [first, second] = await openTwo();
     const shared = { mode: 'shared' } as const;
     const both = await first.locks.request('file', shared, () =>
@@ -142,7 +142,7 @@ describe('a lock', () => {
     expect(next.token).toBeGreaterThan(token);
   });
 
-  test('goes on to another tab when its holder leaves', async () => {
+  test('passes to another tab when its holder leaves', async () => {
     const [first, second] = await openTwo();
     const holding = second.locks.request('job', () => new Promise(() => undefined));
     const left = expect(holding).rejects.toThrow('closed');

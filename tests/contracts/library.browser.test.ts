@@ -60,11 +60,11 @@ async function errorOf(call: Promise<unknown>): Promise<ClusterError> {
   return error as ClusterError;
 }
 
-describe('a tab for which the cluster has no room', () => {
+describe('a tab beyond the member limit', () => {
   const worker = (): Worker =>
     new Worker(new URL('./small-cluster-worker.ts', import.meta.url), { type: 'module' });
 
-  test('is joining until it has the data', async () => {
+  test('stays in the joining phase until it has the data', async () => {
     const app = appOf();
     const first = kept(await openCluster({ app, worker }));
     const { invitation } = first;
@@ -83,7 +83,7 @@ describe('a tab for which the cluster has no room', () => {
     expect(await late.get('11/999', { consistency: 'local' })).toMatchObject({ key: '11/999' });
   });
 
-  test('reads, writes, watches and locks as an observer, and goes on when its parent is gone', async () => {
+  test('reads, writes, watches and locks as an observer, and keeps working after its parent leaves', async () => {
     const app = appOf();
     const first = kept(await openCluster({ app, worker }));
     const { invitation } = first;
@@ -126,7 +126,7 @@ describe('a tab for which the cluster has no room', () => {
 });
 
 describe('keys', () => {
-  test('what one tab writes, the others read', async () => {
+  test('written by one tab can be read by the other tabs', async () => {
     const [first, second, third] = await openThree();
     const { revision } = await first.put('seat/12', 'Ada');
     expect(await second.get('seat/12')).toEqual({
@@ -145,7 +145,7 @@ describe('keys', () => {
     });
   });
 
-  test('a transaction changes all or nothing', async () => {
+  test('are changed atomically by a transaction', async () => {
     const cluster = kept(await openCluster({ app: appOf() }));
     const sell = (name: string) =>
       cluster.transact({
@@ -161,7 +161,7 @@ describe('keys', () => {
     expect(await cluster.get('free')).toBeNull();
   });
 
-  test('values follow the codec', async () => {
+  test('have their values encoded and decoded by the codec', async () => {
     const app = appOf();
     const cluster = kept(await openCluster<{ name: string }>({ app, codec: 'json' }));
     await cluster.put('seat/12', { name: 'Ada' });
@@ -207,7 +207,7 @@ describe('keys', () => {
       (cluster) => cluster.transact({ then: [{ put: 'a', value: '1', delete: 'b' } as never] }),
       'expected each change to be { put, value }, { delete } or { deletePrefix }',
     ],
-  ])('%s is rejected by name', async (_name, call, problem) => {
+  ])('%s is rejected with an error that names the problem', async (_name, call, problem) => {
     const cluster = kept(await openCluster({ app: appOf() }));
     const error = await errorOf(call(cluster));
     expect([error.code, error.outcome]).toEqual(['invalid', 'failed']);
@@ -216,7 +216,7 @@ describe('keys', () => {
 });
 
 describe('a watch', () => {
-  test('begins with the state, and then tells each change in its order', async () => {
+  test('delivers the current state first, and then each change in order', async () => {
     const [first, second] = await openThree();
     await first.put('seat/1', 'Ada');
     await first.put('other', 'x');
@@ -231,7 +231,7 @@ describe('a watch', () => {
     expect(await take(one, 100)).toMatchObject(guests);
   });
 
-  test('ends with its signal, with `return`, and with its cluster', async () => {
+  test('ends when its signal aborts, `return` is called, or its cluster closes', async () => {
     const cluster = kept(await openCluster({ app: appOf() }));
     const abort = new AbortController();
     const seen: string[] = [];
@@ -264,13 +264,13 @@ describe('a watch', () => {
     expect(await changes.next()).toEqual({ done: true, value: undefined });
   });
 
-  test('with a signal that has aborted ends at once', async () => {
+  test('ends immediately if its signal is already aborted', async () => {
     const cluster = kept(await openCluster({ app: appOf() }));
     await cluster.put('a', '1');
     expect(await take(cluster.watch({ prefix: '' }, { signal: AbortSignal.abort() }), 1)).toEqual([]);
   });
 
-  test('goes on over a restart of the node, and tells only what is different', async () => {
+  test('continues after a node restart, and delivers only new changes', async () => {
     const app = appOf();
     const cluster = kept(await openCluster({ app }));
     await cluster.put('a', '1');
@@ -300,7 +300,7 @@ describe('a database that the browser closes', () => {
   const worker = (): Worker =>
     new Worker(new URL('./closing-worker.ts', import.meta.url), { type: 'module' });
 
-  test('is opened again, while watches go on and nothing is lost', async () => {
+  test('is reopened without ending watches or losing data', async () => {
     const cluster = kept(await openCluster({ app: appOf(), worker }));
     const [{ id } = { id: '' }] = cluster.status.members;
     const changes = cluster.watch({ prefix: '' });
@@ -321,7 +321,7 @@ describe('a database that the browser closes', () => {
 });
 
 describe('clusters of one browser', () => {
-  test('an app finds its cluster again, with its member and its data', async () => {
+  test('an app reopens its cluster with the same member and data', async () => {
     const app = appOf();
     const first = await openCluster({ app });
     await first.put('a', '1');
@@ -333,7 +333,7 @@ describe('clusters of one browser', () => {
     expect(again.status.members).toEqual(status.members);
   });
 
-  test('a tab whose only voter is gone for good starts anew from its data', async () => {
+  test('a tab recovers from its own data with startAnew() after the only voter is permanently lost', async () => {
     const app = appOf();
     const host = kept(await openCluster({ app }));
     await host.put('a', '1');
@@ -359,7 +359,7 @@ describe('clusters of one browser', () => {
     expect(await take(changes, 1)).toMatchObject([{ key: 'b', value: '2' }]);
   });
 
-  test('two apps never meet, not even with the same invitation', async () => {
+  test('two apps never share a cluster, even with the same invitation', async () => {
     const one = kept(await openCluster({ app: appOf() }));
     await one.put('a', '1');
     const other = kept(await openCluster({ app: appOf(), invitation: one.invitation }));
@@ -370,7 +370,7 @@ describe('clusters of one browser', () => {
     expect(one.status.members).toHaveLength(1);
   });
 
-  test('a member can write everything, but not touch the node of another', async () => {
+  test('a member has full write access, but cannot control another member’s node', async () => {
     const app = appOf();
     const cluster = kept(await openCluster({ app }));
     await cluster.put('a', '1');
@@ -459,8 +459,8 @@ test('a closed cluster leaves no timer, lock, worker or connection behind', asyn
   }
 });
 
-describe('what is missing', () => {
-  test('a worker that cannot be found: the error says what to configure', async () => {
+describe('error reporting', () => {
+  test('the error for a missing worker file says what to configure', async () => {
     const error = await errorOf(openCluster({ app: appOf(), worker: '/not-there/worker.js' }));
     expect(error).toMatchObject({ code: 'not-running', outcome: 'failed' });
     expect(error.message).toMatch(/worker\.js must be next to.*option "worker".*docs\/frameworks\.md/);
@@ -486,7 +486,7 @@ describe('what is missing', () => {
     expect(JSON.stringify([events, diagnosis])).not.toContain('MARKER');
   });
 
-  test('a signaling server that is not there: the status names it, and this browser goes on', async () => {
+  test('the status names an unreachable signaling server, and this browser keeps working', async () => {
     const app = appOf();
     const signaling = 'http://localhost:59999/none';
     const cluster = kept(await openCluster({ app, signaling }));
@@ -519,7 +519,7 @@ describe('what is missing', () => {
       { app: 'x', iceServers: [{ urls: 'http://localhost' }] },
       'iceServers: ',
     ],
-  ])('%s is rejected by name', async (_name, options, problem) => {
+  ])('%s is rejected with an error that names the problem', async (_name, options, problem) => {
     const error: unknown = await openCluster(options as never).catch((reason: unknown) => reason);
     expect(error).toBeInstanceOf(TypeError);
     expect(String(error)).toContain(problem);
@@ -528,9 +528,12 @@ describe('what is missing', () => {
   test.each([
     ['that is damaged', '#c=short', 'The link is damaged'],
     ['that lost its end', 'https://example.org/', 'it has to end with #c='],
-  ])('an invitation %s is rejected: the user can correct it', async (_name, invitation, problem) => {
-    const error = await errorOf(openCluster({ app: 'x', invitation }));
-    expect([error.code, error.outcome]).toEqual(['bad-invitation', 'failed']);
-    expect(error.message).toContain(problem);
-  });
+  ])(
+    'an invitation %s is rejected with an error that the user can correct',
+    async (_name, invitation, problem) => {
+      const error = await errorOf(openCluster({ app: 'x', invitation }));
+      expect([error.code, error.outcome]).toEqual(['bad-invitation', 'failed']);
+      expect(error.message).toContain(problem);
+    },
+  );
 });

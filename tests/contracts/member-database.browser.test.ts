@@ -2,7 +2,7 @@ import { deleteDB } from 'idb';
 import { expect, it } from 'vitest';
 import { databaseName, openDatabase } from '../../src/node/storage/indexeddb/member-database.ts';
 
-it('does not create the database of a new member again that was deleted while it was closed for an upgrade', async () => {
+it('a new member’s database is not recreated if it was deleted while closed for an upgrade', async () => {
   const identity = { clusterId: crypto.randomUUID(), memberId: 'new' };
   const [db, openVersion] = await openDatabase(identity, false, () => undefined);
   db.close();

@@ -106,7 +106,7 @@ function disturb(connection: RTCPeerConnection): void {
   connection.dispatchEvent(new Event('iceconnectionstatechange'));
 }
 
-describe('a connection whose path is disturbed', () => {
+describe('a connection with network problems', () => {
   /** Two connected pages, and a third one that passes signals on. */
   async function openThree(): Promise<{ dialling: Page; dialled: Page }> {
     const relay = openPage();
@@ -160,7 +160,7 @@ async function sinceStarted(): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, 1100));
 }
 
-test('without WebRTC the pages of a browser find each other, and no path leads out of it', async () => {
+test('without WebRTC, pages connect within their browser but have no path to other browsers', async () => {
   Reflect.deleteProperty(globalThis, 'RTCPeerConnection');
   // Signals between any two of them could go through the third.
   const pages = [openPage(), openPage(), openPage()];
@@ -171,7 +171,7 @@ test('without WebRTC the pages of a browser find each other, and no path leads o
   expect(await new Pairing(keys, openPage().mesh).offer()).toBeNull();
 });
 
-test('in a large cluster only voters stay linked to all pages, and pass on what the others say', async () => {
+test('in a large cluster, only voters stay connected to all pages, and they forward the others’ messages', async () => {
   Reflect.deleteProperty(globalThis, 'RTCPeerConnection'); // links within the browser cost less
   // One thread delivers every message to every page, so the cost is cubic. connections.test.ts simulates 30 pages.
   const pages = Array.from({ length: 14 }, openPage);
@@ -238,7 +238,7 @@ test('a control message of any size arrives, and leaves the connection open', as
   expect(endOf(one, other).connection.connectionState).toBe('connected');
 });
 
-test('lossy messages leave together and keep their order, and a burst loses the oldest and delays no other message', async () => {
+test('lossy messages are batched in order, and a burst drops the oldest without delaying other messages', async () => {
   const one = openPage();
   const other = openPage();
   await connect(one, other);
@@ -264,7 +264,7 @@ test('lossy messages leave together and keep their order, and a burst loses the 
   await expectToArrive([...few, 'urgent', ...burst.slice(-62)]);
 });
 
-test('a page of release 0.0.1 is told nothing that it does not know', async () => {
+test('a page of release 0.0.1 is sent only messages that it supports', async () => {
   const one = openPage();
   const other = openPage();
   const old = '-'.repeat(22); // the smallest id: the others open links to it

@@ -108,8 +108,8 @@ const AFTER = {
 const flipped = (bytes: Bytes, at: number): Bytes =>
   bytes.map((byte, position) => (position === at ? byte ^ (1 << (at % 8)) : byte));
 
-describe('a log in private files', () => {
-  it('is as before the last write where its file ends within it, and whole where it does not', async () => {
+describe('a log in OPFS', () => {
+  it('discards a truncated last write, and keeps a complete one', async () => {
     const { identity, before, after } = await written();
     const sizes = Array.from({ length: after.length - before.length }, (_, cut) => before.length + cut);
     const cut = await api.loadCopies(
@@ -120,7 +120,7 @@ describe('a log in private files', () => {
     expect(await api.loadCopies(identity, [[after, NOTHING]])).toEqual([AFTER]);
   });
 
-  it('is rejected where a bit is wrong before the last write, and cut where one is wrong in it', async () => {
+  it('is rejected if a bit flips before the last write, and discards the last write if a bit flips in it', async () => {
     const { identity, before, after } = await written();
     const copies = Array.from(after, (_, at) => [flipped(after, at), NOTHING]);
     const found = await api.loadCopies(identity, copies);
@@ -128,7 +128,7 @@ describe('a log in private files', () => {
     expect(found).toEqual(Array.from(after, (_, at) => (at < before.length ? rejected : BEFORE)));
   });
 
-  it('is as before or as after a write that stops anywhere, also where it rewrites the log', async () => {
+  it('applies a write atomically wherever it is interrupted, even if the write rewrites the log', async () => {
     const { identity, before } = await written();
     // So little of the log counts afterwards that it is rewritten at once.
     const shrinking = batch({ hardState: VOTE, snapshot: snapshotAt(6), compactTo: 6 });
@@ -144,7 +144,7 @@ describe('a log in private files', () => {
     expect(later).toEqual(later.map(() => after));
   });
 
-  it('is there when the worker that wrote it was killed, which never closed it', async () => {
+  it('survives if its worker is killed without closing it', async () => {
     const identity = newIdentity();
     const { worker, api: other } = spawn();
     const storage = await open(identity, { at: other });
@@ -155,7 +155,7 @@ describe('a log in private files', () => {
     await again.close();
   });
 
-  it('is open only once, and says so', async () => {
+  it('cannot be opened twice or wiped while it is open', async () => {
     const identity = newIdentity();
     const storage = await open(identity);
     const blocked = { kind: 'blocked', message: expect.stringContaining('Another tab still uses') as string };
@@ -166,7 +166,7 @@ describe('a log in private files', () => {
     await (await open(identity, { mustExist: true, at: spawn().api })).close();
   }, 20_000);
 
-  it('is dead after a write that found no space, and is as before it', async () => {
+  it('stops working after a write exceeds the quota, and keeps its earlier contents', async () => {
     const identity = newIdentity();
     const number = await valueOf(api.open(identity));
     await valueOf(api.write(number, NEXT_OF_NOTHING));
@@ -198,7 +198,7 @@ describe('a log in private files', () => {
   it.each([
     ['newer-version', CHUNKED_FORMAT_VERSION + 1],
     ['older-version', LOG_VERSION - 1],
-  ])('is rejected where its version is not this one’s: %s', async (kind, version) => {
+  ])('is rejected if its format version is unsupported: %s', async (kind, version) => {
     const identity = newIdentity();
     const head = encodeHead({ version, generation: 1, identity });
     await api.writeFiles(identity, [head, NOTHING]);
@@ -206,7 +206,7 @@ describe('a log in private files', () => {
     expect(await api.readFiles(identity)).toEqual([head, NOTHING]);
   });
 
-  it('lets go of a log that is damaged, so that it can be wiped', async () => {
+  it('releases its files if it is corrupt, so that it can be wiped', async () => {
     const { identity, after } = await written();
     await api.writeFiles(identity, [flipped(after, 5), NOTHING]);
     await expect(open(identity, { mustExist: true })).rejects.toMatchObject({ kind: 'corrupt' });
@@ -216,8 +216,8 @@ describe('a log in private files', () => {
   });
 });
 
-describe('members in private files', () => {
-  it('are listed by cluster, and no more once they are wiped, which may be done twice', async () => {
+describe('members in OPFS', () => {
+  it('are listed by cluster until they are wiped, and wiping twice is harmless', async () => {
     const clusterId = `${CLUSTER}-of-two`;
     expect(await valueOf(api.list(clusterId))).toEqual([]);
     const one = newIdentity(clusterId);
@@ -229,7 +229,7 @@ describe('members in private files', () => {
     expect(await valueOf(api.list(clusterId))).toEqual([other.memberId]);
   });
 
-  it('are not created anew where they were wiped meanwhile, nor found again where they were never complete', async () => {
+  it('are reported as deleted, not recreated, if their files were wiped or never completed', async () => {
     const identity = newIdentity();
     await expect(open(identity, { mustExist: true })).rejects.toMatchObject({ kind: 'deleted' });
     await api.writeFiles(identity, [NOTHING, NOTHING]);
@@ -239,8 +239,8 @@ describe('members in private files', () => {
   });
 });
 
-describe('the storage of a member', () => {
-  it('is IndexedDB where private files are asked for and cannot be written to, and the person is told', async () => {
+describe('a member’s storage', () => {
+  it('falls back to IndexedDB with a warning if OPFS is requested but not writable', async () => {
     // A page cannot: only workers can.
     const identity = newIdentity();
     const notices: string[] = [];
@@ -262,23 +262,26 @@ describe('the storage of a member', () => {
   it.each([
     ['indexeddb', 'opfs', 'IndexedDB', 'private files (OPFS)'],
     ['opfs', 'indexeddb', 'private files (OPFS)', 'IndexedDB'],
-  ] as const)('created as %s stays so where %s is asked for since', async (created, asked, own, other) => {
-    const identity = newIdentity();
-    const first = await valueOf(api.openMember(identity, true, created));
-    await valueOf(api.write(first.number, NEXT_OF_NOTHING));
-    await valueOf(api.close(first.number));
-    const second = await valueOf(api.openMember(identity, false, asked));
-    expect(second.notices).toEqual([
-      `info: This tab’s member was created in ${own} and stays there. Only new members use ${other}. Wipe its storage to rejoin as a new member.`,
-    ]);
-    expect(await valueOf(api.load(second.number))).toMatchObject({ entries: entries(1, 3) });
-    await valueOf(api.close(second.number));
-    const third = await valueOf(api.openMember(identity, false, created));
-    expect([first.notices, third.notices]).toEqual([[], []]);
-    await valueOf(api.close(third.number));
-    expect(await valueOf(api.listMembers(CLUSTER, 'indexeddb'))).toContain(identity.memberId);
-    expect(await valueOf(api.listMembers(CLUSTER, 'memory'))).toEqual([]);
-    await valueOf(api.deleteMember(identity));
-    expect(await valueOf(api.listMembers(CLUSTER, 'indexeddb'))).not.toContain(identity.memberId);
-  });
+  ] as const)(
+    'stays in %s, where it was created, even if %s is requested later',
+    async (created, asked, own, other) => {
+      const identity = newIdentity();
+      const first = await valueOf(api.openMember(identity, true, created));
+      await valueOf(api.write(first.number, NEXT_OF_NOTHING));
+      await valueOf(api.close(first.number));
+      const second = await valueOf(api.openMember(identity, false, asked));
+      expect(second.notices).toEqual([
+        `info: This tab’s member was created in ${own} and stays there. Only new members use ${other}. Wipe its storage to rejoin as a new member.`,
+      ]);
+      expect(await valueOf(api.load(second.number))).toMatchObject({ entries: entries(1, 3) });
+      await valueOf(api.close(second.number));
+      const third = await valueOf(api.openMember(identity, false, created));
+      expect([first.notices, third.notices]).toEqual([[], []]);
+      await valueOf(api.close(third.number));
+      expect(await valueOf(api.listMembers(CLUSTER, 'indexeddb'))).toContain(identity.memberId);
+      expect(await valueOf(api.listMembers(CLUSTER, 'memory'))).toEqual([]);
+      await valueOf(api.deleteMember(identity));
+      expect(await valueOf(api.listMembers(CLUSTER, 'indexeddb'))).not.toContain(identity.memberId);
+    },
+  );
 });

@@ -78,7 +78,7 @@ test('a provider in a hidden Activity keeps its cluster and its children, until 
 });
 
 test.each(['before', 'after'])(
-  'a provider opens a cluster again that the app has closed %s hiding it',
+  'a provider reopens a cluster that the app closed %s hiding the provider',
   async (when) => {
     const cluster = await visit();
     if (when === 'before') await cluster.close();
@@ -89,7 +89,7 @@ test.each(['before', 'after'])(
   },
 );
 
-test('a provider that returns to its former options does not hand out the former cluster', async () => {
+test('a provider whose options change back does not reuse the earlier cluster', async () => {
   const cluster = await visit();
   show('hidden', `${app} 2`);
   await expect.poll(() => cluster.status.phase).toBe('closed');

@@ -43,7 +43,7 @@ const field = (name: string) => page.getByLabelText(name, { exact: true });
 const textbox = (name: string) => page.getByRole('textbox', { name, exact: true });
 const button = (name: string) => page.getByRole('button', { name, exact: true });
 
-test('a reloaded tab has what was typed and chosen in its forms', async () => {
+test('a reloaded tab restores the text and selections in its forms', async () => {
   await textbox('Key').fill('seat');
   await textbox('Value').fill('Ada');
   await page.getByText('Compare-and-swap, ephemeral keys').click();
@@ -82,7 +82,7 @@ test('a reloaded tab says that the outcome of an operation in flight is unknown'
     .toHaveTextContent(/put seat = "".*unknown.*reloaded before the response arrived/);
 });
 
-test('a tab without what it once stored starts with empty forms', async () => {
+test('a tab starts with empty forms if its saved form data is corrupt', async () => {
   await textbox('Key').fill('seat');
   reload();
   await expect.element(textbox('Key')).toHaveValue('seat');

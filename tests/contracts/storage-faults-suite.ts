@@ -29,16 +29,19 @@ type Fault = (typeof FAULTS)[number];
 
 /** An acknowledged batch is durable, and a failed batch is stored whole or not at all. */
 export function storageFaults(name: string, disk: FaultyDisk, numRuns: number): void {
-  it.each(FAULTS)(`${name} equals its model if the disk $name, at any step of any batch`, async (fault) => {
-    let injected = 0;
-    await fc.assert(
-      fc.asyncProperty(fc.array(changes, { minLength: 3, maxLength: 5 }), async (sequence) => {
-        for (let step = 0; await play(disk, sequence, fault, step); step += 1) injected += 1;
-      }),
-      { seed: 1, numRuns, unbiased: true, endOnFailure: true },
-    );
-    expect(injected).toBeGreaterThan(5 * numRuns);
-  });
+  it.each(FAULTS)(
+    `${name} matches the reference model if the disk $name, at any step of any batch`,
+    async (fault) => {
+      let injected = 0;
+      await fc.assert(
+        fc.asyncProperty(fc.array(changes, { minLength: 3, maxLength: 5 }), async (sequence) => {
+          for (let step = 0; await play(disk, sequence, fault, step); step += 1) injected += 1;
+        }),
+        { seed: 1, numRuns, unbiased: true, endOnFailure: true },
+      );
+      expect(injected).toBeGreaterThan(5 * numRuns);
+    },
+  );
 }
 
 /** Returns false if the sequence has ended before the failing step. */

@@ -58,7 +58,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       return storage;
     };
 
-    it('gives back what was written', async () => {
+    it('loads what was written', async () => {
       const storage = await fresh();
       await storage.write(batch({ hardState: VOTE, entries: entries(1, 3) }));
       await storage.write(batch({ entries: entries(4, 5, 2) }));
@@ -67,7 +67,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await storage.close();
     });
 
-    it('has the newest commit index, whatever became of the entries that it came with', async () => {
+    it('keeps the latest commit index, even if the entries written with it are truncated or compacted', async () => {
       const { storage: first, reopen } = await make();
       let storage = first;
       await storage.load();
@@ -99,7 +99,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await storage.close();
     });
 
-    it('keeps the registers beside the log, the newest of each key, and what the replica is ready for', async () => {
+    it('stores each key’s latest register and the replica state alongside the log', async () => {
       const storage = await fresh();
       expect(await storage.loadRegisters()).toEqual(NO_REGISTERS);
       const replica = { ready: 2, sealed: 1 };
@@ -116,14 +116,14 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await storage.close();
     });
 
-    it('writes registers and log together or not at all', async () => {
+    it('writes registers and log entries atomically', async () => {
       const storage = await fresh();
       const bad = batch({ entries: entries(5, 5), registers: [register('a', 1)] });
       await expect(storage.write(bad)).rejects.toMatchObject({ kind: 'contract' });
       await expect(storage.loadRegisters()).rejects.toMatchObject({ kind: 'contract' });
     });
 
-    it('keeps every kind of entry as it is', async () => {
+    it('stores every kind of entry unchanged', async () => {
       const storage = await fresh();
       const members = [{ id: 'member-A00000000' as MemberId, name: 'A', kind: 'voter' as const }];
       const kinds: LogEntry[] = [
@@ -144,7 +144,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await storage.close();
     });
 
-    it('removes and replaces in one batch, within a run and across runs', async () => {
+    it('truncates and replaces entries in one batch, within one stored record or across several', async () => {
       const storage = await fresh();
       await storage.write(batch({ entries: entries(1, 4) }));
       await storage.write(batch({ entries: entries(5, 8) }));
@@ -157,7 +157,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await storage.close();
     });
 
-    it('applies writes in call order, without waiting in between', async () => {
+    it('applies writes in call order, even if the caller does not await them', async () => {
       const storage = await fresh();
       const writes = [
         storage.write(batch({ entries: entries(1, 5) })),
@@ -173,7 +173,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await storage.close();
     });
 
-    it('loads what was written by the calls before it, and nothing of those behind it', async () => {
+    it('includes earlier writes in a load, but not later ones', async () => {
       const storage = await fresh();
       const first = storage.write(batch({ entries: entries(1, 2) }));
       const loaded = storage.load();
@@ -192,7 +192,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       ['a truncation beyond the end', batch({ truncateFrom: 5 })],
       ['a truncation at 0', batch({ truncateFrom: 0 })],
       ['entries out of order', batch({ entries: [command(3, 1), command(5, 1)] })],
-    ])('rejects %s, and everything after it', async (_, wrong) => {
+    ])('rejects %s, and all later calls', async (_, wrong) => {
       const storage = await fresh();
       await storage.write(batch({ entries: entries(1, 2) }));
       await expect(storage.write(wrong)).rejects.toMatchObject({ name: 'StorageError', kind: 'contract' });
@@ -216,7 +216,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await again.close();
     });
 
-    it('rejects the writes that were called behind one that fails', async () => {
+    it('rejects the writes that are queued after a failed write', async () => {
       const storage = await fresh();
       const calls = [storage.write(batch({ entries: entries(7, 7) })), storage.write(batch({}))];
       for (const outcome of await Promise.allSettled(calls)) {
@@ -225,7 +225,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await storage.close();
     });
 
-    it('fails after it was closed; closing again is nothing', async () => {
+    it('rejects calls after it is closed, and ignores a second close', async () => {
       const storage = await fresh();
       await storage.close();
       await storage.close();
@@ -245,7 +245,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await again.close();
     });
 
-    it('gives back a snapshot, and the one that replaced it', async () => {
+    it('loads a saved snapshot, and later the snapshot that replaces it', async () => {
       const { storage, reopen } = await make();
       await storage.load();
       const first = snapshotAt(4);
@@ -264,7 +264,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await again.close();
     });
 
-    it('loses no entry behind what compaction covers, also where it cuts a run', async () => {
+    it('keeps all entries after the compaction index, even if that index is inside a stored record', async () => {
       const { storage, reopen } = await make();
       await storage.load();
       for (const from of [1, 5, 9]) await storage.write(batch({ entries: entries(from, from + 3) }));
@@ -286,7 +286,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await again.close();
     });
 
-    it('removes nothing where compaction is not asked for', async () => {
+    it('removes no entries unless compaction is requested', async () => {
       const storage = await fresh();
       for (const from of [1, 5]) await storage.write(batch({ entries: entries(from, from + 3) }));
       await storage.write(batch({ snapshot: snapshotAt(8) }));
@@ -297,7 +297,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
     it.each([
       ['shorter', entries(1, 5)],
       ['conflicting', entries(1, 30)],
-    ])('takes a snapshot instead of a %s log, and what is behind it, in one batch', async (_, before) => {
+    ])('replaces a %s log with a snapshot and later entries in one batch', async (_, before) => {
       const { storage, reopen } = await make();
       await storage.load();
       await storage.write(batch({ hardState: VOTE, entries: before }));
@@ -318,7 +318,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await again.close();
     });
 
-    it('takes a snapshot with nothing behind it, and the log goes on there', async () => {
+    it('accepts a snapshot without later entries, and continues the log from its index', async () => {
       const { storage, reopen } = await make();
       await storage.load();
       await storage.write(batch({ entries: entries(1, 3) }));
@@ -333,7 +333,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await again.close();
     });
 
-    it('takes entries that begin before the snapshot they come with', async () => {
+    it('accepts a batch whose entries start before its snapshot’s index', async () => {
       const { storage, reopen } = await make();
       await storage.load();
       await storage.write(batch({ entries: entries(1, 5) }));
@@ -388,7 +388,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
         'entries that begin anew with a gap behind the snapshot',
         batch({ truncateFrom: 1, snapshot: snapshotAt(9), entries: entries(11, 12) }),
       ],
-    ])('rejects %s, and keeps what it has', async (_, wrong) => {
+    ])('rejects %s, and keeps its existing data', async (_, wrong) => {
       const { storage, reopen } = await make();
       await storage.load();
       await storage.write(batch({ entries: entries(1, 6) }));
@@ -406,7 +406,7 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
       await again.close();
     });
 
-    it('equals a plain model under any sequence of writes', async () => {
+    it('matches a simple reference model under any sequence of writes', async () => {
       const step = fc.record({
         /** How many entries go, from the end on; never one that the snapshot covers. */
         removed: fc.nat(8),

@@ -107,7 +107,7 @@ describe('IndexedDB storage', () => {
     vi.restoreAllMocks();
   });
 
-  it('passes strict durability with every transaction that writes', async () => {
+  it('requests strict durability for every write transaction', async () => {
     const transaction = vi.spyOn(IDBDatabase.prototype, 'transaction');
     const storage = await open(newIdentity());
     await storage.load();
@@ -119,7 +119,7 @@ describe('IndexedDB storage', () => {
     await storage.close();
   });
 
-  it('stores a run of entries as one record, and rewrites at most one on truncation', async () => {
+  it('stores consecutive entries as one record, and rewrites at most one record on truncation', async () => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
@@ -145,7 +145,7 @@ describe('IndexedDB storage', () => {
     });
   });
 
-  it('tells at once when the database is taken away, and is dead from then on', async () => {
+  it('reports immediately that its database was deleted, and rejects later writes', async () => {
     const identity = newIdentity();
     const lost: StorageError[] = [];
     const storage = await open(identity, (error) => lost.push(error));
@@ -156,7 +156,7 @@ describe('IndexedDB storage', () => {
     await expect(storage.write(batch({ entries: entries(1, 1) }))).rejects.toMatchObject({ kind: 'lost' });
   });
 
-  it('is dead after a write that found no space', async () => {
+  it('stops working after a write exceeds the quota', async () => {
     const storage = await open(newIdentity());
     await storage.load();
     vi.spyOn(IDBObjectStore.prototype, 'put').mockImplementation(() => {
@@ -188,7 +188,7 @@ describe('IndexedDB storage', () => {
     await storage.close();
   });
 
-  it('reclaims the runs that its snapshot covers, and keeps the later ones and the commit index', async () => {
+  it('deletes the log records that its snapshot covers, and keeps later ones and the commit index', async () => {
     const identity = newIdentity();
     const storage = await open(identity);
     const hardState = (commitIndex: number) => ({ term: 1, votedFor: null, commitIndex });
@@ -210,7 +210,7 @@ describe('IndexedDB storage', () => {
     await again.close();
   });
 
-  it('makes a write again once there is room, and leaves out a snapshot that has none', async () => {
+  it('retries a write after space is freed, and skips an optional snapshot that does not fit', async () => {
     const identity = newIdentity();
     let isFull = true;
     const storage = await openIndexedDbStorage(identity, unexpected, false, () => {
@@ -239,7 +239,7 @@ describe('IndexedDB storage', () => {
   it.each([
     ['aborts the transaction while requests wait', 'pending'],
     ['aborts the transaction when it is to be made durable', 'commit'],
-  ])('says that there is no space where the browser %s', async (_, when) => {
+  ])('reports a quota error if the browser %s', async (_, when) => {
     const storage = await open(newIdentity());
     await storage.load();
     // What Chromium does when the disk is full; nothing but the transaction knows the reason.
@@ -260,7 +260,7 @@ describe('IndexedDB storage', () => {
     await storage.close();
   });
 
-  it('writes nothing of a batch whose last request cannot be made', async () => {
+  it('rolls back the whole batch if its last request fails', async () => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
@@ -280,7 +280,7 @@ describe('IndexedDB storage', () => {
     await again.close();
   });
 
-  it('truncates nothing where the run that it is to cut has gone', async () => {
+  it('reports corruption and truncates nothing if the record to truncate is missing', async () => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
@@ -291,7 +291,7 @@ describe('IndexedDB storage', () => {
     expect(await withRuns(identity, (runs) => runs.getAllKeys())).toEqual([1, 7]);
   });
 
-  it('writes nothing of a batch that is aborted', async () => {
+  it('rolls back all of an aborted batch', async () => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
@@ -322,7 +322,7 @@ describe('IndexedDB storage', () => {
       'a run that is not what it says',
       (runs: IDBObjectStore) => runs.put({ first: 4, last: 6, bytes: new Uint8Array([0, 0]) }, 4),
     ],
-  ])('finds %s', async (_, damage) => {
+  ])('reports %s as corruption', async (_, damage) => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
@@ -334,7 +334,7 @@ describe('IndexedDB storage', () => {
     await again.close();
   });
 
-  it('lets go of a database that turned out to be damaged, so that it can be wiped', async () => {
+  it('closes a corrupt database, so that it can be wiped', async () => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
@@ -374,7 +374,7 @@ describe('IndexedDB storage', () => {
     ['the snapshot is missing behind which the log begins', 'snapshot', 'snapshot'],
     ['the first entry behind the snapshot is missing', 'log', IDBKeyRange.upperBound(7)],
     ['the log ends before the snapshot does', 'log', IDBKeyRange.lowerBound(7)],
-  ])('finds that %s', async (_, name, key) => {
+  ])('reports corruption if %s', async (_, name, key) => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
@@ -387,7 +387,7 @@ describe('IndexedDB storage', () => {
     await again.close();
   });
 
-  it('writes nothing of a batch that installs a snapshot and is aborted', async () => {
+  it('rolls back all of an aborted batch that installs a snapshot', async () => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
@@ -406,7 +406,7 @@ describe('IndexedDB storage', () => {
     await again.close();
   });
 
-  it('holds a bounded number of runs, however long the log has grown', async () => {
+  it('keeps a bounded number of log records, however long the log grows', async () => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
@@ -478,7 +478,7 @@ describe('IndexedDB storage', () => {
     await storage.close();
   });
 
-  it('opens a database that release 0.0.1 has written, and takes more', async () => {
+  it('opens a database from release 0.0.1, and accepts new writes', async () => {
     await restoreDatabase(firstDatabase);
     const storage = await openIndexedDbStorage(FIXTURE_MEMBERS['0.0.1'], unexpected, true);
     expect(await stateOf(storage)).toEqual(WRITTEN);
@@ -489,7 +489,7 @@ describe('IndexedDB storage', () => {
     await again.close();
   });
 
-  it('raises the version of a database with the cluster version, so that release 0.0.1 calls it newer', async () => {
+  it('raises the database version with the cluster version, so that release 0.0.1 rejects it as too new', async () => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
@@ -527,7 +527,7 @@ describe('IndexedDB storage', () => {
     await expect(open(identity)).rejects.toMatchObject({ kind: 'corrupt' });
   });
 
-  it('lists the members of one cluster, and forgets those that are deleted', async () => {
+  it('lists the members of one cluster, and omits deleted ones', async () => {
     const clusterId = 'another-cluster-';
     const [first, second] = ['member-first0000', 'member-second000'].map((memberId) => ({
       clusterId,
@@ -541,7 +541,7 @@ describe('IndexedDB storage', () => {
   });
 });
 
-describe('a snapshot in chunks', () => {
+describe('a chunked snapshot', () => {
   const chunk = (letter: string): Uint8Array<ArrayBuffer> => new Uint8Array(1000).fill(letter.charCodeAt(0));
 
   /** Stages a chunk for each letter. Returns the whole snapshot. */
@@ -595,37 +595,43 @@ describe('a snapshot in chunks', () => {
     return batch({ replacesHistory: true, truncateFrom: 1, snapshot });
   }
 
-  it.each([3, 4, 5])('is replaced by that of another history at %i, and leaves no chunk', async (index) => {
-    const { identity } = await stored();
-    const storage = await open(identity);
-    await storage.load();
-    await storage.write(otherHistory(index));
-    await storage.close();
-    const again = await open(identity);
-    const { snapshot } = await load(again);
-    expect(crc32(snapshot?.data ?? new Uint8Array())).toBe(otherHistory(index).snapshot?.metadata.checksum);
-    await again.close();
-    expect(await withRecords(identity, 'pieces', (all) => all.count())).toBe(3);
-  });
+  it.each([3, 4, 5])(
+    'is replaced by another history’s snapshot at index %i, leaving no old chunks',
+    async (index) => {
+      const { identity } = await stored();
+      const storage = await open(identity);
+      await storage.load();
+      await storage.write(otherHistory(index));
+      await storage.close();
+      const again = await open(identity);
+      const { snapshot } = await load(again);
+      expect(crc32(snapshot?.data ?? new Uint8Array())).toBe(otherHistory(index).snapshot?.metadata.checksum);
+      await again.close();
+      expect(await withRecords(identity, 'pieces', (all) => all.count())).toBe(3);
+    },
+  );
 
-  it.each([3, 4, 5])('stays intact if that of another history at %i does not fit', async (index) => {
-    const { identity, snapshot } = await stored();
-    const storage = await open(identity);
-    await storage.load();
-    onPut((store, put) => {
-      if (store.name === 'snapshot') throw new DOMException('full', 'QuotaExceededError');
-      return put();
-    });
-    await expect(storage.write(otherHistory(index))).rejects.toMatchObject({ kind: 'quota' });
-    vi.restoreAllMocks();
-    await storage.close();
-    const again = await open(identity);
-    expect(await load(again)).toMatchObject({ snapshot, entries: entries(1, 9) });
-    await again.close();
-    expect(await withRecords(identity, 'pieces', (all) => all.count())).toBe(3);
-  });
+  it.each([3, 4, 5])(
+    'stays intact if another history’s snapshot at index %i exceeds the quota',
+    async (index) => {
+      const { identity, snapshot } = await stored();
+      const storage = await open(identity);
+      await storage.load();
+      onPut((store, put) => {
+        if (store.name === 'snapshot') throw new DOMException('full', 'QuotaExceededError');
+        return put();
+      });
+      await expect(storage.write(otherHistory(index))).rejects.toMatchObject({ kind: 'quota' });
+      vi.restoreAllMocks();
+      await storage.close();
+      const again = await open(identity);
+      expect(await load(again)).toMatchObject({ snapshot, entries: entries(1, 9) });
+      await again.close();
+      expect(await withRecords(identity, 'pieces', (all) => all.count())).toBe(3);
+    },
+  );
 
-  it('several chunks are stored in one turn, and are read as they were stored', async () => {
+  it('can have several chunks stored in one turn, and read back unchanged', async () => {
     const storage = await open(newIdentity());
     await storage.load();
     await stage(storage, 4, 'a');
@@ -637,7 +643,7 @@ describe('a snapshot in chunks', () => {
     await storage.close();
   });
 
-  it('one write removes more chunks than it asks for in one task', async () => {
+  it('is deleted by one write, even if deleting its chunks takes several tasks', async () => {
     const { identity } = await stored();
     const storage = await open(identity);
     await storage.load();
@@ -650,7 +656,7 @@ describe('a snapshot in chunks', () => {
     expect(await withRecords(identity, 'pieces', (all) => all.count())).toBe(2);
   });
 
-  it('other tasks run between chunks that are stored already', async () => {
+  it('lets other tasks run while it skips chunks that are already stored', async () => {
     const storage = await open(newIdentity());
     await storage.load();
     await stage(storage, 4, 'a');
@@ -667,7 +673,7 @@ describe('a snapshot in chunks', () => {
     await storage.close();
   });
 
-  it('a snapshot counts once a write names it, and its equal chunks are stored once', async () => {
+  it('takes effect once a write references it, and stores identical chunks once', async () => {
     const { identity, snapshot } = await stored();
     const storage = await open(identity);
     expect(await load(storage)).toEqual({ hardState: null, snapshot, entries: entries(1, 9) });
@@ -684,7 +690,7 @@ describe('a snapshot in chunks', () => {
     expect(await withRecords(identity, 'pieces', (all) => all.count())).toBe(3);
   });
 
-  it('a storage that closes between two chunks keeps the former snapshot, and nothing else for long', async () => {
+  it('survives if the storage closes while saving the next one, whose unused chunks are deleted later', async () => {
     const { identity, snapshot } = await stored();
     const storage = await open(identity);
     await storage.load();
@@ -699,7 +705,7 @@ describe('a snapshot in chunks', () => {
     expect(await withRecords(identity, 'pieces', (all) => all.count())).toBe(2);
   });
 
-  it('a snapshot that is being taken outlives a write that names an earlier one', async () => {
+  it('that is still being saved survives a write that references an earlier snapshot', async () => {
     const { identity } = await stored();
     const storage = await open(identity);
     await storage.load();
@@ -712,7 +718,7 @@ describe('a snapshot in chunks', () => {
     await storage.close();
   });
 
-  it('a snapshot that a member is getting can be read after another one has replaced it', async () => {
+  it('stays readable while it is sent to a member, even after another snapshot replaces it', async () => {
     const { identity, snapshot } = await stored();
     const storage = await open(identity);
     await storage.load();
@@ -727,7 +733,7 @@ describe('a snapshot in chunks', () => {
     expect(await withRecords(identity, 'pieces', (all) => all.count())).toBe(2);
   });
 
-  it('a large snapshot of another member is stored in chunks, too', async () => {
+  it('is also used to store a large snapshot received from another member', async () => {
     const identity = newIdentity();
     const storage = await open(identity);
     await storage.load();
@@ -749,7 +755,7 @@ describe('a snapshot in chunks', () => {
   it.each([
     ['missing', (all: IDBObjectStore) => all.delete(2)],
     ['damaged', (all: IDBObjectStore) => all.put(chunk('x'), 2)],
-  ])('a snapshot with a %s chunk is rejected', async (what, damage) => {
+  ])('is rejected if it has a %s chunk', async (what, damage) => {
     const { identity } = await stored();
     await withRecords(identity, 'pieces', damage as (all: IDBObjectStore) => IDBRequest<unknown>);
     const storage = await open(identity);
@@ -760,7 +766,7 @@ describe('a snapshot in chunks', () => {
     await storage.close();
   });
 
-  it('without room for a chunk the former snapshot stays, and the storage works on', async () => {
+  it('is kept if a chunk of the next snapshot exceeds the quota, and the storage keeps working', async () => {
     const { identity, snapshot } = await stored();
     const storage = await open(identity);
     await storage.load();
@@ -774,7 +780,7 @@ describe('a snapshot in chunks', () => {
     await storage.close();
   });
 
-  it('a snapshot that does not fit leaves none of its chunks behind', async () => {
+  it('leaves no chunks behind if it exceeds the quota', async () => {
     const { identity, snapshot } = await stored();
     const storage = await open(identity);
     await storage.load();
@@ -805,7 +811,7 @@ describe('a snapshot in chunks', () => {
     ['0.7.0', 6, v0_7_0],
     ['0.8.0', 6, v0_8_0],
   ] as const)(
-    'opens a database that release %s has written on cluster version %i, and takes more',
+    'a database written by release %s at cluster version %i opens and accepts new writes',
     async (_, clusterVersion, release) => {
       const identity = newIdentity();
       const old = await release.openIndexedDbStorage(identity, unexpected);
@@ -828,7 +834,7 @@ describe('a snapshot in chunks', () => {
     },
   );
 
-  it('the data of release 0.0.1 stays as it was until a snapshot is large, and earlier releases call it newer then', async () => {
+  it('raises the version of a release 0.0.1 database, which opening alone leaves unchanged', async () => {
     const identity = FIXTURE_MEMBERS['0.0.1'];
     await deleteStoredMember(identity);
     await restoreDatabase(firstDatabase);
@@ -848,7 +854,7 @@ describe('a snapshot in chunks', () => {
   });
 });
 
-describe('the reserve', () => {
+describe('the disk space reserve', () => {
   afterEach(async () => {
     vi.restoreAllMocks();
     // The nodes of later tests must not take the browser for full.
@@ -863,7 +869,7 @@ describe('the reserve', () => {
     return parts.reduce((sum, { length }) => sum + length, 0);
   }
 
-  it('the reserve gets what it lacks in small parts, and stays as it was where they do not fit', async () => {
+  it('grows in small chunks, and stays unchanged if they exceed the quota', async () => {
     await releaseReserve();
     const mebibyte = 1024 * 1024;
     expect(await fillReserve(1.5 * mebibyte)).toBe(true);
@@ -881,7 +887,7 @@ describe('the reserve', () => {
     expect(await isReserveSpent()).toBe(false);
   });
 
-  it('tabs that fill the reserve at the same time write each part once', async () => {
+  it('has each chunk written once, even if several tabs fill it concurrently', async () => {
     const mebibyte = 1024 * 1024;
     let parts = 0;
     onPut((store, put) => {
@@ -892,7 +898,7 @@ describe('the reserve', () => {
     expect([parts, await reserveBytes(), await keptBytes()]).toEqual([4, mebibyte, mebibyte]);
   });
 
-  it('the short last part of one tab does not replace a whole part of another', async () => {
+  it('keeps one tab’s full chunk instead of replacing it with another tab’s shorter last chunk', async () => {
     const mebibyte = 1024 * 1024;
     await Promise.all([fillReserve(1000), fillReserve(mebibyte)]);
     expect(await keptBytes()).toBe(mebibyte + 1000);

@@ -37,7 +37,7 @@ for (const maxDeadBytes of [0, 200, Number.POSITIVE_INFINITY]) {
 it.each([
   ['lost', 'the browser has closed them', false],
   ['io', 'their disk fails', true],
-] as const)('a log in files is `%s` if %s', async (kind, _, isOpen) => {
+] as const)('a file-based log reports `%s` if %s', async (kind, _, isOpen) => {
   const files = fakeFiles();
   const storage = openLogStorage(files, { identity, mustExist: false, maxDeadBytes: 0 });
   await storage.load();
@@ -51,7 +51,7 @@ it.each([
   await expect(storage.write(batch({ entries: entries(1, 1) }))).rejects.toMatchObject({ kind });
 });
 
-it('a log in files that were deleted says so, also where they read as damaged', async () => {
+it('a file-based log reports that its files were deleted, even if they also look corrupt', async () => {
   const files = fakeFiles();
   const findLoss = (): Promise<StorageError> => Promise.resolve(deleted());
   const options = { identity, mustExist: false, maxDeadBytes: 0 };
@@ -62,7 +62,7 @@ it('a log in files that were deleted says so, also where they read as damaged', 
   await expect(storage.load()).rejects.toMatchObject({ kind: 'deleted' });
 });
 
-it('a log in files that release 0.0.1 has written opens, and takes more', async () => {
+it('a file-based log from release 0.0.1 opens and accepts new writes', async () => {
   const files = fakeFiles([Uint8Array.from(readFileSync('tests/fixtures/0.0.1/log.bin')), new Uint8Array()]);
   const options = { identity: FIXTURE_MEMBERS['0.0.1'], mustExist: true, maxDeadBytes: 0 };
   const storage = openLogStorage(files, options);
@@ -73,7 +73,7 @@ it('a log in files that release 0.0.1 has written opens, and takes more', async 
   expect((await openLogStorage(again, options).load()).entries.at(-1)?.index).toBe(17);
 });
 
-it('a log in files of version 2 opens, and takes snapshots in chunks from then on', async () => {
+it('a file-based log of version 2 opens, and then accepts chunked snapshots', async () => {
   const files = fakeFiles([Uint8Array.from(readFileSync('tests/fixtures/opfs-log-2/log.bin'))]);
   const member = FIXTURE_MEMBERS['opfs-log-2'];
   const options = { identity: member, mustExist: true, maxDeadBytes: Number.POSITIVE_INFINITY };
@@ -108,7 +108,7 @@ it('a log in files of version 2 opens, and takes snapshots in chunks from then o
   expect(await again.staging.read(12, 0, data.length)).toEqual(data);
 });
 
-it('a log in files says by its version that it has a later cluster version, and keeps everything', async () => {
+it('a file-based log raises its format version with the cluster version, and keeps all entries', async () => {
   const files = fakeFiles();
   const versions = (): unknown[] =>
     files

@@ -36,7 +36,7 @@ const range = (from: number, to: number): number[] =>
 /** What every store of a trace does. `make`: a node that has never been started. */
 export function traceStoreContract(name: string, make: () => Reopen): void {
   describe(`trace store contract: ${name}`, () => {
-    it('begins a higher run with each start', async () => {
+    it('increments the run number at each start', async () => {
       const open = make();
       const runs: number[] = [];
       for (let start = 0; start < 3; start += 1) {
@@ -47,7 +47,7 @@ export function traceStoreContract(name: string, make: () => Reopen): void {
       expect(runs).toEqual([1, 2, 3]);
     });
 
-    it('hands out what is behind a number, in order, and nothing where there is nothing', async () => {
+    it('returns the chunks after a sequence number in order, or nothing if there are none', async () => {
       const store = await make()(100_000);
       expect(await store.next(0)).toBeNull();
       for (const last of [7, 9, 2 ** 32 + 5]) await store.append(chunk(last, last % 100));
@@ -58,7 +58,7 @@ export function traceStoreContract(name: string, make: () => Reopen): void {
       await store.close();
     });
 
-    it('keeps what it has over a restart, and goes on behind it', async () => {
+    it('keeps its chunks across a restart, and appends after them', async () => {
       const open = make();
       const before = await open(100_000);
       for (const last of range(1, 40)) await before.append(chunk(last));
@@ -69,7 +69,7 @@ export function traceStoreContract(name: string, make: () => Reopen): void {
       await after.close();
     });
 
-    it('gives up the oldest for the newest, and keeps nearly half of what it may at least', async () => {
+    it('evicts the oldest chunks when full, but keeps about half of its capacity or more', async () => {
       const open = make();
       const maxChunks = 20;
       let last = 0;

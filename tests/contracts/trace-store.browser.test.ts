@@ -35,7 +35,7 @@ traceStoreContract('private file system', () => {
   return (maxBytes) => open(node, maxBytes);
 });
 
-it('what a killed worker has written is there at the next start, though it never closed its files', async () => {
+it('a trace survives if its worker is killed without closing the files', async () => {
   const node = freshNode();
   const { worker, store } = spawn();
   await store.open(node, 100_000);
@@ -45,7 +45,7 @@ it('what a killed worker has written is there at the next start, though it never
   expect([await again.run(), await again.next(0)]).toEqual([2, FIRST]);
 });
 
-it('half a chunk at its end is cut off', async () => {
+it('an incomplete chunk at the end of a trace is discarded', async () => {
   const node = freshNode();
   const { store } = spawn();
   await store.open(node, 100_000);
@@ -58,7 +58,7 @@ it('half a chunk at its end is cut off', async () => {
   expect(await store.next(1)).toEqual(SECOND);
 });
 
-it('what a full disk does not take is not said to be stored', async () => {
+it('a chunk that does not fit on a full disk is not reported as stored', async () => {
   const node = freshNode();
   const { store } = spawn();
   await store.open(node, 100_000);
@@ -68,7 +68,7 @@ it('what a full disk does not take is not said to be stored', async () => {
   expect([await store.next(0), await store.next(1)]).toEqual([FIRST, null]);
 });
 
-it('what cannot be opened is not held: it can be wiped, and begins anew', async () => {
+it('a trace store that fails to open releases its files, so it can be wiped and recreated', async () => {
   const node = freshNode();
   const { store } = spawn();
   await store.open(node, 100_000);
@@ -81,7 +81,7 @@ it('what cannot be opened is not held: it can be wiped, and begins anew', async 
   expect([await store.run(), await store.next(0)]).toEqual([1, null]);
 });
 
-it('a wiped node’s trace is gone', async () => {
+it('wiping a node deletes its trace', async () => {
   const node = freshNode();
   const { store } = spawn();
   await store.open(node, 100_000);

@@ -54,7 +54,7 @@ export function carrierContract(name: string, make: () => LinkUnderTest): void {
       return watchers;
     };
 
-    it('carries frames whole, in order, both ways', async () => {
+    it('delivers frames intact and in order, in both directions', async () => {
       const [left, right] = await open();
       const sent = [1, 2, 500, 16_384, 3].map((length, seed) => bytes(length, seed));
       for (const frame of sent) {
@@ -66,7 +66,7 @@ export function carrierContract(name: string, make: () => LinkUnderTest): void {
       expect(left.frames).toEqual(sent);
     });
 
-    it('carries a frame that is a part, or all, of a buffer, which the sender writes anew at once', async () => {
+    it('delivers all or part of a buffer intact, even if the sender overwrites it immediately', async () => {
       const [left, right] = await open();
       const whole = bytes(100);
       for (const frame of [whole.subarray(10, 20), whole]) {
@@ -78,7 +78,7 @@ export function carrierContract(name: string, make: () => LinkUnderTest): void {
       expect(right.frames).toEqual([bytes(100).slice(10, 20), bytes(100)]);
     });
 
-    it('carries the largest frame, and rejects a larger one', async () => {
+    it('delivers a frame of the maximum size, and rejects a larger one', async () => {
       const [left, right] = await open();
       expect(left.carrier.send(bytes(MAX_FRAME_BYTES + 1))).toBe(false);
       expect(left.carrier.send(bytes(MAX_FRAME_BYTES))).toBe(true);
@@ -86,7 +86,7 @@ export function carrierContract(name: string, make: () => LinkUnderTest): void {
       expect(right.frames[0]).toEqual(bytes(MAX_FRAME_BYTES));
     });
 
-    it('tells both sides once that it is closed, and sends nothing after', async () => {
+    it('notifies each side once when it closes, and sends nothing afterwards', async () => {
       const [left, right] = await open();
       left.carrier.close();
       left.carrier.close();
@@ -96,7 +96,7 @@ export function carrierContract(name: string, make: () => LinkUnderTest): void {
       expect(right.carrier.send(bytes(1))).toBe(false);
     });
 
-    it('carries a session: hello, messages of any size, and the end', async () => {
+    it('carries a whole session: the handshake, messages of any size, and the close', async () => {
       const { ends } = link();
       const log: { to: string; message: Message }[] = [];
       const opened: string[] = [];

@@ -88,7 +88,7 @@ carrierContract('broadcast', () => {
   return { ends, release: () => networks.forEach((network) => network.close()) };
 });
 
-it('a channel that was transferred to a worker carries frames there and back', async () => {
+it('a channel that was transferred to a worker carries frames in both directions', async () => {
   const worker = new Worker(new URL('./echo-worker.ts', import.meta.url), { type: 'module' });
   const { connections, channels } = connect((channel, side) => {
     if (side === 1) worker.postMessage(channel, [channel]);
@@ -110,7 +110,7 @@ it.each<[string, (channel: RTCDataChannel) => Carrier]>([
   ['a channel', (channel) => new DataChannelCarrier(channel)],
   ['a relay', relayed],
 ])(
-  '%s rejects what would overflow its buffer, loses nothing that it took, and goes on',
+  '%s rejects frames that would overflow its buffer, delivers all accepted ones, and keeps working',
   async (_, carrierOf) => {
     const { connections, channels } = connect();
     const carrier = carrierOf(channels[0]);
@@ -138,7 +138,7 @@ it.each<[string, (channel: RTCDataChannel) => Carrier]>([
   90_000,
 );
 
-it('a page that closes the connection ends the relay’s link, whatever is still in flight', async () => {
+it('a relayed link closes when the page closes its connection, even with frames in flight', async () => {
   const { connections, channels } = connect();
   const carrier = relayed(channels[0]);
   let closings = 0;
@@ -150,7 +150,7 @@ it('a page that closes the connection ends the relay’s link, whatever is still
   expect(carrier.send(new Uint8Array(1))).toBe(false);
 });
 
-it('text is no frame: it reaches the session as one that cannot be read', async () => {
+it('a text message reaches the session as an unreadable frame', async () => {
   const { connections, channels } = connect();
   const carrier = new DataChannelCarrier(channels[0]);
   const frames: Uint8Array[] = [];
@@ -166,7 +166,7 @@ it.each<[string, (channel: RTCDataChannel) => Carrier]>([
   ['a channel', (channel) => new DataChannelCarrier(channel)],
   ['a relay', relayed],
 ])(
-  'the largest transaction of the default limits crosses %s, though no buffer holds it',
+  'the largest transaction that the default limits allow crosses %s, although it exceeds the buffers',
   async (_, carrierOf) => {
     const { connections, channels } = connect();
     const received: Message[] = [];

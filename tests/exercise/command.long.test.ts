@@ -37,7 +37,7 @@ test('an unsafe rule gets the report that the manual shows', async () => {
   expect(status).toBe(1);
 });
 
-test('a rule that passes its calls but fails in a cluster does not pass', async () => {
+test('a rule is rejected if it passes the direct test calls but fails in a cluster', async () => {
   const hasVoteToGive = `candidate.length === 1 && ${UNUSUAL.hasVoteToGive}`;
   const { status, output } = await check(filledIn({ ...UNUSUAL, hasVoteToGive }), 'elections');
   expect(output).toContain('the cluster commits nothing');
@@ -45,7 +45,7 @@ test('a rule that passes its calls but fails in a cluster does not pass', async 
   expect(status).toBe(1);
 });
 
-test('a rule that throws gets its call, and then a run', async () => {
+test('the report for a rule that throws shows the failing call, and then a counterexample', async () => {
   const { output } = await check(filledIn({ mayServeReads: "throw new Error('oops');" }), 'reads');
   expect(output.match(/threw Error: oops|The explorer found|tests\/paper/g)).toEqual([
     'threw Error: oops',
@@ -54,7 +54,7 @@ test('a rule that throws gets its call, and then a run', async () => {
   expect((await linkedIn(output)).violation.detail).toContain('stops with the error "oops"');
 });
 
-test('a file that cannot be loaded is reported with the line', async () => {
+test('a file that cannot be loaded is reported with the line number', async () => {
   await expect(check(filledIn({ hasVoteToGive: 'votedFor or candidate' }))).rejects.toThrow(
     /does not compile[^]*rules\.ts:14:[^]*votedFor or candidate/,
   );
@@ -74,7 +74,7 @@ test.each([
   expect(readdirSync(root)).toEqual([]);
 });
 
-test('a rule with two mistakes is explained by the one that its counterexample shows', async () => {
+test('the report for a rule with two mistakes explains the one that its counterexample shows', async () => {
   const { output } = await check(filledIn({ commitIndexAfterAppend: 'leaderCommit' }), 'commits');
   const [, from] = /The commit index would decrease from (\d+)/.exec(output) ?? [];
   expect(output).toContain(`lowers its commit index from ${String(from)}`);

@@ -16,7 +16,7 @@ async function reportOn(name: RuleName, body: string): Promise<string[]> {
   return texts;
 }
 
-test.each(UNSAFE)('%s gets a short counterexample as %s', async (name, body, invariant) => {
+test.each(UNSAFE)('%s gets a short counterexample when implemented as %s', async (name, body, invariant) => {
   const report = (await reportOn(name, body)).join('\n');
   expect(report).toContain(`Violation of "${invariant}"`);
   expect(report).toMatch(/\n(http:\S+#counterexample=\S+|file:\S+)$/);
@@ -30,17 +30,23 @@ test('the counterexample of Figure 8 says which entry a follower rejects', async
   ]);
 });
 
-test.each(MORE_UNSAFE)('%s is explained as %s', async (name, body, evidence) => {
-  expect((await reportOn(name, body)).at(-1)).toContain(evidence);
-});
+test.each(MORE_UNSAFE)(
+  'the report explains why %s is wrong when implemented as %s',
+  async (name, body, evidence) => {
+    expect((await reportOn(name, body)).at(-1)).toContain(evidence);
+  },
+);
 
-test.each(REFUSALS)('%s gets a run and the failing paper tests as %s', async (name, body, evidence) => {
-  const texts = await reportOn(name, body);
-  expect(texts.at(-1)).toContain(evidence);
-  // A cluster that rejects every change violates no invariant.
-  if (name === 'mayChangeConfiguration') expect(texts.join()).not.toContain('The explorer found');
-  else expect((await linkedIn(texts.join('\n'))).violation.invariant).toBe('liveness');
-});
+test.each(REFUSALS)(
+  'the report shows a failing run or failing paper tests when %s is implemented as %s',
+  async (name, body, evidence) => {
+    const texts = await reportOn(name, body);
+    expect(texts.at(-1)).toContain(evidence);
+    // A cluster that rejects every change violates no invariant.
+    if (name === 'mayChangeConfiguration') expect(texts.join()).not.toContain('The explorer found');
+    else expect((await linkedIn(texts.join('\n'))).violation.invariant).toBe('liveness');
+  },
+);
 
 test('a search that passes does not hide an unfinished one', () => {
   const finding = findCounterexample({}, [

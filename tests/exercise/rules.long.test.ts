@@ -23,7 +23,7 @@ test('the template, the tasks and the tested mistakes name the same rules', asyn
     expect(String(blank[name])).toContain(`(${parameters.join(', ')})`);
 });
 
-test.each(UNSAFE)('%s is unsafe as %s', async (name, body) => {
+test.each(UNSAFE)('%s is unsafe when implemented as %s', async (name, body) => {
   const { kind, report } = await gradeOf(name, body);
   expect(kind).toBe('unsafe');
   expect(report).toContain(`This violates ${taskOf(name).safety}. See ${taskOf(name).section}.`);
@@ -57,7 +57,7 @@ test.each([
     'const all = []; while (votedFor) all.push(1); return true;',
     /votedFor = 'A'[^]*endless loop/,
   ],
-])('%s is reported with its call', async (_, body, expected) => {
+])('%s is reported with the failing call', async (_, body, expected) => {
   const { kind, report, canRun } = await gradeOf('hasVoteToGive', body);
   expect(canRun).toBe(!body.includes('while'));
   expect(kind).toBe('broken');
@@ -91,6 +91,6 @@ test.each<[RuleName, string, string]>([
   ['electorates', '[[]]', 'would not be enough, although that is a majority of both'],
   ['electorates', '[newVoters]', 'is not a majority of the old voters'],
   ['mayChangeConfiguration', 'committedTerm === currentTerm', 'at index 4, is not committed yet'],
-])('%s as %s is explained by its call', async (name, body, explanation) => {
+])('the report explains the failing call when %s is implemented as %s', async (name, body, explanation) => {
   expect((await gradeOf(name, body)).report).toContain(explanation);
 });

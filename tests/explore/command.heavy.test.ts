@@ -31,7 +31,7 @@ describe('a failure', () => {
     '--members 3 --operations write,duplicate --slow all --mutant abd-counts-copies',
     '--members 1+1 --operations write,change --slow all --mutant abd-early-handover',
     '--members 1 --mutant own-write-not-awaited',
-  ])('prints a command that repeats it: %s', (flags) => {
+  ])('prints a command that reproduces it: %s', (flags) => {
     const { output } = command(flags);
     const again = command(replayOf(output));
     expect(again.status).toBe(1);
@@ -46,7 +46,7 @@ describe('a failure', () => {
   });
 });
 
-it('a replay whose step cannot happen is not a pass', () => {
+it('a replay with an impossible step does not pass', () => {
   const { status, output } = command('--protocol lab --operations write --replay 000000');
   expect(status).toBe(3);
   expect(output).toContain('step 1 cannot happen');
@@ -58,14 +58,14 @@ it('a replay does not continue after a step that cannot happen', () => {
   expect([status, stepsOf(output)]).toEqual([3, []]);
 });
 
-it('a pass prints its speed', () => {
+it('a passing search prints its speed', () => {
   const now = vi.spyOn(performance, 'now').mockReturnValueOnce(0).mockReturnValue(500);
   onTestFinished(() => now.mockRestore());
   const { output } = command('--protocol lab --members 1 --operations write --slow all');
   expect(output).toContain('3 states in 1 scenario (0.5 s, 6 states/s');
 });
 
-it('a pass prints its bounds and the number of states', () => {
+it('a passing search prints its bounds and the number of states', () => {
   // The states are the start, a pending write and a stored one.
   const { status, output } = command('--protocol lab --members 1 --operations write --slow all');
   expect(status).toBe(0);

@@ -109,7 +109,7 @@ it.each(IN_WALKS)(
   },
 );
 
-it('every mutant of the cores is found, unless the docs name it as out of reach', () => {
+it('every mutant of the cores is found, unless the docs list it as unreachable', () => {
   const found = [...IN_GATE, ...IN_DEEP, ...IN_WALKS].map(([name]) => name);
   const others = Object.keys(OUT_OF_REACH);
   expect([...found, ...others].sort()).toEqual(CORE_MUTANTS.map(({ name }) => name).sort());

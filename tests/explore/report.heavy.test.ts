@@ -10,7 +10,7 @@ import { temporaryFolder } from '../exercise/support.ts';
 import { server, TWO_STEPS } from '../unit/lab/counterexample/support.ts';
 import { command, linkedIn } from './support.ts';
 
-it('the link has the printed steps, with their messages, calls and disks', async () => {
+it('the counterexample link contains the printed steps, with their messages, calls and disk states', async () => {
   const { output } = command('--members 1+2 --operations change,write --mutant commit-during-hand-over');
   const recording = await linkedIn(output);
   const { start, steps, messages, calls, violation } = recording;
@@ -70,7 +70,7 @@ it('a duplicated ABD message arrives twice', async () => {
   expect(output).toMatch(/Final disks:[^]*B {2}value \d+ with tag 1·A, ready for epoch 1\n/);
 });
 
-it('ABD’s steps and violation name the values', () => {
+it('an ABD counterexample shows the values in its steps and its violation', () => {
   const { output } = command(
     '--members 1+1 --operations write,change --slow all --mutant abd-early-handover',
   );
@@ -82,7 +82,7 @@ it('ABD’s steps and violation name the values', () => {
   expect(output).toContain('would miss an acknowledged value (11).');
 });
 
-it('an ABD replica that crashes names the value that it loses', () => {
+it('the crash step of an ABD replica shows the value that it loses', () => {
   const cluster = new Cluster(transitionsOf({ protocol: 'abd', members: '1' }, null).model);
   const node = cluster.nodes[0] ?? expect.fail();
   cluster.perform(node, 'write');
@@ -91,7 +91,7 @@ it('an ABD replica that crashes names the value that it loses', () => {
   );
 });
 
-it('a violation while the cluster starts has steps too', async () => {
+it('a violation during cluster startup is also reported with steps', async () => {
   const { output } = command('--members 1 --mutant own-write-not-awaited');
   const { start, steps } = await linkedIn(output);
   expect(start).toContain('while the cluster starts');
@@ -121,7 +121,7 @@ const LONG: Recording = {
   steps: Array.from({ length: 500 }, (_, at) => ({ text: String(Math.sin(at)), member: null })),
 };
 
-it('a long link goes into a file', async () => {
+it('a long link is written to a file', async () => {
   const invitation = invitationTo(LONG, join(temporaryFolder(), 'logs'));
   expect(invitation).toMatch(/\nfile:\S+\.html$/);
   expect(await linkedIn(invitation)).toEqual(LONG);

@@ -42,7 +42,7 @@ describe('the scheduler', () => {
     heal: () => undefined,
   };
 
-  it('delivers a message behind one that its receiver ignores', () => {
+  it('delivers a message that is queued after one that the receiver ignores', () => {
     const run: typeof broadcast.run = (node, event) =>
       event.kind === 'message' && event.message === 1
         ? { events: [], facts: [] }
@@ -126,7 +126,7 @@ it.each<[string, Partial<Rules>]>([
   expect(explore(bounds, mutant)).toMatchObject({ verdict: 'violated', invariant: 'liveness' });
 });
 
-it('values freeze to the same object exactly if they are equal, and thaw unchanged', () => {
+it('values are interned as the same object if and only if they are equal, and are restored unchanged', () => {
   const { tree } = fc.letrec<{ tree: unknown }>((tie) => ({
     tree: fc.oneof(
       { maxDepth: 3 },
@@ -204,7 +204,7 @@ it('a stale ABD replica violates durability only until it seals its epoch', () =
   expect(() => check(1)).not.toThrow();
 });
 
-it('the lab aims for the topology’s number of voters, so that it does not promote the learners', () => {
+it('the lab uses the topology’s voter count as its target, so that it does not promote learners', () => {
   const { raft } = raftModel('lab', topologyOf('1+2'), null).createNode(idOf('A'));
   expect(raft.options.targetVoters).toBe(1);
 });

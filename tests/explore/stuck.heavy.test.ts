@@ -20,7 +20,7 @@ describe.each(['--operations write', '--walks 1'])('a cluster that cannot start 
     ['throws', { isElected: fail }, 'A stops with the error "oops"'],
     ['returns a negative index', { commitIndexAfterAppend: () => -1 }, 'B '],
     ['returns NaN', { commitIndexAfterAppend: () => NaN }, 'the commit index is NaN'],
-  ])('gets a link if a rule %s', async (_, rules, detail) => {
+  ])('gets a counterexample link if a rule %s', async (_, rules, detail) => {
     const { status, output } = command(`--protocol room --members 3 ${flags}`, { rules: () => rules });
     const { start, steps, violation } = await linkedIn(output);
     expect(status).toBe(1);
@@ -31,7 +31,7 @@ describe.each(['--operations write', '--walks 1'])('a cluster that cannot start 
   });
 });
 
-it('a rule that throws only in the check of the disks gets a link', async () => {
+it('a rule that throws only during the disk check gets a counterexample link', async () => {
   const isUpToDate: Rules['isUpToDate'] = (candidate, own) => candidate.lastIndex >= own.lastIndex || fail();
   const { output } = command('--protocol room --operations write', { rules: () => ({ isUpToDate }) });
   expect((await linkedIn(output)).violation.detail).toMatch(/^if all nodes crashed now, .* "oops"$/);

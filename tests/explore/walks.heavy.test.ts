@@ -52,13 +52,13 @@ function start(protocol: Protocol, members: string, mutant: Mutant | null = null
 const involves = (name: string) => (event: Event) =>
   event.kind === 'message' && [event.at, event.from].includes(idOf(name));
 
-describe('a failed walk', () => {
+describe('a failed random walk', () => {
   it.each([
     ['--protocol room --members 3 --mutant keeps-tail', 'log matching', 25],
     ['--protocol room --members 3 --mutant pre-vote-deadlock', 'liveness', 12],
     ['--protocol abd --members 3 --mutant abd-counts-copies', 'durability', 12],
     ['--protocol abd --members 2+1 --mutant abd-majority-hands-over', 'liveness', 1],
-  ])('is shrunk, and can be repeated: %s', (flags, invariant, maxSteps) => {
+  ])('is shrunk, and can be reproduced: %s', (flags, invariant, maxSteps) => {
     const { status, output } = command(`--walks 500 ${flags}`);
     expect(status).toBe(1);
     expect(output).toContain(`Violation of "${invariant}"`);
@@ -130,7 +130,7 @@ describe('a failed walk', () => {
   });
 });
 
-describe('walks', () => {
+describe('random walks', () => {
   it.each(['room', 'abd'] as const)('use every operation of %s, and have the given length', (protocol) => {
     const kinds = kindsOf({ protocol });
     const { model } = transitionsOf({ protocol, members: '2+1' }, null);
@@ -156,7 +156,7 @@ describe('walks', () => {
     expect(() => cluster.settle(({ kind }) => kind === 'disk')).toThrow('would miss an acknowledged value');
   });
 
-  it('print their number when they pass', () => {
+  it('print how many were run when they pass', () => {
     const { status, output } = command('--walks 2 --members 2 --steps 20 --seed 5 --among write,campaign');
     expect(status).toBe(0);
     expect(output).toMatch(
@@ -179,7 +179,7 @@ describe('walks', () => {
     expect([status, output]).toEqual([3, expect.stringContaining('of 100000: the time limit is reached')]);
   });
 
-  it('follow the searches by default, and --all makes ten times as many', () => {
+  it('run after the searches by default, and --all runs ten times as many', () => {
     expect(parseOptions([])).toMatchObject({ walks: WALKS });
     expect(parseOptions(['--all'])).toMatchObject({
       walks: WALKS.map(({ count }) => ({ count: 10 * count })),
@@ -192,7 +192,7 @@ describe('walks', () => {
       });
   });
 
-  it('say so if a mutant is in code that they do not run', () => {
+  it('report when a mutant is in code that they do not run', () => {
     expect(command('--walks 1 --members 1 --mutant observer-reads-alone').output).toMatch(
       /^This bug needs observers/,
     );
@@ -220,7 +220,7 @@ describe('the model', () => {
     expect(backlog()).toEqual(['A disk', 'B appendRequest']);
   });
 
-  it('narrates the inputs that a busy node queues', () => {
+  it('describes the inputs that a busy node queues', () => {
     const { cluster } = start('abd', '2');
     const node = cluster.nodes[0] ?? expect.fail();
     const lines = (['busy', 'delete', 'read'] as const).map((kind) =>
@@ -236,13 +236,13 @@ describe('the model', () => {
   it.each([
     ['write', 3],
     ['repeatable', 4],
-  ] as const)('commits a lost %s only if the core may retry it', (kind, lastIndex) => {
+  ] as const)('commits a lost %s request only if the core may retry it', (kind, lastIndex) => {
     const { act, heal, raft } = start('room', '3');
     act('B', kind);
     expect([heal(), raft('C').appliedIndex]).toEqual(['recovered', lastIndex]);
   });
 
-  it('elects a leader early if the voters are told that theirs has left', () => {
+  it('elects a new leader early if the voters are notified that their leader has left', () => {
     const { act, cluster, raft } = start('room', '3');
     act('C', 'hurry');
     act('B', 'hurry');

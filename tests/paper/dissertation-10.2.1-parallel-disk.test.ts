@@ -71,7 +71,7 @@ describe('§10.2.1 writing in parallel', () => {
     ['ABCDE', 'AB', 'C', 3],
     ['ABCD', 'BC', 'D', 3],
   ])(
-    '§10.2.1: of %s, %s have the entry on disk, and one more (%s) commits it',
+    '§10.2.1: with voters %s and the entry on disk at %s, one more disk write (%s) commits it',
     (voters, before, last, commitIndex) => {
       const { cluster } = slow(voters);
       cluster.settle();
@@ -121,7 +121,7 @@ describe('§10.2.1 writing in parallel', () => {
     expect(cluster.raft('A').commitIndex).toBe(3);
   });
 
-  it('§10.2.1: a write that is reported late counts for all its entries', () => {
+  it('§10.2.1: a late write confirmation covers all entries up to that write', () => {
     const cluster = led(clusterOf('A'));
     cluster.autoPersist = false;
     for (let value = 0; value < 4; value += 1) cluster.request('A', command(value));
@@ -133,7 +133,7 @@ describe('§10.2.1 writing in parallel', () => {
     expect(cluster.raft('A').commitIndex).toBe(6);
   });
 
-  it('§10.2.1: an entry that the leader lost in a crash comes back from the majority that has it', () => {
+  it('§10.2.1: an entry that the leader lost in a crash is recovered from the majority that has it', () => {
     const { cluster, request } = slow();
     cluster.settle();
     persist(cluster, 'BC');
@@ -149,7 +149,7 @@ describe('§10.2.1 writing in parallel', () => {
   });
 });
 
-describe('§10.2.1 what still has to wait', () => {
+describe('§10.2.1 steps that must still wait for the disk', () => {
   it('§10.2.1: a follower acknowledges only what is durable', () => {
     const answered = (rules?: Rules): number => {
       const cluster = clusterOf('ABC', { rules });
@@ -182,7 +182,7 @@ describe('§10.2.1 what still has to wait', () => {
     expect(cluster.raft('A').role).toBe('leader');
   });
 
-  it('§10.2.1: a new leader’s first entry leaves before it is durable, but its vote requests wait', () => {
+  it('§10.2.1: a new leader’s first entry is sent before it is durable, but vote requests wait for the disk', () => {
     const cluster = clusterOf('ABC');
     cluster.autoPersist = false;
     cluster.input('A', { type: 'campaign' });
@@ -200,7 +200,7 @@ describe('§10.2.1 what still has to wait', () => {
     expect(cluster.node('A').writes).toHaveLength(1);
   });
 
-  it('§10.2.1: a write that completes after its entries were replaced proves nothing', () => {
+  it('§10.2.1: a write that completes after its entries were replaced does not make the new ones durable', () => {
     const cluster = new CoreCluster();
     for (const [name, node] of clusterOf('AB').nodes) cluster.add(name, node.disk);
     cluster.autoPersist = false;

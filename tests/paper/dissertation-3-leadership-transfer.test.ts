@@ -28,7 +28,7 @@ const resultAt = (cluster: CoreCluster, name: string, request: number): unknown 
   cluster.node(name).replies.get(request);
 
 describe('§3.10 leadership transfer', () => {
-  it('§3.10: the leader tells an up-to-date target to campaign at once', () => {
+  it('§3.10: the leader asks an up-to-date target to campaign immediately', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.request('A', to('B'));
     expect(cluster.network).toMatchObject([{ type: 'timeoutNow', to: id('B'), term: 2 }]);
@@ -44,7 +44,7 @@ describe('§3.10 leadership transfer', () => {
     expect(outcome(cluster, 'A', request)).toBe('ok');
   });
 
-  it('§3.10: a target that lacks entries gets them before it is told to campaign', () => {
+  it('§3.10: a target that lacks entries receives them before it is asked to campaign', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.isLost = cutOff('B');
     for (let value = 0; value < 5; value += 1) cluster.request('A', command(value));
@@ -66,7 +66,7 @@ describe('§3.10 leadership transfer', () => {
     expect(terms(cluster, 'B')).toEqual([2, 2, 2, 2, 2, 2, 3]);
   });
 
-  it('§3.10: the target is not told before it has the leader’s whole log, committed or not', () => {
+  it('§3.10: the target is not asked to campaign until it has the leader’s whole log, committed or not', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.isLost = () => true;
     cluster.request('A', command(1));
@@ -91,7 +91,7 @@ describe('§3.10 leadership transfer', () => {
     expect([outcome(cluster, 'A', own), outcome(cluster, 'C', forwarded)]).toEqual(['none', 'none']);
   });
 
-  it('§3.10: operations that come during a transfer go to the new leader', () => {
+  it('§3.10: operations that arrive during a transfer are sent to the new leader', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.request('A', to('B'));
     const own = cluster.request('A', command(1));
@@ -147,7 +147,7 @@ describe('§3.10 leadership transfer', () => {
     expect(cluster.raft('A').term).toBe(2);
   });
 
-  it('§3.10: a transfer that times out after the target was told has an unknown outcome', () => {
+  it('§3.10: a transfer that times out after the target was asked to campaign has an unknown outcome', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.isLost = losing('timeoutNow');
     const request = cluster.request('A', to('B'));
@@ -233,7 +233,7 @@ describe('§3.10 leadership transfer', () => {
     expect(leaders(cluster)).toEqual(['B']);
   });
 
-  it('§3.10: a late message from a former leader deposes nobody', () => {
+  it('§3.10: a late message from a former leader does not depose the current leader', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.request('A', to('B'));
     const late = taken(cluster);
@@ -244,7 +244,7 @@ describe('§3.10 leadership transfer', () => {
     expect(cluster.raft('B').term).toBe(3);
   });
 
-  it('§3.10: a message from a server that does not lead deposes nobody', () => {
+  it('§3.10: a message from a non-leader does not depose the leader', () => {
     const cluster = clusterOf('ABC');
     receive(cluster, heartbeat('AB', 2));
     receive(cluster, { type: 'timeoutNow', from: id('C'), to: id('B'), term: 2 });

@@ -69,7 +69,7 @@ describe('§4.1 one change at a time', () => {
     },
   );
 
-  it('§4.1: the new configuration is in force on each server as soon as it is in its log', () => {
+  it('§4.1: a new configuration takes effect on each server as soon as it is in that server’s log', () => {
     const cluster = withLearner();
     cluster.isLost = losing('appendResponse');
     cluster.request('A', change(['promote', 'D']));
@@ -80,7 +80,7 @@ describe('§4.1 one change at a time', () => {
     expect(cluster.raft('A').commitIndex).toBe(3);
   });
 
-  it('§4.1: the new configuration commits the entry that introduces it', () => {
+  it('§4.1: committing a configuration entry requires a majority of the new configuration', () => {
     const isCommitted = (present: string): boolean => {
       const cluster = withLearner();
       cluster.isLost = onlyAmong(present);
@@ -113,7 +113,7 @@ describe('§4.1 one change at a time', () => {
     expect(votersAt(cluster, 'B')).toBe('AB');
   });
 
-  it('§4.1: if changes may overlap, two of them make majorities without a common server', () => {
+  it('§4.1: if concurrent changes are allowed, two of them can create disjoint majorities', () => {
     // A removes C, then B and D. Then A alone is a majority of the remaining voters, but B, C and D do not know that.
     const decides = (rules: Rules): string[] => {
       const cluster = withLearner({ rules });
@@ -128,7 +128,7 @@ describe('§4.1 one change at a time', () => {
     expect(decides(CHANGES_FREELY)).toEqual(['A', 'B']);
   });
 
-  it('§4.1: if a configuration is removed from the log, the previous one is in force again', () => {
+  it('§4.1: if a configuration is removed from the log, the previous one takes effect again', () => {
     const cluster = withLearner();
     cluster.isLost = onlyAmong('AC');
     cluster.request('A', change(['promote', 'D']));
@@ -140,7 +140,7 @@ describe('§4.1 one change at a time', () => {
     expect(votersAt(cluster, 'C')).toBe('ABC');
   });
 
-  it('§4.1: a server takes entries from a leader that its configuration does not name', () => {
+  it('§4.1: a server accepts entries from a leader that is not in its configuration', () => {
     const cluster = new CoreCluster();
     cluster.add('X');
     const [first] = logOf(configuration('ABC', 'X'));
@@ -151,7 +151,7 @@ describe('§4.1 one change at a time', () => {
     expect(cluster.raft('X')).toMatchObject({ leader: id('A'), commitIndex: 1 });
   });
 
-  it('§4.1: a server votes for a candidate that its configuration does not name', () => {
+  it('§4.1: a server votes for a candidate that is not in its configuration', () => {
     const cluster = clusterOf('ABC');
     const responses = answersTo(cluster, voteRequest('XB', 5, [9, 4]));
     expect(ofType(responses, 'voteResponse')).toMatchObject([{ granted: true }]);
@@ -203,7 +203,7 @@ describe('§4.1, the erratum of 2015', () => {
     return cluster;
   }
 
-  it('§4.1 erratum: its example: without the new rule, two servers apply different entries', () => {
+  it('§4.1 erratum: without the new rule, two servers in the erratum’s example apply different entries', () => {
     expect(appliedAt(twoLeaders(), 3)).toHaveLength(1);
     expect(appliedAt(twoLeaders(CHANGES_FREELY), 3)).toHaveLength(2);
   });
@@ -280,7 +280,7 @@ describe('§4.2.1 catching new servers up', () => {
     expect([after(2), after(30)]).toEqual([true, false]);
   });
 
-  it('§4.2.1: a round ends once the entries from its start are replicated, even if new ones have come', () => {
+  it('§4.2.1: a round ends once the entries that existed at its start are replicated, despite newer ones', () => {
     const cluster = withLearner({ overrides: { ...STILL, maxAppendBytes: 1, maxInflightAppends: 1 } });
     cluster.isLost = cutOff('D');
     for (let value = 0; value < 6; value += 1) cluster.request('A', command(value));
@@ -295,7 +295,7 @@ describe('§4.2.1 catching new servers up', () => {
     expect(isCaughtUp(cluster, 'D')).toBe(true);
   });
 
-  it('§4.2.1: a caught-up learner becomes a voter if the cluster wants more', () => {
+  it('§4.2.1: a caught-up learner is promoted if the cluster needs more voters', () => {
     const cluster = clusterOf('AB', { learners: 'D', overrides: { targetVoters: 3 } });
     cluster.isLost = cutOff('D');
     led(cluster);
@@ -319,7 +319,7 @@ describe('§4.2.1 catching new servers up', () => {
     expect(votersAt(cluster, 'D')).toBe('ABD');
   });
 
-  it('§4.2.1: a caught-up learner that has fallen silent does not become a voter', () => {
+  it('§4.2.1: a caught-up learner that has stopped responding is not promoted', () => {
     const cluster = led(clusterOf('AB', { learners: 'D', overrides: { targetVoters: 2 } }));
     cluster.request('A', command(2));
     cluster.settle();
@@ -375,7 +375,7 @@ describe('§4.2.2 removing the leader', () => {
     expect(committed(countsItself)).toBe(true);
   });
 
-  it('§4.2.2: a server that an uncommitted configuration leaves out may still have to lead', () => {
+  it('§4.2.2: a server whose removal is not yet committed may still be needed as leader', () => {
     // A's log has the removal of A, but B's does not. B needs A's vote, and A's log is longer.
     const cluster = led(clusterOf('AB', { overrides: STILL }));
     cluster.isLost = () => true;
@@ -431,7 +431,7 @@ describe('§4.2.3 disruptive servers', () => {
     return cluster;
   };
 
-  it('§4.2.3: a removed server times out again and again, but deposes nobody', () => {
+  it('§4.2.3: a removed server times out repeatedly, but does not depose the leader', () => {
     for (const rules of [RULES, WITHOUT_PRE_VOTE]) {
       const cluster = deaf(rules);
       expect(leaders(cluster)).toEqual(['A']);
@@ -469,14 +469,14 @@ describe('§4.2.3 disruptive servers', () => {
     expect(leaders(cluster)).toEqual(['A']);
   });
 
-  it('§4.2.3: loyalty to a leader does not delay an election once that leader is gone', () => {
+  it('§4.2.3: leader stickiness does not delay an election once the leader has failed', () => {
     const cluster = led(clusterOf('ABC', { rules: WITHOUT_PRE_VOTE }));
     cluster.isLost = cutOff('A');
     cluster.tick(60);
     expect(leaders(cluster).filter((name) => name !== 'A')).toHaveLength(1);
   });
 
-  it('§4.2.3: loyalty to a leader does not prevent a transfer of leadership', () => {
+  it('§4.2.3: leader stickiness does not prevent a leadership transfer', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.request('A', { kind: 'transfer', to: id('B') });
     cluster.settle();
@@ -504,7 +504,7 @@ describe('§4.2.3 disruptive servers', () => {
     expect(ofType(responses, 'removedNotice')).toEqual([]);
   });
 
-  it('§4.2.3: a removed server believes the notice, whatever a deposed leader left in its log', () => {
+  it('§4.2.3: a removed server accepts its removal notice, whatever a deposed leader left in its log', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.isLost = cutOff('BC');
     for (let value = 0; value < 5; value += 1) cluster.request('A', command(value));
@@ -529,7 +529,7 @@ describe('§4.2.3 disruptive servers', () => {
     ['', false],
     [', and has restarted since without knowing that it ever was one', true],
   ])(
-    '§4.2.3: a learner that was removed while it was cut off learns so when it asks to join%s',
+    '§4.2.3: a learner that was removed while isolated learns of its removal when it asks to join%s',
     (_, restarts) => {
       const cluster = led(clusterOf('ABC', { overrides: STILL }));
       cluster.request('A', change(['add-learner', 'D']));
@@ -577,7 +577,7 @@ describe('§4.2.3 disruptive servers', () => {
     expect(kindAt(cluster, 'B', 'D')).toBe('learner');
   });
 
-  it('§4.2.3: a leader sends no notice because of an uncommitted configuration', () => {
+  it('§4.2.3: a leader sends no removal notice based on an uncommitted configuration', () => {
     const cluster = withLearner();
     cluster.isLost = onlyAmong('A');
     cluster.request('A', change(['remove', 'D']));
@@ -587,7 +587,7 @@ describe('§4.2.3 disruptive servers', () => {
     expect(ofType(answersTo(cluster, { ...ask, memberAt: 1 }), 'removedNotice')).toEqual([]);
   });
 
-  it('§4.2.3: if the log is compacted, a former member is recognised by its own request', () => {
+  it('§4.2.3: a former member that is not in the log is recognised from its join request', () => {
     const cluster = withLearner();
     cluster.request('A', change(['remove', 'D']));
     cluster.settle();
@@ -612,7 +612,7 @@ describe('§4.2.3 disruptive servers', () => {
     expect(kindAt(cluster, 'A', 'D')).toBeUndefined();
   });
 
-  it('§4.2.3: a server that is being added again does not believe an older notice', () => {
+  it('§4.2.3: a server that is being re-added ignores an older removal notice', () => {
     const cluster = withLearner();
     cluster.request('A', change(['remove', 'D']));
     cluster.settle();
@@ -631,7 +631,7 @@ describe('§4.2.3 disruptive servers', () => {
     expect(cluster.raft('D').membership.isRemoved).toBe(true);
   });
 
-  it('§4.2.3: a server that was added again does not believe an older notice', () => {
+  it('§4.2.3: a server that was re-added ignores an older removal notice', () => {
     const cluster = withLearner();
     const configurationIndex = configurationInForce(cluster.raft('C')).index;
     cluster.request('A', change(['remove', 'C']));
@@ -676,7 +676,7 @@ describe('§4.3 arbitrary changes', () => {
     expect(votersAt(cluster, 'A')).toBe('BCD|ABC');
   });
 
-  it('§4.3: a leader that finds a joint configuration in its log leaves it once it may', () => {
+  it('§4.3: a leader that finds a joint configuration in its log completes the change as soon as allowed', () => {
     const left = (rules?: Rules): string => {
       const cluster = jointCluster('ABC', 'BCD', {
         overrides: STILL,
@@ -722,7 +722,7 @@ describe('§4.3 arbitrary changes', () => {
     expect([...seen].sort()).toEqual(['ABC', 'ABD', 'ABD|ABC']);
   });
 
-  it('§4.3: a caught-up learner replaces a voter that has been lost for long', () => {
+  it('§4.3: a caught-up learner replaces a voter that has been unreachable for a long time', () => {
     const cluster = withLearner({ overrides: { ...STILL, targetVoters: 3, replaceVoterTicks: 50 } });
     cluster.isLost = cutOff('C');
     cluster.tick(45);

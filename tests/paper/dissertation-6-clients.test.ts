@@ -50,7 +50,7 @@ describe('§6.2 finding the leader', () => {
     expect(outcome(cluster, 'D', request)).toBe('ok');
   });
 
-  it('§6.2: a server that is asked but does not lead says so, and the operation looks for another leader', () => {
+  it('§6.2: a non-leader rejects a forwarded operation, which is then retried at the new leader', () => {
     const cluster = led(clusterOf('ABC'));
     // C has not heard yet that B leads.
     cluster.isLost = onlyAmong('AB');
@@ -87,7 +87,7 @@ describe('§6.2 finding the leader', () => {
     expect(logIn(cluster, 'A')).toHaveLength(length);
   });
 
-  it('§6.2: an operation that got lost is handed over again, if it is repeatable', () => {
+  it('§6.2: a lost operation is forwarded again if it is safe to retry', () => {
     const times = (repeatable: boolean): number => {
       const cluster = led(clusterOf('ABC'));
       cluster.isLost = losing('forwardRequest');
@@ -100,7 +100,7 @@ describe('§6.2 finding the leader', () => {
     expect(times(false)).toBe(1);
   });
 
-  it('§6.2: the leader does not reject a copy of a forwarded change that is in progress or done', () => {
+  it('§6.2: the leader does not reject a duplicate of a forwarded change that is in progress or done', () => {
     const cluster = led(clusterOf('ABC'));
     const request = cluster.request('B', { kind: 'change', changes: [{ kind: 'remove', id: id('C') }] });
     const forwarded = ofType(cluster.network, 'forwardRequest');
@@ -113,7 +113,7 @@ describe('§6.2 finding the leader', () => {
     expect(votersAt(cluster, 'A')).toBe('AB');
   });
 
-  it('§6.2: a forwarded command that is rejected has not failed, because a copy of it may still be accepted', () => {
+  it('§6.2: a rejected forwarded command is not reported as failed, because a duplicate may be accepted', () => {
     const cluster = new CoreCluster();
     const entries = logOf(configuration('ABC'));
     for (const name of 'ABC') cluster.add(name, { entries }, { maxPendingRequests: name === 'A' ? 0 : 16 });
@@ -123,7 +123,7 @@ describe('§6.2 finding the leader', () => {
     expect(cluster.node('B').replies.get(request)).toMatchObject({ outcome: 'unknown', code: 'overloaded' });
   });
 
-  it('§6.2: the node that receives a command rejects it if it is larger than any message', () => {
+  it('§6.2: the node that receives a command rejects it if it exceeds the maximum message size', () => {
     const cluster = led(clusterOf('ABC'));
     const seen = record(cluster);
     for (const name of ['A', 'B']) {
@@ -135,7 +135,7 @@ describe('§6.2 finding the leader', () => {
     expect(ofType(seen, 'forwardRequest')).toEqual([]);
   });
 
-  it('§6.2: an operation that no leader answers is forgotten at its deadline', () => {
+  it('§6.2: an operation that no leader answers is dropped at its deadline', () => {
     const cluster = clusterOf('ABC');
     for (let count = 0; count < 50; count += 1) {
       const request = cluster.request('A', { kind: 'read' });
@@ -171,7 +171,7 @@ describe('§6.2 finding the leader', () => {
 });
 
 describe('§6.2 check-quorum', () => {
-  it('§6.2: a leader that no majority answers for an election timeout steps down, so that clients look elsewhere', () => {
+  it('§6.2: a leader steps down if no majority responds within an election timeout', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.isLost = cutOff('A');
     cluster.tick(20, 'A');
@@ -180,14 +180,14 @@ describe('§6.2 check-quorum', () => {
     expect(cluster.raft('A')).toMatchObject({ role: 'follower', leader: null, term: 2 });
   });
 
-  it('§6.2: a leader that a majority answers stays, even if the rest are silent', () => {
+  it('§6.2: a leader keeps leading while a majority responds, even if the rest do not', () => {
     const cluster = led(clusterOf('ABCDE'));
     cluster.isLost = cutOff('DE');
     cluster.tick(200, 'A', 'B', 'C');
     expect(leaders(cluster)).toEqual(['A']);
   });
 
-  it('§6.2: answers from learners do not keep a leader in office', () => {
+  it('§6.2: responses from learners do not keep a leader from stepping down', () => {
     const cluster = led(clusterOf('ABC', { learners: 'DE' }));
     cluster.isLost = cutOff('BC');
     cluster.tick(30, 'A', 'D', 'E');
@@ -210,7 +210,7 @@ describe('§6.2 check-quorum', () => {
     expect(leaders(cluster)).toEqual(['B']);
   });
 
-  it('§6.2: the operations that a deposed leader had not committed are neither done nor failed', () => {
+  it('§6.2: a deposed leader’s uncommitted operations are reported as neither successful nor failed', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.isLost = cutOff('A');
     const request = cluster.request('A', command(1));
@@ -270,7 +270,7 @@ describe('§6.3 sessions', () => {
     expect(machine.apply(encodeEnvelope({ kind: 'open', ttlMs: 1 }))).toEqual({ kind: 'opened', session: 2 });
   });
 
-  it('§6.3: a client numbers its commands, and says up to which number it has the responses', () => {
+  it('§6.3: a client numbers its commands, and acknowledges the responses received so far', () => {
     const session = new ClientSession(7);
     const sent = (): SessionPlace => {
       const place = session.begin();
@@ -334,7 +334,7 @@ describe('§6.3 sessions', () => {
     expect(['a', 'b', 'c'].map((key) => machine.values.get(key))).toEqual(['a', 'b', 'c']);
   });
 
-  it('§6.3: a command that arrives late does not make the session accept copies of answered ones again', () => {
+  it('§6.3: a late command does not make the session accept duplicates of answered commands', () => {
     const machine = new Machine();
     const session = machine.open();
     const first = session.begin();
@@ -408,7 +408,7 @@ describe('§6.3 sessions', () => {
     expect(machine.apply(encodeInSession(unused.begin(), put('a', '3'))).kind).toBe('expired');
   });
 
-  it('§6.3: a snapshot holds the sessions, their replies and the time', () => {
+  it('§6.3: a snapshot contains the sessions, their replies and the log time', () => {
     const machine = new Machine();
     const session = machine.open(1000, 0);
     const bytes = encodeInSession(session.begin(), swap(null, 'mine'));
@@ -421,7 +421,7 @@ describe('§6.3 sessions', () => {
     expect(later.apply(bytes, 1501).kind).toBe('expired');
   });
 
-  it('§6.3: a snapshot also holds the order in which sessions end', () => {
+  it('§6.3: a snapshot also preserves the order in which sessions are evicted', () => {
     const machine = new Machine();
     const first = machine.open();
     const second = machine.open();
@@ -435,7 +435,7 @@ describe('§6.3 sessions', () => {
     }
   });
 
-  it('§6.3: the leader’s clock goes into the log, and never runs backwards along it', () => {
+  it('§6.3: the leader timestamps entries with its clock, and timestamps never decrease along the log', () => {
     const cluster = led(clusterOf('ABC'));
     for (const [position, name] of ['A', 'B', 'A', 'C'].entries()) {
       if (!leaders(cluster).includes(name)) cluster.elect(name);
@@ -450,7 +450,7 @@ describe('§6.3 sessions', () => {
     expect(times).toEqual([50, 150, 300, 500]);
   });
 
-  it('§6.3: a server that leads again goes on with the time in the log, not with its own', () => {
+  it('§6.3: a re-elected leader continues from the time in the log, not from its own clock', () => {
     const cluster = led(clusterOf('ABC'));
     // Nobody writes while A leads, so the others do not learn how late it is there.
     cluster.tick(9, 'A');
@@ -520,7 +520,7 @@ describe('§6.4 reads', () => {
     ['ABCDE', 'B', false],
     ['ABCDE', 'BC', true],
   ])(
-    '§6.4: step 3: a majority must answer a round of heartbeats (of %s, A and “%s”)',
+    '§6.4: step 3: a majority must answer a heartbeat round (voters %s, responses from A and “%s”)',
     (voters, answering, isRead) => {
       const read = (rules?: Rules): string => {
         const cluster = led(clusterOf(voters, { rules }));
@@ -534,7 +534,7 @@ describe('§6.4 reads', () => {
     },
   );
 
-  it('§6.4: step 3: the round starts after the read has come', () => {
+  it('§6.4: step 3: the heartbeat round starts after the read arrives', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.tick(2, 'A');
     cluster.isLost = () => true;
@@ -565,7 +565,7 @@ describe('§6.4 reads', () => {
     expect(cluster.raft('C').appliedIndex).toBe(3);
   });
 
-  it('§6.4: a read leaves nothing in the log', () => {
+  it('§6.4: a read appends nothing to the log', () => {
     const cluster = led(clusterOf('ABC'));
     for (const name of 'ABC') cluster.request(name, READ);
     cluster.settle();
@@ -587,7 +587,7 @@ describe('§6.4 reads', () => {
     },
   );
 
-  it('§6.4: the leader confirms itself for a follower’s read as it does for its own', () => {
+  it('§6.4: the leader confirms its leadership for a follower’s read, as it does for its own reads', () => {
     const read = (rules?: Rules): string => {
       const cluster = led(clusterOf('ABCDE', { rules }));
       cluster.isLost = onlyAmong('AB');
@@ -604,7 +604,7 @@ describe('§6.4 reads', () => {
     ['ABCDE', '', 'none', 'two of five are no majority'],
     ['ABC', 'B', 'none', 'a learner’s question counts for nothing'],
   ])(
-    '§6.4: a voter’s question confirms the leader too (of %s, %s learns: %s)',
+    '§6.4: a voter’s read index request also confirms leadership (members %s, learners “%s”: %s)',
     (names, learners, expected) => {
       const voters = Array.from(names)
         .filter((name) => !learners.includes(name))
@@ -618,7 +618,7 @@ describe('§6.4 reads', () => {
     },
   );
 
-  it('§6.4: a question confirms only the reads that its sender had when it asked', () => {
+  it('§6.4: a read index request confirms only the reads that its sender had pending when it was sent', () => {
     const stale = (rules?: Rules): string => {
       const cluster = led(clusterOf('ABC', { rules }));
       cluster.request('B', READ);
@@ -671,7 +671,7 @@ describe('§6.4 reads', () => {
     expect([...rounds]).toEqual([1, 2]);
   });
 
-  it('§6.4: a deposed leader answers none of its waiting reads, and asks its successor', () => {
+  it('§6.4: a deposed leader does not serve its pending reads itself, and asks the new leader', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.isLost = cutOff('A');
     const request = cluster.request('A', READ);
@@ -687,7 +687,7 @@ describe('§6.4 reads', () => {
     expect(result?.outcome === 'ok' && result.index).toBeGreaterThanOrEqual(4);
   });
 
-  it('§6.4: a leader that was deposed and elected again asks itself anew for the reads that waited', () => {
+  it('§6.4: a leader that is deposed and re-elected retries its pending reads', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.isLost = cutOff('A');
     const request = cluster.request('A', READ);

@@ -43,7 +43,7 @@ function asking(voters = 'ABC', rules?: Rules): CoreCluster {
 }
 
 describe('§9.6 the candidate', () => {
-  it('§9.6: a server that times out asks first, and keeps its term and vote', () => {
+  it('§9.6: a server that times out requests pre-votes first, and keeps its term and vote', () => {
     const cluster = clusterOf('ABC', { overrides: { electionTimeoutTicks: [10, 10] } });
     for (let ticks = 0; ticks < 10; ticks += 1) cluster.input('A', { type: 'tick' });
     expect(taken(cluster)).toEqual([preVoteRequest('AB', 2, [1, 1]), preVoteRequest('AC', 2, [1, 1])]);
@@ -106,7 +106,7 @@ describe('§9.6 the candidate', () => {
     expect(cluster.raft('A').term).toBe(1);
   });
 
-  it('§9.6: while joint, the server needs a majority of each configuration', () => {
+  it('§9.6: in a joint configuration, the server needs a majority of both old and new voters', () => {
     const roleWith = (voters: string, rules?: Rules): string => {
       const cluster = jointCluster('ABC', 'DEF', { overrides: { electionTimeoutTicks: [10, 10] }, rules });
       cluster.isLost = () => true;
@@ -173,7 +173,7 @@ describe('§9.6 the voter', () => {
     expect(cluster.raft('B')).toMatchObject({ term: 1, votedFor: null, role: 'follower' });
   });
 
-  it('§9.6: a voter that agrees to a pre-vote times out no later than without it', () => {
+  it('§9.6: granting a pre-vote does not reset the voter’s election timer', () => {
     const cluster = clusterOf('ABC', { overrides: { electionTimeoutTicks: [10, 10] } });
     cluster.isLost = () => true;
     cluster.tick(9, 'B');
@@ -203,7 +203,7 @@ describe('§9.6 the voter', () => {
 });
 
 describe('§9.6 the cluster', () => {
-  it('§9.6: a server that was cut off comes back in its old term, and deposes nobody', () => {
+  it('§9.6: an isolated server rejoins in its old term, and does not depose the leader', () => {
     const termAfter = (rules?: Rules): number => {
       const cluster = led(clusterOf('ABC', { rules }));
       cluster.isLost = cutOff('C');
@@ -217,7 +217,7 @@ describe('§9.6 the cluster', () => {
     expect(termAfter(WITHOUT_PRE_VOTE)).toBeGreaterThan(2);
   });
 
-  it('§9.6: a server whose messages pass in one direction only deposes nobody', () => {
+  it('§9.6: a server behind a one-way partition does not depose the leader', () => {
     for (const side of ['from', 'to'] as const) {
       const cluster = led(clusterOf('ABC'));
       cluster.isLost = (message) => message[side] === id('C');
@@ -255,7 +255,7 @@ describe('§9.6 the cluster', () => {
     expect(cluster.raft(elected[0] ?? '').term).toBe(3);
   });
 
-  it('§9.6: a minority never leaves its term, however long it is alone', () => {
+  it('§9.6: a minority never increases its term, however long it is isolated', () => {
     const cluster = led(clusterOf('ABCDE'));
     cluster.isLost = (message) => onlyAmong('ABC')(message) && onlyAmong('DE')(message);
     cluster.tick(300);

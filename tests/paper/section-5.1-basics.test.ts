@@ -146,7 +146,7 @@ describe('§5.1 terms', () => {
     expect(cluster.raft('A')).toMatchObject({ role: 'follower', term: 9, election: { votes: [] } });
   });
 
-  it.each(kindsOfMessage)('§5.1: what comes in an older term changes nothing (%s)', (_, position) => {
+  it.each(kindsOfMessage)('§5.1: a message from an older term changes nothing (%s)', (_, position) => {
     const cluster = led(clusterOf('ABC'));
     cluster.request('A', command(1));
     cluster.settle();
@@ -161,7 +161,7 @@ describe('§5.1 terms', () => {
 });
 
 describe('§5.1 requests', () => {
-  it('§5.1: a server rejects a vote request of an older term, and tells the current term', () => {
+  it('§5.1: a server rejects a vote request from an older term, and responds with the current term', () => {
     const cluster = led(clusterOf('ABC'));
     expect(answersTo(cluster, voteRequest('BA', 1, [99, 99], true))).toMatchObject([
       { type: 'voteResponse', to: id('B'), term: 2, granted: false },
@@ -172,11 +172,14 @@ describe('§5.1 requests', () => {
     ['appendRequest', appendRequest('BA', 1, [1, 1], [entryOf(2, 1)])],
     ['heartbeat', heartbeat('BA', 1, 1)],
     ['snapshotRequest', kindAt(6, 1)],
-  ] as const)('§5.1: a leader of an older term is rejected, and told the current one (%s)', (_, message) => {
-    const told = (rules?: Rules): RaftMessage[] => answersTo(led(clusterOf('ABC', { rules })), message);
-    expect(told()).toMatchObject([{ to: id('B'), term: 2 }]);
-    expect(told({ ...RULES, tellsOlderLeader: () => false })).toEqual([]);
-  });
+  ] as const)(
+    '§5.1: a leader of an older term gets a rejection that carries the current term (%s)',
+    (_, message) => {
+      const told = (rules?: Rules): RaftMessage[] => answersTo(led(clusterOf('ABC', { rules })), message);
+      expect(told()).toMatchObject([{ to: id('B'), term: 2 }]);
+      expect(told({ ...RULES, tellsOlderLeader: () => false })).toEqual([]);
+    },
+  );
 
   it('§5.1: the first response from a newer term deposes a leader that was cut off', () => {
     const roleOfOld = (rules?: Rules): string => {

@@ -69,19 +69,22 @@ describe('§5.2 the election timeout', () => {
         part: Uint8Array.of(1),
       },
     ],
-  ] as const)('§5.2: it stays a follower as long as its leader is heard from (%s)', (_, message) => {
-    const cluster = alone();
-    for (let times = 0; times < 5; times += 1) {
+  ] as const)(
+    '§5.2: a server stays a follower as long as it receives messages from its leader (%s)',
+    (_, message) => {
+      const cluster = alone();
+      for (let times = 0; times < 5; times += 1) {
+        cluster.tick(9, 'A');
+        receive(cluster, message);
+      }
       cluster.tick(9, 'A');
-      receive(cluster, message);
-    }
-    cluster.tick(9, 'A');
-    expect(cluster.raft('A').role).toBe('follower');
-    cluster.tick(1, 'A');
-    expect(cluster.raft('A').role).toBe('candidate');
-  });
+      expect(cluster.raft('A').role).toBe('follower');
+      cluster.tick(1, 'A');
+      expect(cluster.raft('A').role).toBe('candidate');
+    },
+  );
 
-  it('§5.2: a follower waits another timeout for a candidate that got its vote', () => {
+  it('§5.2: a follower resets its election timer when it grants a vote', () => {
     const cluster = alone();
     cluster.tick(9, 'A');
     receive(cluster, voteRequest('BA', 2, [1, 1]));
@@ -94,7 +97,7 @@ describe('§5.2 the election timeout', () => {
   it.each([
     ['a candidate that it refuses', voteRequest('BA', 2, [0, 0])],
     ['a leader of an older term', heartbeat('BA', 0)],
-  ])('§5.2: a follower does not wait for %s', (_, message) => {
+  ])('§5.2: a follower does not reset its election timer for %s', (_, message) => {
     const cluster = alone();
     cluster.tick(9, 'A');
     receive(cluster, message);
@@ -102,14 +105,14 @@ describe('§5.2 the election timeout', () => {
     expect(cluster.raft('A').role).toBe('candidate');
   });
 
-  it('§5.2: a leader’s heartbeats keep all others from campaigning, even if nothing happens', () => {
+  it('§5.2: a leader’s heartbeats keep all others from campaigning, even in an idle cluster', () => {
     const cluster = led(clusterOf('ABCDE', { rules: WITHOUT_PRE_VOTE }));
     cluster.tick(500);
     expect(leaders(cluster)).toEqual(['A']);
     expect(cluster.raft('E').term).toBe(2);
   });
 
-  it('§5.2: the leader sends heartbeats to all servers in each interval, with and without work', () => {
+  it('§5.2: the leader sends heartbeats to all servers in each interval, whether busy or idle', () => {
     const cluster = led(clusterOf('ABC'));
     const seen = record(cluster);
     cluster.tick(10, 'A');
@@ -154,7 +157,7 @@ describe('§5.2 candidates', () => {
     ['ABCDE', 'BC', 3],
     ['ABCDEFG', 'BCD', 4],
   ])(
-    '§5.2: more than half of the voters elect a leader, not fewer (of %s, A and “%s”)',
+    '§5.2: a candidate wins only with a majority (voters %s, votes from A and “%s”)',
     (voters, granting, count) => {
       const isLeader = (rules?: Rules): boolean => {
         const cluster = clusterOf(voters, { rules });
@@ -258,7 +261,7 @@ describe('§5.2 votes', () => {
     expect(grants(answersTo(cluster, voteRequest('BC', 5, [1, 1])))).toEqual([false]);
   });
 
-  it('§5.2: a vote is durable before it is sent, so that a crash cannot turn it into two', () => {
+  it('§5.2: a vote is durable before it is sent, so that a server cannot vote twice after a crash', () => {
     const promised = (rules?: Rules): boolean[] => {
       const cluster = clusterOf('ABC', { rules });
       const given: boolean[] = [];
@@ -308,7 +311,7 @@ describe('§5.2 votes', () => {
 });
 
 describe('§5.2 split votes', () => {
-  it('§5.2: after a split vote nobody leads, and random timeouts alone settle the next elections', () => {
+  it('§5.2: a split vote elects no leader, and random timeouts alone resolve it', () => {
     const cluster = clusterOf('ABCD', { rules: WITHOUT_PRE_VOTE });
     cluster.isLost = (message) => onlyAmong('AC')(message) && onlyAmong('BD')(message);
     for (const name of 'AB') cluster.input(name, { type: 'campaign' });

@@ -37,7 +37,7 @@ function valuesOf(entries: readonly LogEntry[]): number[] {
   return entries.flatMap(({ payload }) => (payload.kind === 'command' ? [...payload.command] : []));
 }
 
-describe('§5.3 the way of a command', () => {
+describe('§5.3 replicating a command', () => {
   it('§5.3: the leader appends a command as the next entry of its term, and sends it to all followers at once', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.request('A', command(7));
@@ -83,7 +83,7 @@ describe('§5.3 the way of a command', () => {
     },
   );
 
-  it('§5.3: one slow follower delays nobody', () => {
+  it('§5.3: one slow follower does not delay the others', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.isLost = cutOff('C');
     const requests = Array.from({ length: 12 }, (_, value) => {
@@ -196,7 +196,7 @@ describe('§5.3 the Log Matching property', () => {
     ['agreement further back', [1, 1], { kind: 'accepted' }],
     ['the beginning of the log', [0, 0], { kind: 'accepted' }],
   ] as const)(
-    '§5.3: a follower takes entries only behind one that it shares with the leader (%s)',
+    '§5.3: a follower accepts entries only if the preceding entry matches the leader’s (%s)',
     (_, place, result) => {
       const cluster = withLogs({ A: [1, 1], B: [], C: [] }, 1);
       expect(answersTo(cluster, appendRequest('BA', 3, place))).toMatchObject([
@@ -213,7 +213,7 @@ describe('§5.3 the Log Matching property', () => {
     expect(cluster.node('A').disk.entries.map(({ term }) => term)).toEqual([1, 1, 3]);
   });
 
-  it('§5.3: entries that the follower already has stay, and so do the later ones', () => {
+  it('§5.3: a follower keeps entries that it receives again, and the entries after them', () => {
     const cluster = withLogs({ A: [2, 2, 2], B: [], C: [] }, 2);
     const [, second] = logIn(cluster, 'A');
     if (second === undefined) throw new Error('A has more entries');
@@ -222,7 +222,7 @@ describe('§5.3 the Log Matching property', () => {
     expect(terms(cluster, 'A')).toEqual([2, 2, 2]);
   });
 
-  it('§5.3: appends that overtake each other leave the log complete', () => {
+  it('§5.3: reordered appends leave the log complete', () => {
     const cluster = clusterOf('ABC');
     const entries = [2, 3, 4].map((index) => commandAt(index, 2, index));
     const [first, second, third] = entries.map((entry) =>
@@ -282,7 +282,7 @@ describe('§5.3 the Log Matching property', () => {
 });
 
 describe('§5.3 finding where two logs agree', () => {
-  it('§5.3: a new leader starts with each follower after the last entry of its own log', () => {
+  it('§5.3: a new leader sets each follower’s next index to just after its own last entry', () => {
     const cluster = withLogs({ A: [2, 3], B: [2, 3], C: [2] }, 3);
     const seen = record(cluster);
     cluster.elect('A');
@@ -292,7 +292,7 @@ describe('§5.3 finding where two logs agree', () => {
     }
   });
 
-  it('§5.3: the leader goes back after each rejection until the follower accepts', () => {
+  it('§5.3: the leader lowers the next index after each rejection until the follower accepts', () => {
     const cluster = withLogs({ A: [2, 3, 4, 5], B: [2, 3, 4, 5], C: [2, 2, 2, 2, 2] }, 5);
     const seen = record(cluster);
     cluster.elect('A');
@@ -319,7 +319,7 @@ describe('§5.3 finding where two logs agree', () => {
     expect(logIn(cluster, 'C')).toEqual(logIn(cluster, 'A'));
   });
 
-  it('§5.3: the leader never goes back below the match index, whatever a rejection says', () => {
+  it('§5.3: a rejection never lowers the next index below the match index', () => {
     const nextIndex = (rules?: Rules): (() => number | undefined) => {
       const cluster = led(clusterOf('ABC', { rules }));
       cluster.request('A', command(1));
@@ -403,7 +403,7 @@ describe('§5.3, Figure 7', () => {
     ['e', 'misses some and has some that nobody needs', 6, 3],
     ['f', 'has entries of terms in which it led, and nobody else has', 4, 4],
   ])(
-    '§5.3, Figure 7 (%s): a follower that %s comes to agree with the leader',
+    '§5.3, Figure 7 (%s): a follower that %s converges on the leader’s log',
     (name, _, firstNew, mostAppends) => {
       const cluster = figure7();
       cluster.isLost = (message) => message.type === 'appendRequest' && message.to !== id(name);
@@ -420,7 +420,7 @@ describe('§5.3, Figure 7', () => {
     },
   );
 
-  it('§5.3, Figure 7: all six followers come to agree together, and the whole log is committed', () => {
+  it('§5.3, Figure 7: all six followers converge on the leader’s log, and the whole log is committed', () => {
     const cluster = figure7();
     cluster.elect('L');
     cluster.tick(5, 'L');

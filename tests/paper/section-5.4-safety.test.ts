@@ -36,7 +36,7 @@ describe('§5.4.1 the election restriction', () => {
     ['the same last term and a longer log', [5, 2], true],
     ['a later last term and a shorter log', [2, 3], true],
     ['a later last term and a longer log', [9, 3], true],
-  ] as const)('§5.4.1: the last term decides first, then the length: %s', (_, end, granted) => {
+  ] as const)('§5.4.1: logs are compared by last term first, then by length: %s', (_, end, granted) => {
     const cluster = withLogs({ A: OWN, B: OWN, C: OWN }, 3);
     const responses = ofType(answersTo(cluster, voteRequest('BA', 7, end)), 'voteResponse');
     expect(responses).toMatchObject([{ granted }]);
@@ -138,20 +138,20 @@ class Figure8 {
 describe('§5.4.2, Figure 8', () => {
   const COUNTS_REPLICAS: Rules = { ...RULES, mayCommit: (reached, _, commitIndex) => reached > commitIndex };
 
-  it('§5.4.2, Figure 8 (a): a leader of term 2 has an entry on two of five', () => {
+  it('§5.4.2, Figure 8 (a): the leader of term 2 stores an entry on two of five servers', () => {
     const { cluster, logs } = new Figure8().a();
     expect(cluster.raft('A')).toMatchObject({ role: 'leader', term: 2, commitIndex: 0 });
     expect(logs).toEqual({ A: [2], B: [2], C: [], D: [], E: [] });
   });
 
-  it('§5.4.2, Figure 8 (b): a leader of term 3 has another entry at the same place', () => {
+  it('§5.4.2, Figure 8 (b): the leader of term 3 has a different entry at the same index', () => {
     const { cluster, logs } = new Figure8().b();
     expect(cluster.raft('E')).toMatchObject({ role: 'leader', term: 3, commitIndex: 0 });
     expect(['C', 'D', 'E'].map((name) => cluster.raft(name).votedFor)).toEqual(Array(3).fill(id('E')));
     expect(logs).toEqual({ A: [2], B: [2], C: [], D: [], E: [3] });
   });
 
-  it('§5.4.2, Figure 8 (c): an entry of an older term is not committed because a majority stores it', () => {
+  it('§5.4.2, Figure 8 (c): an entry of an older term is not committed, even though a majority stores it', () => {
     const { cluster, logs } = new Figure8().c();
     expect(cluster.raft('A')).toMatchObject({ role: 'leader', term: 4 });
     expect(logs).toEqual({ A: [2, 4], B: [2], C: [2], D: [], E: [3] });

@@ -61,7 +61,7 @@ describe('§6 the joint configuration', () => {
     expect(kinds(cluster, 'A').at(-1)).toBe('joint');
   });
 
-  it('§6: while joint, the servers of both configurations receive the log', () => {
+  it('§6: during joint consensus, the servers of both configurations receive the log', () => {
     const cluster = withLearner();
     cluster.request('A', REPLACE_C);
     const asked = ofType(cluster.network, 'appendRequest').map(({ to }) => to);
@@ -70,11 +70,14 @@ describe('§6 the joint configuration', () => {
     for (const name of 'BCD') expect(logIn(cluster, name)).toEqual(logIn(cluster, 'A'));
   });
 
-  it.each(['A', 'C', 'D', 'F'])('§6: while joint, a server of either may lead (%s)', (name) => {
-    const cluster = jointCluster('ABC', 'DEF');
-    campaign(cluster, name);
-    expect(leaders(cluster)).toEqual([name]);
-  });
+  it.each(['A', 'C', 'D', 'F'])(
+    '§6: during joint consensus, a server of either configuration may lead (%s)',
+    (name) => {
+      const cluster = jointCluster('ABC', 'DEF');
+      campaign(cluster, name);
+      expect(leaders(cluster)).toEqual([name]);
+    },
+  );
 
   it.each([
     ['ABCDEF', true],
@@ -83,19 +86,22 @@ describe('§6 the joint configuration', () => {
     ['ABC', false],
     ['ABCD', false],
     ['ADEF', false],
-  ])('§6: while joint, an election needs a separate majority of each configuration (%s)', (present, wins) => {
-    const winner = (rules?: Rules): string[] => {
-      const cluster = jointCluster('ABC', 'DEF', { rules });
-      cluster.isLost = onlyAmong(present);
-      campaign(cluster, 'A');
-      return leaders(cluster);
-    };
-    expect(winner()).toEqual(wins ? ['A'] : []);
-    const hasNew = Array.from(present).filter((name) => 'DEF'.includes(name)).length > 1;
-    const hasOld = Array.from(present).filter((name) => 'ABC'.includes(name)).length > 1;
-    expect(winner(ONLY_NEW)).toEqual(hasNew ? ['A'] : []);
-    expect(winner(ONLY_OLD)).toEqual(hasOld ? ['A'] : []);
-  });
+  ])(
+    '§6: during joint consensus, an election needs a separate majority of each configuration (%s)',
+    (present, wins) => {
+      const winner = (rules?: Rules): string[] => {
+        const cluster = jointCluster('ABC', 'DEF', { rules });
+        cluster.isLost = onlyAmong(present);
+        campaign(cluster, 'A');
+        return leaders(cluster);
+      };
+      expect(winner()).toEqual(wins ? ['A'] : []);
+      const hasNew = Array.from(present).filter((name) => 'DEF'.includes(name)).length > 1;
+      const hasOld = Array.from(present).filter((name) => 'ABC'.includes(name)).length > 1;
+      expect(winner(ONLY_NEW)).toEqual(hasNew ? ['A'] : []);
+      expect(winner(ONLY_OLD)).toEqual(hasOld ? ['A'] : []);
+    },
+  );
 
   it.each([
     ['ABCDEF', true],
@@ -104,7 +110,7 @@ describe('§6 the joint configuration', () => {
     ['ABCD', false],
     ['ADEF', false],
   ])(
-    '§6: while joint, an entry needs a separate majority of each configuration (%s)',
+    '§6: during joint consensus, an entry needs a separate majority of each configuration (%s)',
     (present, isCommitted) => {
       const committed = (rules?: Rules): boolean => {
         const cluster = jointCluster('ABC', 'DEF', { rules });
@@ -120,7 +126,7 @@ describe('§6 the joint configuration', () => {
     },
   );
 
-  it('§6: while joint, reads need a separate majority of each configuration', () => {
+  it('§6: during joint consensus, reads need a separate majority of each configuration', () => {
     const answered = (present: string, rules?: Rules): string => {
       const cluster = jointCluster('ABC', 'DEF', { rules });
       cluster.elect('A');
@@ -144,7 +150,7 @@ describe('§6 the joint configuration', () => {
   });
 });
 
-describe('§6 the way through', () => {
+describe('§6 the transition to the new configuration', () => {
   it('§6: the new configuration follows once the joint one is committed, not before', () => {
     const cluster = withLearner();
     cluster.isLost = losing('appendRequest', 'BD');
@@ -171,7 +177,7 @@ describe('§6 the way through', () => {
     }
   });
 
-  it('§6: if a configuration entry is removed again, the previous configuration is in force again', () => {
+  it('§6: if a configuration entry is truncated, the previous configuration takes effect again', () => {
     const cluster = withLearner();
     cluster.isLost = onlyAmong('AC');
     cluster.request('A', REPLACE_C);
@@ -299,7 +305,7 @@ describe('§6 a leader that is not in the new configuration', () => {
     expect(committed('AB', countsItself) || committed('AC', countsItself)).toBe(true);
   });
 
-  it('§6: once such a leader has left, the servers of the new configuration elect one of their own', () => {
+  it('§6: once a removed leader has left, the new configuration elects one of its own servers', () => {
     const cluster = withLearner();
     cluster.request('A', REPLACE_A);
     cluster.tick(80);
@@ -311,7 +317,7 @@ describe('§6 a leader that is not in the new configuration', () => {
     expect(outcome(cluster, leader, request)).toBe('ok');
   });
 
-  it('§6: a leader that did not step down would lead servers of a cluster that it has left', () => {
+  it('§6: without the step-down rule, a removed leader would keep leading the cluster', () => {
     const cluster = withLearner({ ...RULES, leavesWhenRemoved: () => false });
     cluster.request('A', change(['remove', 'A']));
     cluster.settle();
@@ -337,7 +343,7 @@ describe('§6 removed servers', () => {
   });
 
   it.each([0, 5, 9])(
-    '§6: a server ignores a vote request within the minimum timeout after it heard a leader (%i)',
+    '§6: a server ignores vote requests within the minimum timeout of hearing from a leader (%i)',
     (ticks) => {
       const told = (rules?: Rules): unknown[] => {
         const cluster = led(clusterOf('ABC', { rules }));
@@ -352,7 +358,7 @@ describe('§6 removed servers', () => {
     },
   );
 
-  it('§6: a server that has heard no leader for longer handles a vote request as usual', () => {
+  it('§6: a server handles vote requests normally after the minimum timeout without leader contact', () => {
     const cluster = led(clusterOf('ABC'));
     cluster.isLost = cutOff('A');
     cluster.tick(10, 'B');

@@ -199,7 +199,7 @@ describe('§7 taking snapshots', () => {
     ['entries', { snapshotEntries: 5 }],
     ['bytes', { snapshotBytes: 150 }],
   ])(
-    'dissertation §5.1.2: a server does not write a large state again for a few %s, but only once the log is as large',
+    'dissertation §5.1.2: a large state gets a new snapshot only once the log is as large, not after a few %s',
     (_, limits) => {
       const cluster = wanting({ snapshotEntries: 1000, maxPendingRequests: 99, ...limits });
       const raft = cluster.raft('A');
@@ -305,7 +305,7 @@ describe('§7 sending snapshots', () => {
     expect(cluster.raft('C').commitIndex).toBe(cluster.raft('A').commitIndex);
   });
 
-  it('§7: the leader begins again at once if the follower has lost the chunks that it had', () => {
+  it('§7: the leader restarts the transfer immediately if the follower has lost its chunks', () => {
     const cluster = behind();
     cluster.isLost = (message) => message.type === 'snapshotRequest' && message.offset >= 6;
     cluster.tick(3, 'A');
@@ -326,7 +326,7 @@ describe('§7 sending snapshots', () => {
     expect(cluster.raft('A').leadership?.progress.get(id('C'))?.state).toBe('replicate');
   });
 
-  it('§7: the leader serves the other followers meanwhile', () => {
+  it('§7: the leader keeps serving the other followers while it sends a snapshot', () => {
     const cluster = behind();
     cluster.isLost = losing('snapshotResponse');
     cluster.tick(4, 'A');
@@ -362,7 +362,7 @@ describe('§7, Figure 13: receiving snapshots', () => {
     expect(cluster.raft('C')).toMatchObject({ snapshot: null, snapshots: { incoming: null } });
   });
 
-  it('§7, Figure 13: the first part starts a snapshot, and the others follow at their offsets', () => {
+  it('§7, Figure 13: the first chunk starts a snapshot, and later chunks are added at their offsets', () => {
     const cluster = wanting({});
     const snapshot = madeUp(9, 2, DATA);
     const received = [0, 2].map((offset) => answersTo(cluster, partOf(snapshot, offset, offset + 2)));
@@ -419,7 +419,7 @@ describe('§7, Figure 13: receiving snapshots', () => {
     expect([cluster.raft('C').commitIndex, cluster.node('C').restored]).toEqual([4, null]);
   });
 
-  it('§7, Figure 13: the state machine is reset, and the snapshot’s configuration is in force', () => {
+  it('§7, Figure 13: the state machine is reset, and the snapshot’s configuration takes effect', () => {
     const cluster = wanting({});
     receive(cluster, partOf(madeUp(9, 2, DATA, 'ABCDE')));
     expect(cluster.node('C').restored?.data).toEqual(DATA);
@@ -437,7 +437,7 @@ describe('§7, Figure 13: receiving snapshots', () => {
     expect(cluster.node('C').disk.snapshot?.metadata.index).toBe(9);
   });
 
-  it('§7: a write that was in flight when the snapshot replaced the log proves nothing about the new log', () => {
+  it('§7: a write that was in flight when a snapshot replaced the log does not make the new log durable', () => {
     const cluster = withLogs({ A: [], B: [], C: [1] }, 2);
     cluster.autoPersist = false;
     receive(cluster, appendRequest('AC', 2, [2, 1], [entryOf(3, 2), entryOf(4, 2), entryOf(5, 2)]));
@@ -449,7 +449,7 @@ describe('§7, Figure 13: receiving snapshots', () => {
     expect(cluster.raft('C').disk.durableIndex).toBe(4);
   });
 
-  it('dissertation §6.3: log time goes on from the snapshot if the server leads right after it', () => {
+  it('dissertation §6.3: log time continues from the snapshot if the server is elected right after it', () => {
     const cluster = clusterOf('ABC');
     const { metadata, data } = madeUp(9, 2, DATA);
     receive(cluster, partOf({ metadata: { ...metadata, timeMs: 7000 }, data }));
@@ -472,7 +472,7 @@ describe('§7, Figure 13: receiving snapshots', () => {
     expect(cluster.node('C').restored).toEqual(good);
   });
 
-  it('§7: a deposed leader repeats a command if the snapshot does not show whether it happened', () => {
+  it('§7: a deposed leader retries a command if the snapshot does not show whether it was applied', () => {
     const cluster = wanting();
     cluster.isLost = cutOff('A');
     const request = cluster.request('A', { kind: 'command', command: bytes(99), repeatable: true });

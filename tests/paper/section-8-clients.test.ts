@@ -30,12 +30,15 @@ import {
 const READ: Operation = { kind: 'read' };
 
 describe('§8 finding the leader', () => {
-  it.each(['A', 'B', 'C'])('§8: a client may ask any server, whoever leads (%s)', (name) => {
-    const cluster = led(clusterOf('ABC'));
-    const request = cluster.request(name, command(1));
-    cluster.settle();
-    expect(outcome(cluster, name, request)).toBe('ok');
-  });
+  it.each(['A', 'B', 'C'])(
+    '§8: a client may send a request to any server, not only the leader (%s)',
+    (name) => {
+      const cluster = led(clusterOf('ABC'));
+      const request = cluster.request(name, command(1));
+      cluster.settle();
+      expect(outcome(cluster, name, request)).toBe('ok');
+    },
+  );
 
   it('§8: if the leader fails, the client’s operation goes to the next one', () => {
     const cluster = led(clusterOf('ABC'));
@@ -120,7 +123,7 @@ describe('§8 exactly once', () => {
     expect(bare.replies[2]).not.toEqual(bare.replies[1]);
   });
 
-  it('§8: all servers come to the same responses', () => {
+  it('§8: all servers compute the same responses', () => {
     const cluster = committedTwice(true);
     cluster.heal();
     cluster.tick(10);
@@ -141,7 +144,7 @@ describe('§8 exactly once', () => {
     expect(logIn(cluster, 'B').filter(({ payload }) => payload.kind === 'command')).toHaveLength(1);
   });
 
-  it('§8: an operation that was never handed to a leader is certain not to happen', () => {
+  it('§8: an operation that was never sent to a leader is guaranteed not to take effect', () => {
     const expired = (rules?: Rules): string => {
       const cluster = clusterOf('ABC', { rules });
       const request = cluster.request('C', command(1));
@@ -157,7 +160,7 @@ describe('§8 exactly once', () => {
 });
 
 describe('§8 reads', () => {
-  it('§8: a read leaves nothing in the log', () => {
+  it('§8: a read appends nothing to the log', () => {
     const cluster = led(clusterOf('ABC'));
     const before = terms(cluster, 'A');
     const request = cluster.request('A', READ);
@@ -173,7 +176,7 @@ describe('§8 reads', () => {
     expect(logIn(cluster, 'A').at(-1)).toEqual({ index: 4, term: 3, payload: { kind: 'noop' } });
   });
 
-  it('§8: the no-op tells the leader what is committed, even without client requests', () => {
+  it('§8: the no-op lets the leader learn the commit index, even without client requests', () => {
     const cluster = withLogs({ A: [2, 2], B: [2], C: [2] }, 2);
     cluster.elect('A');
     expect(cluster.raft('A').commitIndex).toBe(4);
@@ -246,7 +249,7 @@ describe('§8 reads', () => {
     }
   });
 
-  it('§8: answers to an older round confirm no newer read', () => {
+  it('§8: responses to an older heartbeat round do not confirm a newer read', () => {
     const cluster = led(clusterOf('ABC'));
     const first = cluster.request('A', READ);
     const seen = record(cluster);

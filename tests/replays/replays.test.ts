@@ -20,7 +20,7 @@ function read(file: string): ParsedRecording {
   return parsed.recording;
 }
 
-it.each(FILES)('%s replays to the same effects', (file) => {
+it.each(FILES)('replaying %s produces the same effects', (file) => {
   const replay = new Replay(read(file));
   for (let step = replay.next(); step !== null; step = replay.next())
     expect([step.number, step.isSame]).toEqual([step.number, true]);
@@ -30,7 +30,7 @@ it.each(FILES)('%s replays to the same effects', (file) => {
 describe('a recording', () => {
   const [file = ''] = FILES;
 
-  it('goes on from a state in the middle of it as if it had never stopped', () => {
+  it('resumes from an intermediate state as if it had never stopped', () => {
     const replay = new Replay(read(file));
     for (let step = 0; step < replay.total / 2; step += 1) replay.next();
     const { raft } = replay.state();
@@ -38,7 +38,7 @@ describe('a recording', () => {
     expect(again).toEqual(raft);
   });
 
-  it('of which an input is changed gives other effects from there on', () => {
+  it('produces different effects after an input that was modified', () => {
     const recording = read(file);
     const at = recording.steps.findIndex(({ core, inputs }) =>
       inputs.some((input) => core === 'raft' && (input as { type: string }).type === 'message'),
@@ -66,7 +66,7 @@ describe('a recording', () => {
       ([head = '']) => [head.replace(`"version":${RECORDING_VERSION}`, '"version":1')],
     ],
     ['it ends before it has the states of its cores', 1, (all) => all.slice(0, 1)],
-  ])('that is damaged is refused: %s (line %i)', (reason, line, damage) => {
+  ])('is rejected if it is corrupt: %s (line %i)', (reason, line, damage) => {
     expect(parseRecording(damage(lines()).join('\n'))).toEqual({ ok: false, line, reason });
   });
 });

@@ -35,7 +35,7 @@ const files = readdirSync(folder)
   .filter((file) => file.endsWith('.txt'))
   .sort();
 
-test('there are scenarios', () => {
+test('the list of scenarios is not empty', () => {
   expect(files).not.toHaveLength(0);
 });
 

@@ -19,13 +19,13 @@ describe('npm run sim', () => {
     },
   );
 
-  it('a sweep is summed up for people', LIMIT, async () => {
+  it('prints a human-readable summary of a sweep', LIMIT, async () => {
     const { status, out } = await runCommand('sim', ['--seeds', '3', '--from', '5', '--nodes', '5']);
     expect(out).toMatch(/^3 seeds, \d+ steps\n\d+ s of virtual time in [\d.]+ s \(\d+ times real time\)\n/);
     expect(status).toBe(0);
   });
 
-  it('a short sweep that covers too little warns, and gives status 0', LIMIT, async () => {
+  it('warns about a short sweep with low coverage, and exits with status 0', LIMIT, async () => {
     const hasReplace = (seed: number) => drawFaults(seed, 'raft').some(({ kind }) => kind === 'replace');
     const seedsFrom = (first: number, length: number) => Array.from({ length }, (_, at) => first + at);
     const from = seedsFrom(1, 100_000).find((first) => !seedsFrom(first, 30).some(hasReplace));
@@ -34,13 +34,13 @@ describe('npm run sim', () => {
     expect(status).toBe(0);
   });
 
-  it('--json sums a sweep up for programs', LIMIT, async () => {
+  it('prints a machine-readable summary of a sweep with --json', LIMIT, async () => {
     const { out } = await runCommand('sim', ['--seeds', '3', '--from', '5', '--nodes', '5', '--json']);
     expect(JSON.parse(out)).toMatchObject({ seeds: 3, violation: null, shortcomings: [] });
   });
 
   it(
-    'a mutant gives status 1, the broken invariant and a command that repeats it',
+    'exits with status 1 for a mutant, and prints the violated invariant and a command to reproduce it',
     // Two commands, one after the other.
     { timeout: 2 * COMMAND_LIMIT_MS },
     async () => {
@@ -64,7 +64,7 @@ describe('npm run sim', () => {
     expect(first.toString()).toMatch(/\(1 of \d+\), sweep 1 of 1: /);
   });
 
-  it('--trace tells a run event by event', LIMIT, async () => {
+  it('prints each event of a run with --trace', LIMIT, async () => {
     const { status, out } = await runCommand('sim', ['--from', '4', '--trace']);
     expect(status).toBe(0);
     expect(out).toMatch(/appendRequest in term/);

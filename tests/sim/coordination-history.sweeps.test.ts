@@ -21,7 +21,7 @@ async function record(seed: number, mutant: string | null): Promise<readonly His
 }
 
 describe('the history of simulated locks and transactions', () => {
-  it('is linearizable, and has answers of every kind', async () => {
+  it('is linearizable, and contains every kind of response', async () => {
     const answered = new Set<string>();
     for (const seed of [2, 5, 10]) {
       const history = await record(seed, null);

@@ -152,7 +152,7 @@ async function fuzzSeed(seed: number) {
 }
 
 it.each(Array.from({ length: SEEDS }, (_, at) => FIRST_SEED + at))(
-  'a guest that sends anything gets and changes only what it may, with seed %i',
+  'a guest that sends arbitrary messages can read and change only permitted data, with seed %i',
   async (seed) => {
     const { problems, received, keys } = await fuzzSeed(seed);
     expect(problems).toEqual([]);
@@ -168,7 +168,7 @@ it.each([
   ['guest-watch-unfiltered', 'leak'],
   ['guest-runs-any-action', 'change'],
   ['guest-names-sender', 'channel'],
-])('the arbitrary texts reveal the mutant %s', async (name, kind) => {
+])('fuzzed guest messages reveal the mutant %s', async (name, kind) => {
   const mutant = GUEST_MUTANTS.find((each) => each.name === name);
   assert(mutant);
   onTestFinished(mutant.patchTabs());

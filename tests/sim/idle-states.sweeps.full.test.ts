@@ -14,7 +14,7 @@ const rest = (raft: Raft): Record<string, unknown> & RaftImage['log'] => {
   return { ...image, ...counts, ...log };
 };
 
-it('uneventful ticks change nothing in any state that a cluster can reach', async () => {
+it('idle ticks change nothing in any reachable cluster state', async () => {
   const seen = { leader: 0, follower: 0 };
   for (const seed of [11, 12, 13, 14, 15, 16]) {
     const options = { seed, mutant: null, narrate: null, traces: null };

@@ -20,11 +20,11 @@ beforeAll(() => {
 });
 
 test.each(Array.from({ length: last - first + 1 }, (_, at) => first + at))(
-  'the stage claims only what is true, with PAGE_SEEDS=%i',
+  'the stage shows only true statements, with PAGE_SEEDS=%i',
   (seed) => Lab.run(seed, (lab) => new User(lab, done).play()),
 );
 
-test.runIf(wanted === undefined)('the seeds take each kind of step', () => {
+test.runIf(wanted === undefined)('the seeds cover every kind of step', () => {
   expect([...done.keys()].sort().join(' ')).toBe(
     'clear-all-rules close crash cut isolate lesson open pause reload reload-all restart test write',
   );
@@ -49,24 +49,26 @@ test.each<[string, (api: Tabraft) => Promise<unknown>, string | null | undefined
   ['a swap', ({ raft }) => raft.cas('x', '1', 'new'), 'new'],
   ['a swap that has failed', ({ raft }) => raft.cas('x', '7', 'new'), '1'],
   ['an ephemeral put', ({ cluster }) => cluster.put('x', 'new', { ephemeral: true }), undefined],
-])('a follower that reloads alone shows what its disk proves after %s', (_, write, value) =>
-  Lab.run(1, async (lab) => {
-    const [a, b, c] = await openThree(lab);
-    await c.use(({ api }) => write(api));
-    await lab.time.sleep(1000);
-    lab.close(a);
-    lab.close(b);
-    await c.loadAgain();
-    await lab.time.sleep(500);
-    const claims = claimsOf(c);
-    expect(claims.members.map(({ knowledge }) => knowledge)).toEqual(['last-seen', 'last-seen', 'seen']);
-    expect(claims.members[2]?.copy?.value).toBe(value);
-    expect(claims.members[2]?.live?.detail.restored?.entries).toBe(c.truth?.lastIndex);
-    expect(claims.write).toMatchObject({ commit: 'committed', stored: ['A', 'B', 'C'] });
-  }),
+])(
+  'a follower that reloads without its peers shows the state known from its disk after %s',
+  (_, write, value) =>
+    Lab.run(1, async (lab) => {
+      const [a, b, c] = await openThree(lab);
+      await c.use(({ api }) => write(api));
+      await lab.time.sleep(1000);
+      lab.close(a);
+      lab.close(b);
+      await c.loadAgain();
+      await lab.time.sleep(500);
+      const claims = claimsOf(c);
+      expect(claims.members.map(({ knowledge }) => knowledge)).toEqual(['last-seen', 'last-seen', 'seen']);
+      expect(claims.members[2]?.copy?.value).toBe(value);
+      expect(claims.members[2]?.live?.detail.restored?.entries).toBe(c.truth?.lastIndex);
+      expect(claims.write).toMatchObject({ commit: 'committed', stored: ['A', 'B', 'C'] });
+    }),
 );
 
-test('the client of a crashed tab goes to a running member, and window.tabraft does not', () =>
+test('in a crashed tab, the lab’s client uses a running member, while window.tabraft calls fail', () =>
   Lab.run(1, async (lab) => {
     const [, , c] = await openThree(lab);
     await c.press({ kind: 'crash' });

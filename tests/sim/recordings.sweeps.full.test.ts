@@ -103,7 +103,7 @@ function expectSameEffects({ files }: Recorded): void {
   }
 }
 
-describe('what simulated nodes record', () => {
+describe('traces and recordings of simulated nodes', () => {
   it('the traces of healthy nodes break no invariant', async () => {
     for (const { files } of await healthyRuns()) expect(brokenIn(files)).toEqual([]);
   });
@@ -126,21 +126,21 @@ describe('what simulated nodes record', () => {
     expect(await firstBroken(mutant, from, 60)).toContain(invariant);
   });
 
-  it('a recording of Raft replays to the same effects', async () => {
+  it('replaying a Raft recording produces the same effects', async () => {
     for (const one of await healthyRuns()) expectSameEffects(one);
   });
 
-  it('a recording with batches replays to the same effects', async () => {
+  it('replaying a recording with batches produces the same effects', async () => {
     const one = await record({ seed: 12 });
     expect(one.files.some(({ text }) => text.includes('"more":'))).toBe(true);
     expectSameEffects(one);
   });
 
-  it('a recording of the registers replays to the same effects', async () => {
+  it('replaying a recording of the registers produces the same effects', async () => {
     for (const seed of [11, 12, 13]) expectSameEffects(await record({ seed, algorithm: 'abd' }));
   });
 
-  it('a recording of a node with a mutant replays to other effects', async () => {
+  it('replaying a mutant node’s recording produces different effects', async () => {
     const mutant = findMutant('forgets-vote');
     expect(mutant).not.toBeNull();
     const { files } = await record({ seed: 3, mutant });

@@ -7,13 +7,13 @@ import { sweep } from '../../src/sim/sweep.ts';
 
 const runSeed = (seed: number) => run({ seed, nodes: null, algorithm: 'tabs', mutant: null });
 
-it.each([1, 2])('whole tabs keep the guarantees of the library with seed %i', async (seed) => {
+it.each([1, 2])('simulated tabs satisfy the library’s guarantees with seed %i', async (seed) => {
   const { violation, acknowledged } = await runSeed(seed);
   expect(violation).toBeNull();
   expect(acknowledged).toBeGreaterThan(50);
 });
 
-it('whole tabs keep the guarantees of actions, and their seed repeats exactly', async () => {
+it('simulated tabs satisfy the guarantees of actions, and the run is deterministic', async () => {
   const first = await runSeed(7);
   expect(first.violation).toBeNull();
   expect(await runSeed(7)).toEqual(first);
@@ -29,7 +29,7 @@ it('whole tabs keep the guarantees of actions, and their seed repeats exactly', 
   expect(missing).toEqual([]);
 });
 
-it('a seed with actions notices a takeover that forgets the deleted receipts', async () => {
+it('an actions simulation detects a new executor that forgets which receipts were deleted', async () => {
   const mutant = findMutant('takeover-forgets-receipts');
   const { failure } = await sweep({
     profile: 'released',
@@ -45,13 +45,13 @@ it('a seed with actions notices a takeover that forgets the deleted receipts', a
 
 const playDays = (seed: number) => run({ seed, nodes: null, algorithm: 'days', mutant: null });
 
-it('a room keeps the promises of the guide for several days, and its seed repeats exactly', async () => {
+it('a room satisfies the guide’s guarantees for several days, and the run is deterministic', async () => {
   const first = await playDays(2);
   expect([first.violation, first.coverage.get('morning')]).toEqual([null, 2]);
   expect(await playDays(2)).toEqual(first);
 });
 
-it('guests keep to their rights while invitations come and go, and their seed repeats exactly', async () => {
+it('guests stay within their permissions as invitations change, and the run is deterministic', async () => {
   const play = () => run({ seed: 2, nodes: null, algorithm: 'guests', mutant: null });
   const first = await play();
   expect(first.violation).toBeNull();
@@ -61,7 +61,7 @@ it('guests keep to their rights while invitations come and go, and their seed re
   expect(await play()).toEqual(first);
 });
 
-it('calls are prompt after faults, and their seed repeats exactly', async () => {
+it('calls complete promptly after faults, and the run is deterministic', async () => {
   const play = () => run({ seed: 3, nodes: null, algorithm: 'waits', mutant: null });
   const first = await play();
   expect(first.violation).toBeNull();
@@ -69,7 +69,7 @@ it('calls are prompt after faults, and their seed repeats exactly', async () => 
   expect(await play()).toEqual(first);
 });
 
-it('the manual states the round trips that the simulator allows', () => {
+it('the round-trip counts in the manual match the simulator’s limits', () => {
   const manual = readFileSync(new URL('../../docs/library-reference.md', import.meta.url), 'utf8');
   const rows = [...manual.matchAll(/^\| \*\*(\w+)\*\*.* \| (\d+) \| (\d*) ?\|$/gm)];
   const column = (at: number): Record<string, number> =>

@@ -18,7 +18,7 @@ const GATE_SWEEP = {
 } as const;
 
 describe('the simulator', () => {
-  it('a seed gives the same run again, with and without a listener', async () => {
+  it('repeats the same run for the same seed, with or without a listener', async () => {
     for (const seed of [3, 4, 5]) {
       const options = seedOptionsOf(seed, { nodes: null, algorithm: null, profile: 'shipped', mutant: null });
       const lines: string[] = [];
@@ -30,7 +30,7 @@ describe('the simulator', () => {
     }
   });
 
-  it('another seed gives another run', async () => {
+  it('produces a different run for a different seed', async () => {
     const hashes = new Set<string>();
     for (const seed of [7, 8, 9])
       hashes.add((await run({ seed, nodes: null, algorithm: 'raft', mutant: null })).hash);
@@ -38,7 +38,7 @@ describe('the simulator', () => {
   });
 
   it.each([true, false])(
-    'a node whose restart by a fault is due stays down only if it has crashed for good: %s',
+    'skips a fault’s scheduled restart only if the node has crashed permanently: %s',
     async (isForGood) => {
       const faults = [{ kind: 'flicker', atMs: 2000, forMs: 20_000, pick: 0, strength: 1 }] as const;
       const world = createWorld({ seed: 1, nodes: 3, algorithm: 'raft', mutant: null, faults });

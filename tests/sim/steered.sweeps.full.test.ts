@@ -46,20 +46,23 @@ async function opened(link: string): Promise<SteeredTimeline> {
   return timeline;
 }
 
-describe('a seed that is steered', () => {
-  test.for([1, 2, 3])('seed %i has the trace hash of the command line, whatever its pace', async (seed) => {
-    const algorithm = (['raft', 'abd', 'coordination'] as const)[seed % 3] ?? 'raft';
-    const { hash, steps, virtualMs } = await run({ seed, nodes: null, algorithm, mutant: null });
-    const timeline = new SteeredTimeline({ kind: 'seed', seed, nodes: null, algorithm, mutant: null }, [], {
-      onSlice: nextTask,
-    });
-    while (timeline.run.position[1] < 20_000 && !timeline.run.isOver)
-      await timeline.advance({ ms: 20_000, until: 'message' });
-    await timeline.seek({ events: steps, ms: virtualMs });
-    expect(timeline.script).toMatchObject({ hash, at: [steps, virtualMs] });
-  });
+describe('an interactively controlled simulation', () => {
+  test.for([1, 2, 3])(
+    'of seed %i has the same trace hash as on the command line, at any pace',
+    async (seed) => {
+      const algorithm = (['raft', 'abd', 'coordination'] as const)[seed % 3] ?? 'raft';
+      const { hash, steps, virtualMs } = await run({ seed, nodes: null, algorithm, mutant: null });
+      const timeline = new SteeredTimeline({ kind: 'seed', seed, nodes: null, algorithm, mutant: null }, [], {
+        onSlice: nextTask,
+      });
+      while (timeline.run.position[1] < 20_000 && !timeline.run.isOver)
+        await timeline.advance({ ms: 20_000, until: 'message' });
+      await timeline.seek({ events: steps, ms: virtualMs });
+      expect(timeline.script).toMatchObject({ hash, at: [steps, virtualMs] });
+    },
+  );
 
-  test('a mutant stops at the violation that the command line finds, and its link leads there', async () => {
+  test('stops at the same mutant violation as the command line, and its link opens that point', async () => {
     const setup = {
       kind: 'seed',
       seed: 1,
@@ -79,8 +82,8 @@ describe('a seed that is steered', () => {
   });
 });
 
-describe('the invariants forget old entries', () => {
-  test.for([4, 5])('without changing seed %i, or inventing a violation', async (seed) => {
+describe('the invariant checker discards old entries', () => {
+  test.for([4, 5])('without changing the run of seed %i or reporting a false violation', async (seed) => {
     const setup = { kind: 'seed', seed, nodes: null, algorithm: 'raft', mutant: null } as const;
     const { hash, steps, virtualMs } = await run(setup);
     const timeline = new SteeredTimeline(setup);
@@ -94,7 +97,7 @@ describe('the invariants forget old entries', () => {
     expect(stateOf(timeline)).toMatchObject({ hash, violation: null });
   });
 
-  test('in a long free run, and a node that was down all the time still catches up', async () => {
+  test('during long free play, and a node that was down throughout still catches up', async () => {
     const timeline = new SteeredTimeline({ ...FREE, load: 'raft' });
     const { world } = timeline.run;
     timeline.run.traceFromMs = Infinity;
@@ -151,7 +154,7 @@ const setup: fc.Arbitrary<Setup> = fc.oneof(
   }),
 );
 
-test('a rewind and a link give the state that was reached directly', async () => {
+test('rewinding or opening a link gives the same state as running to that point directly', async () => {
   const property = fc.asyncProperty(
     setup,
     fc.array(fc.tuple(pace, act), { minLength: 4, maxLength: 16 }),
@@ -179,7 +182,7 @@ test('a rewind and a link give the state that was reached directly', async () =>
   await fc.assert(property, { numRuns: 20, endOnFailure: true });
 });
 
-describe('acts', () => {
+describe('user actions', () => {
   async function elected() {
     const timeline = new SteeredTimeline(FREE);
     await timeline.advance({ ms: 6000 });
@@ -188,7 +191,7 @@ describe('acts', () => {
     return { timeline, follower, name: String.fromCharCode(65 + Number(follower.id.slice(-1))) };
   }
 
-  test('an act after a rewind replaces the acts that came later', async () => {
+  test('an action after a rewind replaces all later actions', async () => {
     const { timeline } = await elected();
     await timeline.perform(['crash', 'A']);
     await timeline.advance({ ms: 7000 });
@@ -217,7 +220,7 @@ describe('acts', () => {
     expect(flights.has(delayed.id)).toBe(false);
   });
 
-  test('a timer that runs out starts a pre-vote at once', async () => {
+  test('an expired election timer starts a pre-vote immediately', async () => {
     const { timeline, follower, name: at } = await elected();
     await timeline.perform(['time-out', at]);
     expect(follower.raft.role).not.toBe('follower');
@@ -226,7 +229,7 @@ describe('acts', () => {
     );
   });
 
-  test('a paused node rejects a lock request without a violation, also if it resumes before its page knows', async () => {
+  test('a paused node may reject a lock request, even if it resumes before its page is notified', async () => {
     const timeline = new SteeredTimeline(LOCKS);
     const rejections = () => timeline.run.world.coordination?.coverage.get('error not-running') ?? 0;
     await timeline.advance({ ms: 3831 });
@@ -248,7 +251,7 @@ describe('acts', () => {
     { code: 'closed', wasPaused: true, violated: 'a lock request waits' },
     { code: 'overloaded', wasPaused: false, violated: undefined },
   ] as const)(
-    'a pause excuses no other rejection of a lock request: %o',
+    'the lock invariant’s exception for paused nodes covers no other rejection: %o',
     async ({ code, wasPaused, violated }) => {
       const timeline = new SteeredTimeline(LOCKS);
       const { world } = timeline.run;
@@ -288,13 +291,13 @@ describe('a link', () => {
   };
   const link = linkOf(script);
 
-  test('is short, and survives what chat programs do to it', () => {
+  test('is short, and still works after chat apps alter it', () => {
     expect(link.length).toBeLessThan(140);
     for (const changed of [link, `${link}).`, link.replace('=', '%3D').replaceAll('_', '%5F')])
       expect(scriptIn(changed)).toEqual(script);
   });
 
-  test('is called damaged if it is cut off or has another character', () => {
+  test('is reported as damaged if it is truncated or a character is changed', () => {
     for (let at = 4; at < link.length - 1; at += 1) {
       expect(scriptIn(link.slice(0, at))).toBe('damaged');
       expect(scriptIn(link.slice(0, at) + (link[at] === 'A' ? 'g' : 'A') + link.slice(at + 1))).toBe(
@@ -304,7 +307,7 @@ describe('a link', () => {
     expect(scriptIn(linkOf({ ...script, at: [350, 4500] }))).toBe('damaged');
   });
 
-  test('says if its run is too long, or if another release has written it', () => {
+  test('is flagged if its run is too long, or if another release created it', () => {
     expect(scriptIn(linkOf({ ...script, at: [900, MAX_RUN_MS + 1] }))).toBe('too-long');
     expect(scriptIn(link + 'A'.repeat(40_000))).toBe('too-long');
     expect(scriptIn(link.replace('#s=a', '#s=b'))).toBe('other-version');

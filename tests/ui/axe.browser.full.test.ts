@@ -432,7 +432,7 @@ describe.each([
   ['light', 1280],
   ['dark', 360],
 ] as const)('in the %s theme, %i pixels wide', (theme, width) => {
-  test.each(Object.keys(STATES))('nothing keeps anybody out: %s', async (name) => {
+  test.each(Object.keys(STATES))('there are no accessibility violations: %s', async (name) => {
     chooseTheme(theme);
     await page.viewport(width, 900);
     await open(name);
@@ -462,7 +462,7 @@ describe.each([
   });
 });
 
-test('the states show every component', async () => {
+test('the tested states cover every component', async () => {
   const sources = import.meta.glob<string>('../../src/lab/**/*.ts', {
     query: '?raw',
     import: 'default',

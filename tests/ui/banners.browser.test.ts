@@ -69,7 +69,7 @@ async function show(change: Partial<PageView>): Promise<void> {
 }
 
 test.each(Object.entries(STATES))(
-  'the banner for %s is one sentence, and a quarter of a phone',
+  'the banner for %s has one sentence, and fills at most a quarter of a phone screen',
   async (_, change) => {
     await show(change);
     expect(list.shadowRoot?.querySelector('p')?.textContent.trim()).toMatch(/^[^.]+\.$/);
@@ -77,7 +77,7 @@ test.each(Object.entries(STATES))(
   },
 );
 
-test('the rest of a banner unfolds, and stays open while the view changes', async () => {
+test('a banner’s details expand, and stay open while the view changes', async () => {
   await show(cutOff);
   const rest = page.getByText('Local reads still work');
   await expect.element(page.getByRole('button', { name: 'Open the missing tab' })).toBeVisible();
@@ -90,7 +90,7 @@ test('the rest of a banner unfolds, and stays open while the view changes', asyn
 const hide = page.getByRole('button', { name: 'Hide this banner' });
 
 test.each(['a refusal', 'a denial'])(
-  'the banner for %s stays closed until its state ends and returns',
+  'the banner for %s stays dismissed until its condition clears and occurs again',
   async (name) => {
     const state = STATES[name] ?? {};
     await show(state);
@@ -103,14 +103,14 @@ test.each(['a refusal', 'a denial'])(
   },
 );
 
-test('a closed banner returns when its state gets worse', async () => {
+test('a dismissed banner reappears when its condition gets worse', async () => {
   await show({ status: { ...status, room: 'low' } });
   await hide.click();
   await show({ status: { ...status, room: 'short' } });
   expect(list.hidden).toBe(false);
 });
 
-test('a banner with the remedy for a paused node cannot be closed', async () => {
+test('the banner that offers to resume a paused node cannot be dismissed', async () => {
   await show({ paused: true, status: noMember });
   expect(list.hidden).toBe(false);
   expect(hide.elements()).toEqual([]);

@@ -76,7 +76,7 @@ async function wait(): Promise<void> {
 }
 
 test(
-  'the keyboard solves every challenge on a phone, and no control is covered',
+  'every challenge can be solved by keyboard at phone size, and no control is covered',
   { timeout: 60_000 },
   async () => {
     app.here = 'challenges';
@@ -116,7 +116,7 @@ test(
   },
 );
 
-test('on a phone, Play begins with all its places in sight', async () => {
+test('on a phone, Play opens with all of its section buttons visible', async () => {
   await page.getByRole('button', { name: 'Play', exact: true }).click();
   await expect.element(page.getByRole('button', { name: 'New run' })).toBeVisible();
   await drawn();
@@ -124,7 +124,7 @@ test('on a phone, Play begins with all its places in sight', async () => {
     expectInSight(page.getByRole('button', { name, exact: true }).element());
 });
 
-test('a rule has a story, and goes off and on again without leaving its place', async () => {
+test('a rule links to its story, and its switch stays focused and visible when toggled', async () => {
   app.here = 'rules';
   const rule = 'A new leader commits an entry before serving reads';
   const stories: string[] = [];

@@ -26,7 +26,7 @@ afterEach(() => {
   localStorage.clear();
 });
 
-test.each(['start', 'data'])('Get shows all of a long value, in the place "%s"', async (place) => {
+test.each(['start', 'data'])('Get shows a long value in full, in the "%s" view', async (place) => {
   const value = '<b>word</b>'.repeat(40);
   const controller = new FakeController(readyView());
   controller.api.raft.get = () => Promise.resolve({ outcome: 'ok', value });
@@ -38,7 +38,7 @@ test.each(['start', 'data'])('Get shows all of a long value, in the place "%s"',
   expect(answer.element().scrollWidth).toBe(answer.element().clientWidth);
 });
 
-test('Put in free play writes with the algorithm of the switch', async () => {
+test('Put in free play writes with the selected algorithm', async () => {
   const controller = new SimulatedController('');
   await controller.perform({ do: 'start', setup: FIRST_SETUP });
   controller.player.speed = 1;

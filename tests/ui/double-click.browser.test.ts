@@ -7,18 +7,21 @@ import { button, openPageForEachTest, resize, show } from './stage-page.ts';
 openPageForEachTest();
 beforeAll(() => guardDoubleClicks(document.body));
 
-test.each([1280, 390])('Reload all tabs never takes the position of Heal all at %i px', async (width) => {
-  await resize(width, 800);
-  await show({ canReloadAll: true, rules: isolationOf('B') });
-  await expect.element(button('Reload all tabs')).toBeDisabled();
-  const heal = button('Heal all').element().getBoundingClientRect();
-  await show({ canReloadAll: true });
-  await expect.element(button('Reload all tabs')).toBeEnabled();
-  expect(button('Reload all tabs').element().getBoundingClientRect().top).toBeGreaterThan(heal.bottom);
-});
+test.each([1280, 390])(
+  'the "Reload all tabs" button never takes the position of "Heal all" at %i px',
+  async (width) => {
+    await resize(width, 800);
+    await show({ canReloadAll: true, rules: isolationOf('B') });
+    await expect.element(button('Reload all tabs')).toBeDisabled();
+    const heal = button('Heal all').element().getBoundingClientRect();
+    await show({ canReloadAll: true });
+    await expect.element(button('Reload all tabs')).toBeEnabled();
+    expect(button('Reload all tabs').element().getBoundingClientRect().top).toBeGreaterThan(heal.bottom);
+  },
+);
 
 test.each([1280, 390, 320])(
-  'Reload all tabs keeps its position while the stage is frozen at %i px',
+  'the "Reload all tabs" button keeps its position while the stage is frozen at %i px',
   async (width) => {
     const rectOf = (name: string): DOMRect => button(name).element().getBoundingClientRect();
     await resize(width, 800);
@@ -33,7 +36,7 @@ test.each([1280, 390, 320])(
 );
 
 test.each(['button', 'wa-button'])(
-  'a double click does not press the %s that replaces the first',
+  'a double click does not press a %s again if the first click changed its label',
   async (tag) => {
     const control = document.createElement(tag);
     control.textContent = 'First';

@@ -88,8 +88,8 @@ async function scrollTo(top: number): Promise<void> {
     .toBe(true);
 }
 
-describe('the picture in words', () => {
-  test('says what the picture shows, and leaves out what it leaves out', async () => {
+describe('the timeline’s event log', () => {
+  test('lists the same events as the diagram, with the same filters', async () => {
     tell(12);
     await expect.element(options()).toHaveLength(12);
     for (const [at, event] of TRACE.slice(0, 12).entries())
@@ -121,7 +121,7 @@ describe('the picture in words', () => {
     expect(added).toBeLessThan(100);
   });
 
-  test('keeps 20,000 of them, with a few dozen in the page, and follows the newest', async () => {
+  test('keeps 20,000 events, renders a few dozen, and scrolls to the newest', async () => {
     tell(KEPT);
     await expect.poll(() => isSeen(TRACE[KEPT - 1])).toBe(true);
     expect(options().elements().length).toBeLessThan(80);
@@ -131,7 +131,7 @@ describe('the picture in words', () => {
     expect(options().elements().length).toBeLessThan(80);
   });
 
-  test('waits where nobody sees it, and then has it all', async () => {
+  test('renders no rows while hidden, and catches up when shown', async () => {
     tell(50);
     await expect.poll(() => isSeen(TRACE[49])).toBe(true);
     // Within its timeline, which is renewed by itself.
@@ -146,7 +146,7 @@ describe('the picture in words', () => {
     await expect.poll(() => isSeen(TRACE[199])).toBe(true);
   });
 
-  test('while the oldest give way to the newest, nothing is laid out anew', async () => {
+  test('causes no layout shift while new events evict the oldest', async () => {
     tell(KEPT);
     await expect.poll(() => isSeen(TRACE[KEPT - 1])).toBe(true);
     tell(KEPT + 4);
@@ -161,7 +161,7 @@ describe('the picture in words', () => {
     expect(shifts).toEqual([]);
   });
 
-  test('rows stand below each other, however wide they are', async () => {
+  test('stacks its rows vertically, however wide they are', async () => {
     tell(200);
     await expect.poll(() => isSeen(TRACE[199])).toBe(true);
     for (const width of [390, 1280, 500]) {
@@ -176,7 +176,7 @@ describe('the picture in words', () => {
     }
   });
 
-  test('stays where the reader has scrolled to, with what is read, while the oldest give way to the newest', async () => {
+  test('keeps the rows that the user scrolled to in view while new events evict the oldest', async () => {
     tell(KEPT);
     await expect.poll(() => isSeen(TRACE[KEPT - 1])).toBe(true);
     scroller().focus();
@@ -198,7 +198,7 @@ describe('the picture in words', () => {
     await expect.element(button('Follow new events, on')).toBeVisible();
   });
 
-  test('what is left out while it is held does not carry the reader off', async () => {
+  test('keeps the user’s reading position when a filter hides events', async () => {
     tell(KEPT);
     await expect.poll(() => isSeen(TRACE[KEPT - 1])).toBe(true);
     await scrollTo(100_000);
@@ -209,7 +209,7 @@ describe('the picture in words', () => {
     await expect.poll(() => isSeen(read)).toBe(true);
   });
 
-  test('a row that is clicked is chosen in the picture', async () => {
+  test('selects an event in the diagram when its row is clicked', async () => {
     tell(20);
     await expect.element(options()).toHaveLength(20);
     await options().nth(14).click();
@@ -218,7 +218,7 @@ describe('the picture in words', () => {
     await expect.element(page.getByRole('application')).toHaveAccessibleDescription(saying(TRACE[14]));
   });
 
-  test('it is walked by keyboard, as one stop of the Tab key, and Enter chooses', async () => {
+  test('is a single Tab stop with keyboard navigation, and Enter selects a row', async () => {
     tell(KEPT);
     await expect.poll(() => isSeen(TRACE[KEPT - 1])).toBe(true);
     scroller().focus();
@@ -234,7 +234,7 @@ describe('the picture in words', () => {
     await expect.poll(() => isSeen(TRACE[KEPT - 1])).toBe(true);
   });
 
-  test('scrolls to an event that is chosen while the first rows are measured', async () => {
+  test('scrolls to an event that is selected while the first rows are being measured', async () => {
     const shown = { groups: log().groups, events: TRACE.slice(0, 500), cursor: TRACE[499]?.time };
     app.remove();
     for (const frames of [0, 1, 2, 4]) {
@@ -251,7 +251,7 @@ describe('the picture in words', () => {
     }
   });
 
-  test('what is chosen in the picture is marked in the text, with what came before and what may follow', async () => {
+  test('highlights the event selected in the diagram, and marks causally related events', async () => {
     tell(KEPT);
     await expect.poll(() => isSeen(TRACE[KEPT - 1])).toBe(true);
     await page.getByRole('application').click({ position: { x: 4, y: 120 } });

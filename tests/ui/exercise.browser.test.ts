@@ -30,7 +30,7 @@ afterEach(() => {
   localStorage.clear();
 });
 
-test('tabs name their wrong rules, test those first, and never call them consistent', async () => {
+test('tabs list their incorrect rules, test those first, and never report them as consistent', async () => {
   const names = await passTest({ written: 3, wrong: ['mayCommit', 'electorates'], scenarios: ['figure-8'] });
   expect(names).toEqual(['figure-8', 'nemesis']);
   await expect.element(page.getByText('mayCommit and electorates are wrong.')).toBeVisible();
@@ -39,7 +39,7 @@ test('tabs name their wrong rules, test those first, and never call them consist
     .toHaveTextContent('Inconclusive. This run did not expose the mistake in mayCommit and electorates.');
 });
 
-test('tabs with correct rules say so, and can pass their test', async () => {
+test('tabs report that their rules are correct, and can pass their test', async () => {
   expect(await passTest({ written: 3, wrong: [], scenarios: [] })).toEqual(['nemesis']);
   await expect.element(page.getByText('All 3 of your rules pass their checks.')).toBeVisible();
   await expect.element(page.getByRole('status', { name: 'Verdict' })).toHaveTextContent('Consistent.');

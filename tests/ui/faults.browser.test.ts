@@ -23,7 +23,7 @@ afterEach(() => {
   sessionStorage.clear();
 });
 
-test('a picture sets its fault, and Heal ends it and keeps the focus in the panel', async () => {
+test('a preset button injects its fault, and Heal clears it and keeps the focus in the panel', async () => {
   await button('Isolate one isolate').click();
   await expect.element(heading('One active fault')).toBeVisible();
   await expect.element(button('Isolate one isolate')).toHaveAttribute('aria-pressed', 'true');

@@ -42,7 +42,7 @@ test.each([1280, 390])('a long key leaves room for its value at %i px', async (w
   }
 });
 
-test('the remark about a commit offer fits on a phone, and does not apply to ABD', async () => {
+test('the note about commit offers fits on a phone, and is not shown for ABD', async () => {
   await resize(390, 800);
   await show(withReport(withLog(clusterOf(4), 3, { commitIndex: 8 }), 3, { at: 0 }));
   expect(textsOf('.remark')).toEqual(['Not in the paper: D commits first, on a commit offer.']);
@@ -51,7 +51,7 @@ test('the remark about a commit offer fits on a phone, and does not apply to ABD
   await expect.poll(() => textsOf('.remark')).toEqual([]);
 });
 
-test('closed learners leave the stage, but closed voters and crashed learners stay', async () => {
+test('the stage drops closed learners, but keeps closed voters and crashed learners', async () => {
   const shown = (): string[] => textsOf('.say, .face, .note');
   const ofThree = shown();
   const closed = withStates(clusterOf(7, 3), { D: 'gone', E: 'gone', F: 'gone', G: 'asleep' });

@@ -79,7 +79,7 @@ function presented(count: number): Reports {
   };
 }
 
-test.each([3, 4, 5, 9])('no label overlaps or is clipped in Present with %i members', async (count) => {
+test.each([3, 4, 5, 9])('no label overlaps or is clipped in Present mode with %i members', async (count) => {
   const cluster = presented(count);
   const campaign = { isPreVote: false, granted: ['B'] };
   const states: Record<string, Partial<PageView>> = {

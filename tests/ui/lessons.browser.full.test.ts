@@ -56,8 +56,8 @@ async function readOn(): Promise<string[]> {
   }
 }
 
-describe('the list', () => {
-  test('has every lesson, with what it shows and where to read on', async () => {
+describe('the lesson list', () => {
+  test('shows every lesson with a summary and further reading', async () => {
     for (const { title, about, source, minutes } of LESSONS) {
       await expect
         .element(page.getByRole('region', { name: 'Lessons' }).getByText(title, { exact: true }))
@@ -69,7 +69,7 @@ describe('the list', () => {
     expect(acts()).toEqual([{ do: 'begin', name: 'figure-8' }]);
   });
 
-  test('says why none can begin, and offers what helps', async () => {
+  test('offers a fix when lessons cannot start', async () => {
     controller.changeStatus({ members: [member('A')] });
     // A popup blocker allows one tab for each click.
     const open = vi.spyOn(window, 'open').mockReturnValue(null);
@@ -88,33 +88,40 @@ describe('the list', () => {
 describe.each(FONTS)('in a %s font', (font) => {
   beforeEach(() => setFont(font));
 
-  test.each([1280, 390])('nothing moves when none can begin any more, at %i px', async (width) => {
-    await page.viewport(width, 900);
-    const begin = page.getByRole('button', { name: /(Begin|Simulate): The leader dies/ });
-    const heading = page.getByRole('heading', { name: 'Lessons' });
-    const top = (): number =>
-      Math.round(begin.element().getBoundingClientRect().top - heading.element().getBoundingClientRect().top);
-    await expect.element(begin).toBeEnabled();
-    const before = top();
-    const gone = ['A', 'B', 'C'].map((name) => ({ name, state: name === 'C' ? 'gone' : 'running' }) as const);
-    const hindrances: [RegExp, () => void][] = [
-      [
-        /The cluster has active faults/,
-        () => controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'A' }] }),
-      ],
-      [/C is offline\. Lessons need/, () => controller.change({ nodes: gone })],
-      [/Lessons need three tabs/, () => controller.changeStatus({ members: [member('A')] })],
-    ];
-    for (const [text, hinder] of hindrances) {
-      hinder();
-      await expect.element(page.getByText(text)).toBeVisible();
-      expect(top()).toBe(before);
-    }
-  });
+  test.each([1280, 390])(
+    'the layout does not shift when lessons become unavailable, at %i px',
+    async (width) => {
+      await page.viewport(width, 900);
+      const begin = page.getByRole('button', { name: /(Begin|Simulate): The leader dies/ });
+      const heading = page.getByRole('heading', { name: 'Lessons' });
+      const top = (): number =>
+        Math.round(
+          begin.element().getBoundingClientRect().top - heading.element().getBoundingClientRect().top,
+        );
+      await expect.element(begin).toBeEnabled();
+      const before = top();
+      const gone = ['A', 'B', 'C'].map(
+        (name) => ({ name, state: name === 'C' ? 'gone' : 'running' }) as const,
+      );
+      const hindrances: [RegExp, () => void][] = [
+        [
+          /The cluster has active faults/,
+          () => controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'A' }] }),
+        ],
+        [/C is offline\. Lessons need/, () => controller.change({ nodes: gone })],
+        [/Lessons need three tabs/, () => controller.changeStatus({ members: [member('A')] })],
+      ];
+      for (const [text, hinder] of hindrances) {
+        hinder();
+        await expect.element(page.getByText(text)).toBeVisible();
+        expect(top()).toBe(before);
+      }
+    },
+  );
 });
 
-describe('a lesson under way', () => {
-  test('says one sentence at a time, goes back, and can be left', async () => {
+describe('a running lesson', () => {
+  test('shows one sentence at a time, and lets the user go back or exit', async () => {
     show({ kind: 'ready', button: 'Split the network' });
     await expect.element(page.getByText('Step 1 of 3')).toBeVisible();
     await expect.element(button('Back')).toBeDisabled();
@@ -136,7 +143,7 @@ describe('a lesson under way', () => {
     expect(acts()).toEqual([{ do: 'go-on' }, { do: 'leave' }]);
   });
 
-  test('goes on by itself to what was seen, and plays it slowly', async () => {
+  test('advances automatically to a step’s result, and replays it slowly', async () => {
     const steps = [{ tell: 'The network is about to split.', seen: null, span: null }];
     controller.change({ lesson: lessonView({ kind: 'ready', button: 'Split' }, { steps }) });
     await button('Split').click();
@@ -158,7 +165,7 @@ describe('a lesson under way', () => {
     await expect.element(spoken()).toHaveTextContent('Done Lesson complete.');
   });
 
-  test('asks, and explains a wrong answer', async () => {
+  test('asks a question, and explains a wrong answer', async () => {
     show({ kind: 'asking', options: ['A', 'Both'], wrong: null });
     await readOn();
     await button('Both').click();
@@ -168,7 +175,7 @@ describe('a lesson under way', () => {
     await expect.element(page.getByText('Both: Not quite. Two majorities')).toBeVisible();
   });
 
-  test('takes the focus along, from button to button', async () => {
+  test('moves the focus to the next button at each step', async () => {
     const steps = [{ tell: 'The network is about to split.', seen: null, span: null }];
     const tell = (now: LessonMoment) => controller.change({ lesson: lessonView(now, { steps }) });
     button('Begin: The leader dies').query()?.focus();
@@ -186,7 +193,7 @@ describe('a lesson under way', () => {
     await expect.poll(() => hasFocus('Repeat lesson')).toBe(true);
   });
 
-  test('by keyboard alone, sentence by sentence', async () => {
+  test('can be stepped through by keyboard alone', async () => {
     show({ kind: 'asking', options: ['One', 'Two'], wrong: null });
     await button('Next').click();
     for (let sentence = 0; sentence < 4; sentence += 1) {
@@ -199,7 +206,7 @@ describe('a lesson under way', () => {
   test.each([
     [1280, 900],
     [390, 844],
-  ])('its buttons stay where they are, and in sight, at %i px', async (width, height) => {
+  ])('keeps its buttons in place and visible at %i px', async (width, height) => {
     await page.viewport(width, height);
     show({ kind: 'ready', button: 'Split the network' });
     const top = (): number => Math.round(button('Back').element().getBoundingClientRect().top);
@@ -215,7 +222,7 @@ describe('a lesson under way', () => {
     await expect.element(app.shadowRoot?.querySelector('tabraft-cluster') ?? null).toBeInViewport(WHOLE);
   });
 
-  test('on a projector at 200 %, the members are in sight beside what is told', async () => {
+  test('keeps the members and the Next button visible on a projector at 200 % zoom', async () => {
     await page.viewport(960, 470);
     const nodes = ['A', 'B', 'C'].map((name) => liveNode(name));
     controller.change({ live: { ...readyView().live, nodes }, lesson: lessonView() });
@@ -224,7 +231,7 @@ describe('a lesson under way', () => {
       await expect.element(page.getByRole('button', { name: new RegExp(`^${name}:`) })).toBeInViewport(WHOLE);
   });
 
-  test('leaves the focus where the reader has taken it', async () => {
+  test('does not take the focus back after the user moves it', async () => {
     show({ kind: 'ready', button: 'First' });
     await readOn();
     await button('First').click();
@@ -245,7 +252,7 @@ describe('a lesson under way', () => {
     await expect.poll(() => hasFocus('Begin: One value, three copies')).toBe(true);
   });
 
-  test('that was answered is marked as seen, in this browser', async () => {
+  test('is marked as seen in this browser once its question is answered', async () => {
     controller.change({ lesson: lessonView({ kind: 'busy', text: '' }, { isAnswered: true }) });
     await expect.element(page.getByText(/1 of 7 completed/)).toBeVisible();
     app.remove();

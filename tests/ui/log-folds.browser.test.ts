@@ -6,7 +6,7 @@ import { liveNode, readyView } from './fake-controller.ts';
 
 const cell = (name: string) => page.getByRole('gridcell', { name });
 
-test('a run of the cluster’s own entries is one cell, which the keyboard reaches and unfolds', async () => {
+test('consecutive internal entries collapse into one cell, which can be focused and expanded by keyboard', async () => {
   await page.viewport(390, 900);
   const node = liveNode('A');
   const log = {

@@ -56,7 +56,7 @@ describe('a simulated message', () => {
     return () => clearInterval(refresh);
   });
 
-  test('is chosen by a click, which pauses the run, and says why it was granted once it has arrived', async () => {
+  test('pauses the run when clicked, and explains after delivery why the vote was granted', async () => {
     const ring = button(/^A:/).element().parentElement ?? app;
     await expect.poll(() => ring.querySelectorAll('.token').length).toBe(2);
     // The request to C is the left one. It has just left the card of A, which covers its upper half.
@@ -95,7 +95,7 @@ describe('a simulated message', () => {
   });
 });
 
-test('a real message shows its fields, and its buttons set a rule for the next ones', async () => {
+test('a real message shows its fields, and its buttons set a fault rule for later messages', async () => {
   await page.viewport(1280, 800);
   const cluster = clusterOf(3);
   // One is in flight whenever the diagram stops.

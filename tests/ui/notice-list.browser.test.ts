@@ -41,8 +41,8 @@ const isSeen = (id: number): boolean => {
   return box !== undefined && box.top >= frame.top - 1 && box.bottom <= frame.bottom + 1;
 };
 
-describe('what happened here', () => {
-  test('ends with the newest, which is in sight', async () => {
+describe('the notice list', () => {
+  test('shows the newest notice last, scrolled into view', async () => {
     const rows = region().getByRole('listitem');
     await expect.element(rows.last()).toHaveTextContent(`number ${KEPT - 1}`);
     expect(rows.elements()).toHaveLength(KEPT);
@@ -54,7 +54,7 @@ describe('what happened here', () => {
     expect(isSeen(KEPT + 8)).toBe(true);
   });
 
-  test('is laid out anew by nothing that comes', async () => {
+  test('causes no layout shift when notices arrive', async () => {
     const shifts = await shiftsWhile(async () => {
       for (let until = KEPT + 1; until < KEPT + 10; until += 1) {
         await tell(until);
@@ -65,7 +65,7 @@ describe('what happened here', () => {
     expect(shifts).toEqual([]);
   });
 
-  test('is counted as laid out anew where it is', async () => {
+  test('registers a layout shift when it is moved on purpose', async () => {
     const shifts = await shiftsWhile(async () => {
       list.style.marginBlockStart = '60px';
       await untilPainted();
@@ -73,7 +73,7 @@ describe('what happened here', () => {
     expect(shifts).not.toEqual([]);
   });
 
-  test('shows the newest, however wide it becomes', async () => {
+  test('keeps the newest notice visible when its width changes', async () => {
     for (const width of [1280, 360, 700]) {
       await page.viewport(width, 900);
       await expect.poll(() => isSeen(KEPT - 1)).toBe(true);
@@ -82,7 +82,7 @@ describe('what happened here', () => {
     }
   });
 
-  test('shows the newest if it becomes narrower in the frame of a new notice', async () => {
+  test('keeps the newest notice visible if it narrows in the same frame as a notice arrives', async () => {
     await untilPainted();
     // Between two frames, so that the scroll event comes before the new size is reported.
     await new Promise((resolve) => setTimeout(resolve));
@@ -92,7 +92,7 @@ describe('what happened here', () => {
     expect(isSeen(KEPT)).toBe(true);
   });
 
-  test('stays where the reader has scrolled to, by keyboard, and follows again from the end', async () => {
+  test('keeps its position after keyboard scrolling, and resumes auto-scrolling at the end', async () => {
     scroller().focus();
     await userEvent.keyboard('{PageUp}{PageUp}');
     await expect.poll(() => isSeen(KEPT - 1)).toBe(false);

@@ -45,8 +45,8 @@ async function enter(text: string, entered: Entered): Promise<void> {
   await button('Connect').click();
 }
 
-describe('the dialog that connects without a server', () => {
-  test('shows a link with the code, and takes the answer', async () => {
+describe('the dialog for pairing without a server', () => {
+  test('shows a link with the pairing code, and accepts the answer code', async () => {
     const { code } = createCode('OFFER');
     controller.shownCode = code;
     await open();
@@ -57,7 +57,7 @@ describe('the dialog that connects without a server', () => {
     expect(controller.calls.at(-1)).toEqual({ name: 'pairing.enter', args: ['answer'] });
   });
 
-  test('answers a code with another one, until the first device has taken it', async () => {
+  test('shows an answer code for an entered code, until the first device connects', async () => {
     const { code, end } = createCode('0123456789');
     await open();
     await enter('offer', { kind: 'answer', code });
@@ -97,7 +97,7 @@ describe('the dialog that connects without a server', () => {
     await expect.element(button('Join that cluster')).toBeVisible();
   });
 
-  test('shows a new code once the first one has ended', async () => {
+  test('offers a new code once the first one has expired', async () => {
     const { code, end } = createCode('FIRST');
     controller.shownCode = code;
     await open();

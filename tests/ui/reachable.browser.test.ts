@@ -23,13 +23,13 @@ test.each([
   expect(unreachableControls()).toEqual([expect.stringMatching(reason)]);
 });
 
-test('a control that needs scrolling is reachable, but not in sight', () => {
+test('a control that needs scrolling is reachable, but not in the viewport', () => {
   show(`<div style="height: 50px; overflow: auto">${BELOW}</div>${BELOW}`);
   expect(unreachableControls()).toEqual([]);
   for (const button of root.querySelectorAll('button')) expect(() => expectInSight(button)).toThrow();
 });
 
-test('a modal dialog limits the search to itself', () => {
+test('only the controls inside an open modal dialog are checked', () => {
   show(`<button>Behind</button><dialog><button>Go</button>${COVER}</dialog>`);
   root.querySelector('dialog')?.showModal();
   expect(unreachableControls()).toEqual([expect.stringMatching(/^button "Go"/)]);

@@ -21,7 +21,7 @@ function replaceTexts(root: Element, replace: Replace): void {
   nodes.forEach(replace);
 }
 
-test.each(REPLACEMENTS)('text follows its value after each text node was replaced by %s', (_, replace) => {
+test.each(REPLACEMENTS)('text still updates after each text node was replaced by %s', (_, replace) => {
   const root = document.createElement('div');
   const show = (value: unknown): string => {
     render(html`<p>${value} leads, says ${value}</p>`, root);
@@ -38,7 +38,7 @@ test.each(REPLACEMENTS)('text follows its value after each text node was replace
     expect(show(guard([1], () => 'Eve'))).toBe('Eve leads, says Eve');
 });
 
-test('a text whose node was removed comes back with its next value', () => {
+test('text whose DOM node was removed reappears when its value changes', () => {
   const root = document.createElement('div');
   const show = (value: string): unknown => render(html`<p>${value}</p>`, root);
   show('Ada');

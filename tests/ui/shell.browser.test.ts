@@ -28,7 +28,7 @@ function focused(root: DocumentOrShadowRoot = document): Element | null {
 }
 
 test.each(['start', 'lessons', 'data', 'faults', 'join'])(
-  'the first Tab stop skips to the first control of the place %s',
+  'the skip link is the first Tab stop, and leads to the first control of the %s view',
   async (here) => {
     await page.viewport(1280, 800);
     const app = await open(here);
@@ -58,7 +58,7 @@ test.each(['Present', 'Start over'])('the focus returns to the menu button after
   await expect.poll(() => focused()?.ariaLabel).toBe('Menu');
 });
 
-test('a place without controls gets the focus itself', async () => {
+test('the skip link focuses the view itself if the view has no controls', async () => {
   const app = await open('curves');
   app.shadowRoot?.querySelector<HTMLElement>('.skip')?.focus();
   await userEvent.keyboard('{Enter}');

@@ -5,7 +5,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-it('a tab that is closed is not taken for one that sleeps, though browsers hide it last', () => {
+it('a closing tab is not mistaken for a sleeping one, although visibilitychange fires after pagehide', () => {
   const told: string[] = [];
   const sight = new PageVisibility(() => told.push(sight.now));
   dispatchEvent(new Event('pagehide'));

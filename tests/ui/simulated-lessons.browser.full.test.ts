@@ -48,7 +48,7 @@ describe.each([
   [1280, 800],
 ])('at %i by %i px', (width, height) => {
   test.for(LESSONS)(
-    '$title runs to its end by keyboard, with all that it names in sight',
+    '$title can be completed by keyboard, and everything that it mentions is visible',
     async ({ name }) => {
       await page.viewport(width, height);
       const controller = new SimulatedController('');

@@ -115,9 +115,9 @@ describe.each([
   [1280, 720, 'lessons'],
   [1280, 720, 'logs'],
   [1920, 1080, 'lessons'],
-])('at %i by %i px, beside the %s', (width, height, place) => {
+])('at %i by %i px, next to the %s view', (width, height, place) => {
   test.each(['off', 'on'])(
-    'nothing overlaps, is clipped or leaves the stage, with Details %s',
+    'nothing overlaps, is clipped or overflows the stage, with Details %s',
     async (details) => {
       await goTo(place);
       await resize(width, height);
@@ -146,7 +146,7 @@ describe.each(FONTS)('in a %s font', (font) => {
     const boxes = (): string[] =>
       all('.card, .seat, .ring, .logs').map((part) => JSON.stringify(part.getBoundingClientRect()));
 
-    test('nothing moves while members take the empty places', async () => {
+    test('the layout does not shift while members fill the empty slots', async () => {
       await resize(width, height);
       await show(clusterOf(1));
       const before = boxes();
@@ -156,7 +156,7 @@ describe.each(FONTS)('in a %s font', (font) => {
       }
     });
 
-    test('nothing moves when a fault begins or ends', async () => {
+    test('the layout does not shift when a fault starts or ends', async () => {
       // The first fault takes the tour to its next step, which is meant to be seen.
       await show({ rules: isolationOf('C') });
       await show({});

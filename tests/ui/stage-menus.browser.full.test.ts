@@ -53,7 +53,7 @@ async function actionsOf(opener: Locator, name: string): Promise<Action[]> {
   return asked.splice(0);
 }
 
-describe('the menu of a member', () => {
+describe('a member’s menu', () => {
   test('has three choices, and the rest under More', async () => {
     await card('B').click();
     await expect.element(menu()).toHaveAccessibleName('Actions for B');
@@ -62,7 +62,7 @@ describe('the menu of a member', () => {
     expect(textsOf('.more button')).toEqual(['Make leader', 'Force election', 'Restart', 'Wipe', 'Remove']);
   });
 
-  test('asks for each action on that member', async () => {
+  test('dispatches each action for that member', async () => {
     const kinds = {
       Crash: 'crash',
       Isolate: 'isolate',
@@ -77,7 +77,7 @@ describe('the menu of a member', () => {
       expect(await actionsOf(card('B'), name)).toEqual([{ kind, name: 'B' }]);
   });
 
-  test('offers what fits the state of the member', async () => {
+  test('offers the actions that apply to the member’s state', async () => {
     await show({ ...withStates(clusterOf(4, 3), { B: 'stopped', C: 'paused' }), rules: isolationOf('A') });
     expect(await actionsOf(card('A'), 'Heal')).toEqual([{ kind: 'heal', name: 'A' }]);
     expect(await actionsOf(card('B'), 'Restart')).toEqual([{ kind: 'restart', name: 'B' }]);
@@ -85,7 +85,7 @@ describe('the menu of a member', () => {
     expect(await actionsOf(card('D'), 'Make voter')).toEqual([{ kind: 'promote', name: 'D' }]);
   });
 
-  test('disables what cannot be done', async () => {
+  test('disables unavailable actions', async () => {
     const disabledAt = async (name: string): Promise<string[]> => {
       await press(card(name));
       await press(offer('More'));
@@ -106,7 +106,7 @@ describe('the menu of a member', () => {
   });
 });
 
-describe('the menu of a link', () => {
+describe('a link’s menu', () => {
   test('has three choices, and the rest under More', async () => {
     await link('A', 'B').click();
     await expect.element(menu()).toHaveAccessibleName('Actions for the link between A and B');
@@ -132,7 +132,7 @@ describe('the menu of a link', () => {
     }
   });
 
-  test('Lossy has the effects of the preset, and the next fault replaces them all', async () => {
+  test('applies the preset’s rules for Lossy, and replaces them all with the next fault', async () => {
     const actions = await actionsOf(link('B', 'C'), 'Lossy');
     const rules = actions.flatMap((action) => (action.kind === 'set-rule' ? action.rule : []));
     expect(rules.map(({ from, kind, probability }) => [from, kind, probability])).toEqual(
@@ -152,7 +152,7 @@ describe('the menu of a link', () => {
     );
   });
 
-  test('is reached by keyboard in a large ring, whose handles follow the chosen member', async () => {
+  test('is reachable by keyboard in a large cluster, where only the selected member’s links have buttons', async () => {
     await show(clusterOf(9));
     await expect.element(link('A', 'I')).toBeVisible();
     expect(link('B', 'I').query()).toBeNull();
@@ -168,7 +168,7 @@ describe.each([
   ['a member', () => card('B'), [{ kind: 'crash', name: 'B' }]],
   ['a link', () => link('A', 'B'), setting(onLink('A', 'B', { kind: 'drop' }))],
 ])('the menu of %s', (_, opener, firstActions) => {
-  test('follows its object in the order of Tab, and returns the focus after an action', async () => {
+  test('follows its trigger in the Tab order, and restores the focus after an action', async () => {
     opener().element().focus();
     await userEvent.keyboard('{Enter}');
     await expect.element(opener()).toHaveAttribute('aria-expanded', 'true');
@@ -190,7 +190,7 @@ describe.each([
     expect(asked).toEqual([]);
   });
 
-  test('closes at a press beside it or on its object, and makes way for another menu', async () => {
+  test('closes on an outside click, on a click on its trigger, or when another menu opens', async () => {
     for (const target of [page.getByText('A is the leader.', { exact: true }), opener()]) {
       await opener().click();
       expect(all('.menu')).toHaveLength(1);
@@ -220,7 +220,7 @@ describe.each(FONTS)('in a %s font', (font) => {
     [390, 844],
     [1280, 800],
     [1920, 1080],
-  ])('each menu stands at its object, and is wholly in sight at %i by %i px', async (width, height) => {
+  ])('each menu opens next to its trigger, and is fully visible at %i by %i px', async (width, height) => {
     await resize(width, height);
     for (const count of [1, 3, 5, 9]) {
       await show(clusterOf(count));
@@ -239,7 +239,7 @@ describe.each(FONTS)('in a %s font', (font) => {
 });
 
 describe('a link', () => {
-  test('says its fault in words, and the direction if it has only one', async () => {
+  test('is labelled with its fault, and with the direction of a one-way fault', async () => {
     const told: [readonly FaultRule[], string, string][] = [
       [[], '', 'The link between A and B is healthy'],
       [onLink('A', 'B', { kind: 'drop' }), 'cut', 'The link between A and B is cut'],
@@ -267,12 +267,12 @@ describe('a link', () => {
     }
   });
 
-  test('says its fault also in a large ring, where it has no handle while it works', async () => {
+  test('shows its fault even in a large cluster, where it has no button while healthy', async () => {
     await show({ ...clusterOf(7), rules: onLink('C', 'F', { kind: 'drop' }) });
     expect(textsOf('[data-name="C,F"] .words')).toEqual(['cut']);
   });
 
-  test('that is not direct says its path, whichever end has told it', async () => {
+  test('shows its path if it is not direct, whichever end reported that', async () => {
     const cluster = clusterOf(3);
     const [a = '', , c = ''] = cluster.status.members.map(({ id }) => id);
     const paths = [{ [c]: 'turn' }, { [a]: 'server' }, {}] as const;
@@ -285,7 +285,7 @@ describe('a link', () => {
   });
 });
 
-describe('a broken thing', () => {
+describe('a fault in the stage', () => {
   const MENDERS = '.remedy button, .link + button, .top button';
   const cut = onLink('A', 'B', { kind: 'drop' });
 
@@ -299,19 +299,22 @@ describe('a broken thing', () => {
     ['Resume B', withStates(clusterOf(3), { B: 'paused' }), [{ kind: 'resume', name: 'B' }], () => card('B')],
     ['Heal B', { rules: isolationOf('B') }, [{ kind: 'heal', name: 'B' }], () => card('B')],
     ['Heal the link between A and B', { rules: cut }, clearing(cut), () => link('A', 'B')],
-  ])('offers "%s", which leaves the focus on its object', async (name, state, actions, object) => {
-    expect(all(MENDERS)).toEqual([]);
-    await show(state);
-    expect(all(MENDERS)).toEqual([button('Heal all').element(), button(name).element()]);
-    expect(distanceOf(button(name).element(), object().element())).toBeLessThan(120);
-    await button(name).click();
-    expect(asked).toEqual(actions);
-    await show({});
-    expect(all(MENDERS)).toEqual([]);
-    expect(hasFocus(object())).toBe(true);
-  });
+  ])(
+    'offers "%s", which moves the focus to the affected member or link',
+    async (name, state, actions, object) => {
+      expect(all(MENDERS)).toEqual([]);
+      await show(state);
+      expect(all(MENDERS)).toEqual([button('Heal all').element(), button(name).element()]);
+      expect(distanceOf(button(name).element(), object().element())).toBeLessThan(120);
+      await button(name).click();
+      expect(asked).toEqual(actions);
+      await show({});
+      expect(all(MENDERS)).toEqual([]);
+      expect(hasFocus(object())).toBe(true);
+    },
+  );
 
-  test('that parts five members has one line and one Heal, and with Details a tag on each link', async () => {
+  test('that partitions five members shows one line and one Heal button, and Details labels each cut link', async () => {
     const rules = splitOf(['A', 'B'], ['C', 'D', 'E']);
     await show({ ...clusterOf(5), rules });
     expect(textsOf('.cut .words')).toEqual(['A, B cut off']);
@@ -334,7 +337,7 @@ describe('a broken thing', () => {
     ]);
   });
 
-  test('is mended by Heal all, which leaves the focus on the stage', async () => {
+  test('is cleared by "Heal all", which keeps the focus in the stage', async () => {
     await show({ rules: cut });
     await button('Heal all').click();
     expect(asked).toEqual([{ kind: 'clear-all-rules' }]);
@@ -342,13 +345,13 @@ describe('a broken thing', () => {
     expect(hasFocus(card('A'))).toBe(true);
   });
 
-  test('offers a tab if its own is closed', async () => {
+  test('offers "Open a tab" if a member’s tab is closed', async () => {
     await show(withStates(clusterOf(3), { C: 'gone' }));
     await page.elementLocator(stage()).getByRole('button', { name: 'Open a tab' }).click();
     expect(asked).toEqual([{ kind: 'open-tab' }]);
   });
 
-  test('offers nothing if a lesson has broken it', async () => {
+  test('offers no repair button if a lesson caused it', async () => {
     const rules = cut.map((rule) => ({ ...rule, id: `lesson:${rule.id}` }));
     await show({ ...withStates(clusterOf(3), { C: 'stopped' }), rules });
     expect(textsOf('.words')).toEqual(['cut']);

@@ -65,9 +65,9 @@ const call = (change: Partial<ClientCall>): ClientCall => ({
   ...change,
 });
 
-describe('a card', () => {
+describe('a member’s card', () => {
   test.each([390, 1280])(
-    'says whether its disk is seen, was last seen or is unknown, at %i px',
+    'shows whether its state is read from disk, last known or unknown, at %i px',
     async (width) => {
       await resize(width, 800);
       await show(reloadedAlone());
@@ -80,19 +80,19 @@ describe('a card', () => {
     },
   );
 
-  test('does not call an entry from its disk uncommitted', async () => {
+  test('does not label an entry restored from disk as uncommitted', async () => {
     await show(withReport(clusterOf(3), 0, { role: 'follower' }, { restored: { entries: 8, registers: 0 } }));
     expect(boxAt('A', 8).title).toBe('Entry 8 (y=2) is on disk and may be committed.');
   });
 
-  test('of a paused leader keeps its crown beside that of the new leader', async () => {
+  test('keeps a paused leader’s crown icon while the new leader also has one', async () => {
     await show(withStates(withReport(clusterOf(3), 1, { role: 'leader', term: 4 }), { A: 'paused' }));
     const signs = all('.card .role path').map((path) => path.getAttribute('d'));
     expect(signs).toHaveLength(2);
     expect(signs[0]).toBe(signs[1]);
   });
 
-  test('shows its own value of the last key, also to a screen reader', async () => {
+  test('shows that member’s value for the latest key, and exposes it to screen readers', async () => {
     await show(withReport(clusterOf(3), 1, {}, { copy: { key: 'x', value: '0' } }));
     expect(textsOf('.card .value')).toEqual(['x = 1', 'x = 0', 'No value for x']);
     await expect.element(card('A')).toHaveAccessibleName(/^A: Leader.*Its value of x is 1\./);
@@ -103,7 +103,7 @@ describe('a card', () => {
   test.each([
     [true, 'Pre-vote'],
     [false, 'Candidate'],
-  ])('of a member that asks for votes shows its tally (pre-vote: %s)', async (isPreVote, word) => {
+  ])('shows the vote count while the member campaigns (pre-vote: %s)', async (isPreVote, word) => {
     const campaign = { isPreVote, granted: ['A', 'D'] };
     const cluster = withReport(clusterOf(5), 0, { role: 'candidate' }, { campaign });
     await show({ ...cluster, status: { ...cluster.status, role: 'candidate', leader: null } });
@@ -114,7 +114,7 @@ describe('a card', () => {
   });
 });
 
-test('markup in a key or a value stays text, in logs, cards and calls', async () => {
+test('markup in a key or a value is shown as text in logs, cards and calls', async () => {
   const cluster = withReport(clusterOf(3), 0, {}, { copy: { key: '<u>', value: '<hr>' } });
   const entries = [written(8, 3, '<u>', '<hr>')];
   const calls = [call({ key: '<u>', value: '<hr>' })];
@@ -125,7 +125,7 @@ test('markup in a key or a value stays text, in logs, cards and calls', async ()
   expect(all('u, hr')).toEqual([]);
 });
 
-describe('Details', () => {
+describe('the Details toggle', () => {
   /** B has the no-op of term 3, so no two logs conflict. */
   const agreeing = (): Reports =>
     withLog(clusterOf(3), 1, {
@@ -136,7 +136,7 @@ describe('Details', () => {
       ],
     });
 
-  test('unfolds the cluster’s own entries', async () => {
+  test('expands the cluster’s internal entries', async () => {
     await show(agreeing());
     expect(columns()).toEqual(['1–4', '5', '6', '7', '8']);
     expect(textsOf('[data-row="A"] .box')).toEqual(['⋯', '†colour=blue', 'x=1', '⋯', 'y=2']);
@@ -155,7 +155,7 @@ describe('Details', () => {
     ]);
   });
 
-  test('has the legend, the indexes, the messages, stepping, speeds and the members', async () => {
+  test('reveals the legend, indexes, messages, step and speed controls, and members', async () => {
     const details = [
       page.getByText('not on disk', { exact: true }),
       page.getByText('match', { exact: true }),
@@ -183,17 +183,24 @@ describe('Details', () => {
     ['Entry 4 opens a session.', 390],
     ['Entry 4 opens a session.', 1280],
     ['Eintrag 4 beginnt eine Sitzung.', 390],
-  ] as const)('is not needed for an entry that a story shows: %s At %i px', async (sentence, width) => {
-    await resize(width, 844);
-    stage().sentence = sentence;
-    stage().shows = { entries: [4] };
-    await show(agreeing());
-    expect(['A', 'B', 'C'].map((name) => textOf(boxAt(name, 4)))).toEqual(['session', 'session', 'session']);
-  });
+  ] as const)(
+    'is not needed to see an entry that a story mentions ("%s", %i px)',
+    async (sentence, width) => {
+      await resize(width, 844);
+      stage().sentence = sentence;
+      stage().shows = { entries: [4] };
+      await show(agreeing());
+      expect(['A', 'B', 'C'].map((name) => textOf(boxAt(name, 4)))).toEqual([
+        'session',
+        'session',
+        'session',
+      ]);
+    },
+  );
 });
 
 describe('a log', () => {
-  test('shows writes under their terms, and says by its border too whether they are committed', () => {
+  test('groups writes by term, and also uses the border style to show whether they are committed', () => {
     const boxes = [5, 6, 8].map((index) => boxAt('A', index));
     expect(boxes.map(textOf)).toEqual(['†colour=blue', 'x=1', 'y=2']);
     expect(boxes.map((box) => lookOf(box).border)).toEqual(['solid', 'solid', 'dashed']);
@@ -214,7 +221,7 @@ describe('a log', () => {
     expect(second).not.toBe(third);
   });
 
-  test('says the term of each entry at an index where the logs conflict', () => {
+  test('shows each entry’s term at an index where the logs conflict', () => {
     expect(['A', 'B'].map((name) => textsOf(`[data-row="${name}"] [data-index="7"] small`))).toEqual([
       ['term 3'],
       ['term 2'],
@@ -224,7 +231,7 @@ describe('a log', () => {
   test.each([
     ['committed', 6],
     ['not committed', 5],
-  ])('never draws an entry that is only in memory like a stored one, if it is %s', async (_, commitIndex) => {
+  ])('draws an in-memory entry differently from a stored one if it is %s', async (_, commitIndex) => {
     const inMemory = withLog(clusterOf(3), 1, {
       last: 6,
       durableIndex: 5,
@@ -241,7 +248,7 @@ describe('a log', () => {
     await expect.element(card('B')).toHaveAccessibleName(/Entry 6 from term 2: x=1, not on disk yet\./);
   });
 
-  test('never draws a folded entry that is only in memory like a stored one', async () => {
+  test('draws a collapsed in-memory entry differently from a stored one', async () => {
     await show(withLog(clusterOf(3), 2, { last: 4, durableIndex: 3, commitIndex: 4, appliedIndex: 4 }));
     const [stored, inMemory] = ['A', 'C'].map((name) => lookOf(boxAt(name, '1–4')));
     expect(inMemory?.border).not.toBe(stored?.border);
@@ -249,7 +256,7 @@ describe('a log', () => {
   });
 
   test.each([1, 3, 9])(
-    'stands under its indexes in a cluster of %i, and has more of them in more room',
+    'aligns with the index header in a cluster of %i, and shows more columns on a wider screen',
     async (count) => {
       await toggleDetails();
       await show(clusterOf(count));
@@ -265,7 +272,7 @@ describe('a log', () => {
     },
   );
 
-  test('has its commit index, and the match and next index that the newest leader knows', async () => {
+  test('shows its commit index, and the match and next index known to the latest leader', async () => {
     const progressOf = (matchIndex: number) => [
       { name: 'C', state: 'probe', matchIndex, nextIndex: 7 } as const,
     ];
@@ -277,7 +284,7 @@ describe('a log', () => {
     expect(['A', 'C'].flatMap((name) => row(name, '.numbers').map(textOf))).toEqual(['7  ', '5 5 7']);
   });
 
-  test('stays on the screen when its member has crashed, which loses its role', async () => {
+  test('stays visible after its member crashes, while the member’s role is cleared', async () => {
     await show(withStates(clusterOf(3), { A: 'stopped' }));
     expect(textOf(boxAt('A', 8))).toBe('y=2');
     expect(textsOf('[data-name="A"] :is(.role, .term)')).toEqual(['Crashed', 'term 3']);
@@ -285,13 +292,13 @@ describe('a log', () => {
     await expect.element(card('A')).toHaveAccessibleName(/^A: Stopped term 3, voted A/);
   });
 
-  test('says where it ends if that is within a folded run', async () => {
+  test('shows its last index if it ends within a collapsed range', async () => {
     await show(withLog(clusterOf(3), 0, { last: 5000, durableIndex: 5000 }));
     expect(textsOf('[data-row="C"] .box')).toEqual(['≤ 5']);
     expect(row('C', '.box')[0]?.title).toMatch(/This log ends with entry 5\.$/);
   });
 
-  test('of a learner in a crowd is drawn on request, and observers are counted', async () => {
+  test('is shown only on request for a learner in a large cluster, and observers are shown as a count', async () => {
     const cluster = clusterOf(20, 3);
     const own = liveNode('own');
     const live = { ...cluster.live, nodes: [...cluster.live.nodes, own] };
@@ -303,11 +310,11 @@ describe('a log', () => {
     expect(all('.member')).toHaveLength(21);
   });
 
-  test('does not give an entry the content of another term', () => {
+  test('does not show an entry with the content of another term’s entry', () => {
     expect(boxAt('B', 7).title).toBe('Entry 7 from term 2: content unknown, not committed.');
   });
 
-  test('tells a screen reader its newest write', async () => {
+  test('exposes its newest write to screen readers', async () => {
     await expect.element(card('A')).toHaveAccessibleName(/Entry 8 from term 3: y=2, not committed\./);
     await expect.element(card('B')).toHaveAccessibleName(/Entry 6 from term 2: x=1, committed\./);
   });
@@ -322,7 +329,7 @@ describe('a log', () => {
 });
 
 describe('the client', () => {
-  test('shows what it has asked, and what it was told, the newest call first', async () => {
+  test('shows its requests and their responses, newest first', async () => {
     const cluster = clusterOf(3);
     const calls = [
       call({ answer: { outcome: 'unknown', at: 1 } }),
@@ -339,7 +346,7 @@ describe('the client', () => {
     ]);
   });
 
-  test('that uses ABD gets registers, tags and both phases, and no crown', async () => {
+  test('shows registers, tags and both phases under ABD, and no leader icon', async () => {
     const tagged = { value: '1', counter: 2, writer: 'B' };
     const operation = {
       kind: 'write',
@@ -368,8 +375,8 @@ describe('the client', () => {
   });
 });
 
-describe('a sentence', () => {
-  test('marks what it names, also an old index on a phone', async () => {
+describe('a caption', () => {
+  test('highlights the items that it mentions, including an old log index on a phone', async () => {
     await resize(390, 844);
     stage().sentence = 'The client hears that B has entry 1 of term 3, and x=1.';
     stage().shows = { entries: [1] };
@@ -380,7 +387,7 @@ describe('a sentence', () => {
     expect(all('.calls .named')).toHaveLength(1);
   });
 
-  test('keeps its picture when the cluster changes, until the reader asks for the present', async () => {
+  test('keeps showing the cluster state that it describes until the user clicks "Go live"', async () => {
     const said = { ...readyView(), ...clusterOf(3) };
     stage().saidIn = said;
     await show(said);
@@ -393,20 +400,23 @@ describe('a sentence', () => {
 });
 
 describe('a violation', () => {
-  test.each([3, 9])('marks an old entry in each of %i logs on a phone, or its absence', async (count) => {
-    await resize(390, 844);
-    const cluster = clusterOf(count, count, { members: ['A', 'C'], index: 6, term: null });
-    await show(withLog(cluster, 0, { last: 5000, durableIndex: 5000 }));
-    const marked = (name: string): string[] => row(name, '.box.marked').map(textOf);
-    expect(['A', 'B', 'C'].map(marked)).toEqual([['x=1'], ['x=1'], ['']]);
-    expect(all('.card.marked').map(({ dataset }) => dataset['name'])).toEqual(['A', 'C']);
-    await expect
-      .element(card('C'))
-      .toHaveAccessibleName(/Involved in the violation\. Highlighted entry 6 is not in this log\./);
-    await expect
-      .element(page.getByText('The invariant “log matching” is violated: A and C have different entries 6'))
-      .toBeVisible();
-  });
+  test.each([3, 9])(
+    'highlights an old entry, or the gap where it is missing, in each of %i logs on a phone',
+    async (count) => {
+      await resize(390, 844);
+      const cluster = clusterOf(count, count, { members: ['A', 'C'], index: 6, term: null });
+      await show(withLog(cluster, 0, { last: 5000, durableIndex: 5000 }));
+      const marked = (name: string): string[] => row(name, '.box.marked').map(textOf);
+      expect(['A', 'B', 'C'].map(marked)).toEqual([['x=1'], ['x=1'], ['']]);
+      expect(all('.card.marked').map(({ dataset }) => dataset['name'])).toEqual(['A', 'C']);
+      await expect
+        .element(card('C'))
+        .toHaveAccessibleName(/Involved in the violation\. Highlighted entry 6 is not in this log\./);
+      await expect
+        .element(page.getByText('The invariant “log matching” is violated: A and C have different entries 6'))
+        .toBeVisible();
+    },
+  );
 
   test('marks only the votes of its term', async () => {
     const cluster = clusterOf(3, 3, { members: ['A'], index: null, term: 3 });
@@ -422,7 +432,7 @@ describe('a violation', () => {
   });
 });
 
-describe('motion', () => {
+describe('animation', () => {
   /** B has just received a heartbeat and an append. A has just written and committed entry 9. */
   async function showWrite(): Promise<void> {
     const at = pageTime();
@@ -471,7 +481,9 @@ describe('motion', () => {
     expect(all('.pulse')).toEqual([]);
   });
 
-  test('is absent if the person wants less of it, and a write shows at once', async ({ onTestFinished }) => {
+  test('is disabled if the user prefers reduced motion, and a write appears immediately', async ({
+    onTestFinished,
+  }) => {
     onTestFinished(() => preferMotion('no-preference'));
     await preferMotion('reduce');
     await showWrite();
@@ -482,7 +494,7 @@ describe('motion', () => {
   });
 });
 
-test('the counts of messages are under Inspect, and not on the first screen', async () => {
+test('message counts appear under Inspect, and not on the first screen', async () => {
   const counts = page.getByText(/0 messages shown, 0 more in flight, 0 not reported by the nodes/);
   await expect.element(counts).not.toBeVisible();
   await goTo('timeline');

@@ -38,7 +38,7 @@ afterEach(async () => {
 });
 
 describe.each([...STORIES])('the story %s', (name, { story, rule }) => {
-  test('plays to its end by keyboard, with all words and controls in sight in both sizes', async () => {
+  test('plays to the end by keyboard, with all text and controls visible at both viewport sizes', async () => {
     const dialog = await open(name);
     // The pause leaves the pace to the keys. The first arrow of each pair ends a step, and the second begins the next.
     await userEvent.keyboard(' ');
@@ -63,7 +63,7 @@ describe.each([...STORIES])('the story %s', (name, { story, rule }) => {
   });
 });
 
-test('a story shows its votes in any language', async ({ onTestFinished }) => {
+test('a story still shows the votes when its text is translated', async ({ onTestFinished }) => {
   for (const { words } of STORIES.get('forgets-vote')?.story ?? []) {
     const english = { on: undefined, off: undefined, ...words };
     onTestFinished(() => void Object.assign(words, english));
@@ -84,7 +84,7 @@ async function press(dialog: StoryDialog, key: string): Promise<void> {
   await dialog.updateComplete;
 }
 
-test('the opening story moves by itself, and ends with the offer of another tab', async () => {
+test('the opening story plays automatically and ends by offering to open another tab', async () => {
   const app = new LabApp();
   const asked: Action[] = [];
   app.controller = new FakeController(readyView());
@@ -105,7 +105,7 @@ test('the opening story moves by itself, and ends with the offer of another tab'
   expect(asked).toEqual([{ kind: 'open-tab' }]);
 });
 
-test('an unknown name gives a list of the stories', async () => {
+test('an unknown story name shows the list of stories', async () => {
   const dialog = await open('nonsense');
   await expect.element(page.getByRole('alert')).toHaveTextContent('There is no story named “nonsense”.');
   expect(all(dialog, 'a').map((link) => link.getAttribute('href'))).toEqual(

@@ -89,8 +89,8 @@ const inMembers = (name: string) =>
 const explanationsOf = (view: PageView): Banner[] => [...bannersOf(view), ...marksOf(view)];
 const lastCall = () => controller.calls.filter(({ name }) => name !== 'excerpt').at(-1);
 
-describe('what the page says', () => {
-  test('the node, its role and its leader, in the page, the title and a live region', async () => {
+describe('status messages', () => {
+  test('the page, the title and a live region show the node, its role and its leader', async () => {
     const status = page.getByRole('status', { name: 'Cluster state' });
     await expect.element(status).toHaveTextContent('Ready: this tab is the leader');
     expect(document.title).toBe('A · leader · tabraft');
@@ -191,7 +191,7 @@ describe('what the page says', () => {
       /Ask for the link again/,
     ],
   ] satisfies [string, Partial<PageView>, string, RegExp][])(
-    '%s has a text of its own',
+    '%s has its own message',
     (_, change, title, text) => {
       const [banner] = explanationsOf({ ...readyView(), ...change });
       expect(banner?.title).toBe(title);
@@ -199,7 +199,7 @@ describe('what the page says', () => {
     },
   );
 
-  test('a lost server that made its own certificate may only be distrusted', () => {
+  test('losing a self-signed signaling server prompts the user to accept its certificate again', () => {
     const bannerFor = (url: string) =>
       marksOf({ ...readyView(), signaling: { state: 'lost', url, detail: null } })[0];
     for (const host of ['192.168.1.7:5173', '[2001:db8::7]', 'table', 'table.local']) {
@@ -211,7 +211,7 @@ describe('what the page says', () => {
     expect(wordsOf(bannerFor('ws://localhost:5173/signaling'))).not.toContain('certificate');
   });
 
-  test('what a lesson breaks is the lesson’s to explain', () => {
+  test('a running lesson’s faults cause a banner only in other tabs', () => {
     const rules: PageView['rules'] = [{ id: 'lesson:cut', kind: 'drop', from: 'A' }];
     const view = { ...readyView(), phase: 'no-quorum' as const, rules };
     // In another tab it is told whose doing it is, and nobody is offered to undo it.
@@ -223,7 +223,7 @@ describe('what the page says', () => {
     expect(bannersOf({ ...view, lesson: over })).toHaveLength(1);
   });
 
-  test('a cluster without a majority says whose tab is asleep, and whose is closed', () => {
+  test('a cluster without a majority shows which tabs are asleep and which are closed', () => {
     const view = readyView();
     const textWith = (...states: readonly ShownNodeState[]) => {
       const nodes = view.nodes.map(({ name }, at) => ({ name, state: states[at] ?? 'running' }));
@@ -240,7 +240,7 @@ describe('what the page says', () => {
     expect(textWith('running', 'gone', 'gone')).not.toMatch(/asleep/);
   });
 
-  test('the person who comes back to a discarded tab is told so until it was read', async () => {
+  test('a discarded tab shows a notice until the user dismisses it', async () => {
     controller.change({ wasDiscarded: true });
     await button('This tab was asleep').click();
     await button('Got it').click();
@@ -257,11 +257,11 @@ describe('what the page says', () => {
     { phase: 'crashed' },
     { paused: true },
     { signaling: { state: 'lost', url: 'ws://x', detail: null } },
-  ])('a state that the stage shows, or in which everything works, has no banner: %o', (change) => {
+  ])('no banner appears for a healthy state or one that the stage already shows: %o', (change) => {
     expect(bannersOf({ ...readyView(), ...change })).toEqual([]);
   });
 
-  test('an error before there is a controller names the problem', async () => {
+  test('a startup error is shown even before the controller exists', async () => {
     app.controller = null;
     app.fatal = { title: 'config.json is not valid', problems: ['timing.tickMs: expected an integer'] };
     await expect
@@ -269,7 +269,7 @@ describe('what the page says', () => {
       .toHaveTextContent(/config.json is not valid.*timing.tickMs/s);
   });
 
-  test('a title without a name, and of a paused node', () => {
+  test('the title omits a missing node name and marks a paused node', () => {
     const view = readyView();
     expect(documentTitle({ ...view, status: { ...view.status, name: null, role: 'joining' } })).toBe(
       'joining · tabraft',
@@ -295,15 +295,15 @@ describe('what the page says', () => {
       { id: 'r', kind: 'drop', from: ['A', 'B'], messages: ['ping', 'pong'] },
       'drop ping and pong from A or B',
     ],
-  ] as const)('a fault rule is a sentence: %o', (rule, sentence) => {
+  ] as const)('a fault rule is described in a sentence: %o', (rule, sentence) => {
     expect(faultSentence(structuredClone(rule) as Parameters<typeof faultSentence>[0])).toBe(sentence);
   });
 });
 
-describe('how long the browser keeps the data', () => {
+describe('storage persistence', () => {
   beforeEach(() => goTo('data'));
 
-  test('the person is told why to ask for more, and what came of it', async () => {
+  test('the page explains why to request persistent storage and shows the result', async () => {
     await expect.element(page.getByText('may evict this replica when disk space is low')).toBeVisible();
     await button('Request persistent storage').click();
     expect(lastCall()).toEqual({ name: 'keepData', args: [] });
@@ -316,14 +316,14 @@ describe('how long the browser keeps the data', () => {
     await expect.element(button('Request again')).not.toBeInTheDocument();
   });
 
-  test('only in Safari is the page said to be deleted after seven days', async () => {
+  test('the seven-day deletion warning appears only in Safari', async () => {
     const warning = page.getByText('after seven days without a visit');
     await expect.element(warning).not.toBeInTheDocument();
     controller.change({ keeping: { state: 'kept', isDeletedUnused: true } });
     await expect.element(warning).toBeVisible();
   });
 
-  test('a saved file has its address for a while, because Safari reads it later', () => {
+  test('a download’s object URL is revoked after a delay, because Safari reads it late', () => {
     vi.useFakeTimers();
     const revoke = vi.spyOn(URL, 'revokeObjectURL');
     vi.spyOn(HTMLAnchorElement.prototype, 'click').mockImplementation(() => undefined);
@@ -339,7 +339,7 @@ describe('how long the browser keeps the data', () => {
 describe('operations on data', () => {
   beforeEach(openData);
 
-  test('a key that goes with this tab', async () => {
+  test('the Ephemeral checkbox makes Put write an ephemeral key', async () => {
     await field('Key').fill('online/ada');
     await field('Ephemeral: delete when this tab closes').click();
     await button('Put').click();
@@ -351,7 +351,7 @@ describe('operations on data', () => {
       .toHaveTextContent('ok');
   });
 
-  test('a lock is taken, shown to all with its token, and let go', async () => {
+  test('a lock can be acquired, is listed with its token, and can be released', async () => {
     await field('Lock name').fill('printer');
     await button('Acquire').click();
     await expect.element(page.getByText(/held by this tab, fencing token \d+/)).toBeVisible();
@@ -377,7 +377,7 @@ describe('operations on data', () => {
     expect(lastCall()).toEqual({ name: 'raft.put', args: ['k', null] });
   });
 
-  test('an empty field is an empty string; the absent toggle is a null', async () => {
+  test('an empty field sends an empty string, and the absent toggle sends null', async () => {
     await field('Key').fill('k');
     await button('Compare and swap').click();
     expect(lastCall()?.args).toEqual(['k', '', '']);
@@ -389,7 +389,7 @@ describe('operations on data', () => {
     expect(lastCall()?.args).toEqual(['k', null, null]);
   });
 
-  test('Enter in a value does what the value is for', async () => {
+  test('Enter runs put in the Value field and cas in the Expected field', async () => {
     await field('Key').fill('k');
     await field('Value').fill('v');
     await userEvent.keyboard('{Enter}');
@@ -399,7 +399,7 @@ describe('operations on data', () => {
     await expect.poll(lastCall).toEqual({ name: 'raft.cas', args: ['k', 'v', 'v'] });
   });
 
-  test('Enter in a key gets it; in a row it runs the transaction', async () => {
+  test('Enter runs get in the Key field, and runs the transaction in a transaction row', async () => {
     await field('Key').fill('k');
     await userEvent.keyboard('{Enter}');
     await expect.poll(lastCall).toMatchObject({ name: 'raft.get' });
@@ -421,12 +421,12 @@ describe('operations on data', () => {
     expect(controller.asked).toEqual([]);
   });
 
-  test('nothing is asked without a key', async () => {
+  test('no request is sent without a key', async () => {
     await button('Put').click();
     expect(controller.asked).toEqual([]);
   });
 
-  test('a transaction has the rows it shows', async () => {
+  test('a transaction sends exactly the rows shown in the form', async () => {
     await field('Row 1 key').fill('a');
     await field('Row 1 absent').click();
     await field('Row 2 key').fill('b');
@@ -452,7 +452,7 @@ describe('operations on data', () => {
     ]);
   });
 
-  test('each outcome is a word, with its reason or place', async () => {
+  test('each outcome is shown as text, with its reason or log position', async () => {
     const latest = page.getByRole('status', { name: 'Latest outcome' }).first();
     await field('Key').fill('k');
     await button('Put').click();
@@ -471,7 +471,7 @@ describe('operations on data', () => {
       .toHaveTextContent(/put k = ""/);
   });
 
-  test('the local copy follows what is applied, and cuts long values visibly', async () => {
+  test('the replica table shows applied writes and visibly truncates long values', async () => {
     const copy = page.getByRole('region', { name: 'This tab’s replica' });
     controller.store.set('long', 'x'.repeat(5000));
     controller.changeStatus({ appliedIndex: 200 });
@@ -481,7 +481,7 @@ describe('operations on data', () => {
     await expect.element(page.getByText(/Showing 100 of 251 keys/)).toBeVisible();
   });
 
-  test('the local copy shows what is blank', async () => {
+  test('the replica table preserves spaces and line breaks', async () => {
     const copy = page.getByRole('region', { name: 'This tab’s replica' });
     controller.store.set(' ', 'two\nlines');
     controller.changeStatus({ appliedIndex: 200 });
@@ -492,7 +492,7 @@ describe('operations on data', () => {
 });
 
 describe('actions', () => {
-  test('isolate asks for the preset, heal clears its rules only', async () => {
+  test('Isolate applies the preset, and Heal clears only that preset’s rules', async () => {
     await openMembers();
     controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'B' }] });
     await button('Isolate A').click();
@@ -505,7 +505,7 @@ describe('actions', () => {
     expect(lastCall()).toEqual({ name: 'faults.clear', args: [['mine']] });
   });
 
-  test('remove and promote ask first; Escape and Cancel do nothing', async () => {
+  test('Remove and Promote ask for confirmation, and Escape or Cancel aborts them', async () => {
     await openMembers();
     controller.changeStatus({ members: [member('A'), member('B'), member('C', { kind: 'learner' })] });
     await button('Remove B').click();
@@ -522,14 +522,14 @@ describe('actions', () => {
     await expect.element(page.getByText('C is now a voter.')).toBeVisible();
   });
 
-  test('a removed member joins as a new one, without a question', async () => {
+  test('a removed member can rejoin as a new member without confirmation', async () => {
     controller.change({ phase: 'removed' });
     controller.changeStatus({ role: 'stopped' });
     await button('Join as a new member').click();
     await expect.poll(lastCall).toEqual({ name: 'node.wipe', args: [] });
   });
 
-  test('any voter but the leader can be made to lead, and the page says whether it does', async () => {
+  test('leadership can be transferred to any other voter, and the page shows the result', async () => {
     await openMembers();
     controller.changeStatus({ members: [member('A'), member('B'), member('C', { kind: 'learner' })] });
     await expect.element(button('Make voter: C')).toBeVisible();
@@ -550,7 +550,7 @@ describe('actions', () => {
     await expect.element(button('Make leader: B')).toBeDisabled();
   });
 
-  test('a snapshot is taken of a node that runs, and the page says how far it reaches', async () => {
+  test('Snapshot is enabled only for a running node and reports the last included entry', async () => {
     await openMembers();
     controller.changeStatus({ appliedIndex: 12_345 });
     await button('Snapshot').click();
@@ -570,7 +570,7 @@ describe('actions', () => {
     await expect.element(button('Snapshot')).toBeEnabled();
   });
 
-  test('the node’s own actions', async () => {
+  test('the buttons for this tab’s node call the matching controller methods', async () => {
     await openMembers();
     await button('Pause').click();
     await inMembers('Resume').click();
@@ -586,7 +586,7 @@ describe('actions', () => {
       .toEqual(['node.pause', 'node.resume', 'node.campaign', 'node.restart', 'node.wipe', 'newCluster']);
   });
 
-  test('a rule from the form', async () => {
+  test('the form creates a fault rule', async () => {
     await goTo('faults');
     await page.getByText('Add or edit a rule').click();
     await field('Kind').selectOptions('delay');
@@ -609,7 +609,7 @@ describe('actions', () => {
       .toBeVisible();
   });
 
-  test('a rule whose bounds make no sense is not set', async () => {
+  test('a rule with invalid bounds is not set', async () => {
     await goTo('faults');
     await page.getByText('Add or edit a rule').click();
     await field('Kind').selectOptions('delay');
@@ -621,7 +621,7 @@ describe('actions', () => {
     expect(lastCall()?.args).toEqual([{ id: 'delay-1', kind: 'delay', delayMs: [300, 400] }]);
   });
 
-  test('a link is cut by its cell and joined again; its counters are told', async () => {
+  test('clicking a link’s cell cuts or restores the link and shows its message counts', async () => {
     await goTo('faults');
     await page.getByText('Links and message counts').click();
     await button('A to B: open').click();
@@ -635,7 +635,7 @@ describe('actions', () => {
     expect(lastCall()).toEqual({ name: 'faults.clear', args: [['link:A>B']] });
   });
 
-  test('the matrix is one stop of the Tab key, and arrows move in it, over the diagonal', async () => {
+  test('the link matrix is a single tab stop, and arrow keys move within it, skipping the diagonal', async () => {
     await goTo('faults');
     await page.getByText('Links and message counts').click();
     await button('A to B: open').click();
@@ -647,7 +647,7 @@ describe('actions', () => {
     await expect.poll(() => hasFocus('C to A: cut by link:C>A')).toBe(true);
   });
 
-  test('what rules do to a link is said in words, and a node that does not run is named', async () => {
+  test('the page describes how rules affect a link and names a node that is not running', async () => {
     await goTo('faults');
     await page.getByText('Links and message counts').click();
     controller.change({
@@ -674,7 +674,7 @@ describe('actions', () => {
     await expect.element(page.getByRole('rowheader', { name: 'C stopped' })).toBeVisible();
   });
 
-  test('presets are for the members ticked; those that make no sense cannot be clicked', async () => {
+  test('presets apply to the selected members, and inapplicable presets are disabled', async () => {
     await goTo('faults');
     await page.getByText('More presets').click();
     await expect.element(button('Ring of majorities majorities-ring')).toBeEnabled();
@@ -687,7 +687,7 @@ describe('actions', () => {
     expect(lastCall()).toEqual({ name: 'faults.preset', args: ['bridge', 'B'] });
   });
 
-  test('the node of any tab can be crashed and brought back', async () => {
+  test('any tab’s node can be crashed and restarted', async () => {
     await goTo('faults');
     await page.getByText('Crash or pause a member').click();
     await field('Node').selectOptions('B');
@@ -715,7 +715,7 @@ describe('actions', () => {
     expect(lastCall()).toEqual({ name: 'faults.clear', args: [undefined] });
   });
 
-  test('a tab that hears no leader, though it reaches a majority, does not say that there is no quorum', async () => {
+  test('a tab that has no leader but reaches a majority does not report quorum loss', async () => {
     const [self, near, away] = controller.view.status.members;
     if (self === undefined || near === undefined || away === undefined) throw new Error('three members');
     controller.change({ phase: 'no-quorum' });
@@ -743,7 +743,7 @@ describe('actions', () => {
     expect(lastCall()).toEqual({ name: 'faults.clear', args: [undefined] });
   });
 
-  test('what goes wrong is shown', async () => {
+  test('a failed action shows its error or unknown outcome', async () => {
     await openMembers();
     controller.nextError = new Error('There is no member "A".');
     await button('Isolate A').click();
@@ -755,7 +755,7 @@ describe('actions', () => {
   });
 });
 
-describe('the tests', () => {
+describe('the test panel', () => {
   beforeEach(() => goTo('tests'));
 
   const tests = () => page.getByRole('region', { name: 'Tests' });
@@ -763,7 +763,7 @@ describe('the tests', () => {
   const verdict = () => page.getByRole('status', { name: 'Result' });
   const openOptions = () => page.getByText('Seed and duration').click();
 
-  test('a cell of the table runs its test with its algorithm', async () => {
+  test('clicking a table cell runs that test with that algorithm', async () => {
     await expect
       .element(tests().getByRole('row', { name: /Fibonacci state machine/ }))
       .toHaveTextContent('Raft only');
@@ -794,7 +794,7 @@ describe('the tests', () => {
     await expect.element(tests()).toHaveTextContent('Requires 3 open tabs.');
   });
 
-  test('nonsense is not run, and what could not be started is told', async () => {
+  test('invalid options start no test, and a failure to start is reported', async () => {
     await openOptions();
     await field('Seed').fill('minus one');
     await button('Run test').click();
@@ -807,7 +807,7 @@ describe('the tests', () => {
       .toBeVisible();
   });
 
-  test('its course is shown, and it can be cancelled once', async () => {
+  test('a running test shows its progress and can be cancelled once', async () => {
     expect(button('Cancel test').query()).toBeNull();
     controller.change({ test: testView() });
     await expect.element(button('Run all')).toBeDisabled();
@@ -835,13 +835,13 @@ describe('the tests', () => {
     await expect.poll(() => controller.view.rules).toEqual(rules.slice(1));
   });
 
-  test('one that was cancelled has not failed', async () => {
+  test('a cancelled test is not shown as failed', async () => {
     const report = testReport({ passed: false, error: 'Cancelled.', cancelled: true, verdict: null });
     controller.change({ test: testView({ report }) });
     await expect.element(verdict()).toHaveTextContent(/^Cancelled Random faults, with Raft\.$/);
   });
 
-  test('one that was too slow to count is inconclusive, and says why', async () => {
+  test('a test that ran too slowly is shown as inconclusive, with the reason', async () => {
     const error = 'only 12 operations were completed';
     const report = testReport({ passed: false, error, inconclusive: true, verdict: 'linearizable' });
     controller.change({ test: testView({ report }) });
@@ -850,7 +850,7 @@ describe('the tests', () => {
       .toHaveTextContent(/^Inconclusive .* Only 12 operations were completed. No violations were found/);
   });
 
-  test('the keyboard chooses a moment of the run, and gets to its operation', async () => {
+  test('arrow keys select a time in the run and make the operation at that time focusable', async () => {
     controller.change({ test: failedTest() });
     const moment = page.getByRole('slider', { name: 'Time in the run' });
     await expect.element(page.getByRole('img', { name: /^client 2: / })).toHaveAttribute('tabindex', '0');
@@ -871,7 +871,7 @@ describe('the tests', () => {
     await expect.element(tests().getByText('Copied.')).toBeVisible();
   });
 
-  test('a failed one shows the verdict and the picture, the error first', async () => {
+  test('a failed test shows the verdict and the diagram, with the error first', async () => {
     controller.change({ test: failedTest() });
     await expect
       .element(verdict())
@@ -894,7 +894,7 @@ describe('the tests', () => {
     await expect.element(why).toHaveTextContent(/^client 1: /);
   });
 
-  test('leads from a key to what the nodes recorded of it', async () => {
+  test('links a key to its trace events', async () => {
     const asked = { kind: 'invoke', first: 1, operations: 1, f: 'txn', keys: ['k'] };
     const event = {
       seq: 1,
@@ -909,7 +909,7 @@ describe('the tests', () => {
     await expect.element(page.getByRole('list', { name: 'Search results' })).toHaveTextContent(/A .*k/);
   });
 
-  test('leads from a write without a response to what became of it, and to the timeline', async () => {
+  test('links an unanswered write to its eventual outcome and to the timeline', async () => {
     const own = (seq: number) => ({ seq, node: id('A'), name: 'A', clock: { [id('A')]: seq } });
     const result = {
       kind: 'result',
@@ -953,7 +953,7 @@ describe('the tests', () => {
     await expect.element(page.getByText('SET "k" "v"')).toBeVisible();
   });
 
-  test('one that measured shows its figures, and no verdict', async () => {
+  test('a benchmark shows its measurements and no verdict', async () => {
     controller.change({ test: measuredTest() });
     await expect
       .element(page.getByRole('status', { name: 'Result' }))
@@ -975,7 +975,7 @@ describe('the stage', () => {
   };
   const isDrawnOn = (): boolean => onStage('.token').length > 0;
 
-  test('lets go of a member by Escape, and the focus goes back to it', async () => {
+  test('deselects a member on Escape and returns focus to it', async () => {
     const focused = (): string | undefined => {
       let element = document.activeElement;
       while (element?.shadowRoot?.activeElement) element = element.shadowRoot.activeElement;
@@ -987,7 +987,7 @@ describe('the stage', () => {
     expect(focused()).toBe('B');
   });
 
-  test('shows what each member is, its term and its vote, as each of them tells', async () => {
+  test('shows the role, term and vote that each member reports', async () => {
     const nodes = [
       liveNode('A', { role: 'leader' }),
       liveNode('B'),
@@ -1008,7 +1008,7 @@ describe('the stage', () => {
     await expect.element(node('C')).toHaveTextContent(/Offline/);
   });
 
-  test('draws a link as the rules leave it', async () => {
+  test('draws each link according to the active fault rules', async () => {
     const lines = (): string[] => onStage('line').map((line) => line.getAttribute('class') ?? '');
     await expect.poll(lines).toEqual(['open', 'open', 'open']);
     controller.change({
@@ -1020,7 +1020,7 @@ describe('the stage', () => {
     await expect.poll(lines).toEqual(['cut', 'open', 'disturbed']);
   });
 
-  test.each([1280, 390])('nothing is pushed away at %i px', async (width) => {
+  test.each([1280, 390])('causes no layout shift at %i px', async (width) => {
     await page.viewport(width, 900);
     const { members } = controller.view.status;
     const live = { ...controller.view.live, nodes: ['A', 'B', 'C'].map((name) => liveNode(name)) };
@@ -1052,7 +1052,7 @@ describe('the stage', () => {
     expect(top()).toBe(before);
   });
 
-  test('a step says what happens at its moment', async () => {
+  test('labels the current event when the user steps back', async () => {
     const time = Date.now() - 5000;
     const event = (seq: number, at: number): TraceEvent => ({
       seq,
@@ -1072,7 +1072,7 @@ describe('the stage', () => {
     await expect.element(page.getByText('A: vote', { exact: true })).toBeVisible();
   });
 
-  test('a member whose node does nothing is not called reachable', async () => {
+  test('does not label a member as reachable while its node is not running', async () => {
     await openMembers();
     const row = (name: string) => page.getByRole('group', { name: `Member ${name}` });
     controller.change({
@@ -1088,7 +1088,7 @@ describe('the stage', () => {
     await expect.element(row('A')).toHaveTextContent(/reachable/);
   });
 
-  test('lets messages travel, and rests when there are none', async () => {
+  test('animates messages and stops animating when there are none', async () => {
     const sent: TraceEvent = {
       seq: 5,
       node: id('A'),
@@ -1109,7 +1109,7 @@ describe('the stage', () => {
   });
 });
 
-describe('the promises', () => {
+describe('the invariants', () => {
   beforeEach(() => goTo('promises'));
 
   const lead = (name: string, seq: number): TraceEvent => {
@@ -1133,14 +1133,14 @@ describe('the promises', () => {
   };
   const row = (name: string) => page.getByRole('listitem').filter({ hasText: name });
 
-  test('are unknown until something tells, then hold, and say by how much', async () => {
+  test('are unknown until a relevant event arrives, then show how often they were checked', async () => {
     await expect.element(row('election safety')).toHaveTextContent(/unknown.*no relevant events yet/);
     seen(lead('A', RUN_LENGTH + 1));
     await expect.element(row('election safety')).toHaveTextContent(/holds.*checked 1 time/);
     await expect.element(row('log matching')).toHaveTextContent(/unknown/);
   });
 
-  test('that are broken say by which events', async () => {
+  test('list the events that violated them', async () => {
     seen(lead('A', RUN_LENGTH + 1), lead('B', 2 * RUN_LENGTH + 5));
     const broken = row('election safety');
     await expect
@@ -1148,7 +1148,7 @@ describe('the promises', () => {
       .toHaveTextContent(/violated.*B and A are both leaders in term 7.*A, event 1:1.*B, event 2:5/);
   });
 
-  test('lead to an event that has just come, though the timeline is out of sight and behind', async () => {
+  test('link to a new event even if the timeline is off screen and out of date', async () => {
     const find = (host: Element, selector: string): Element => {
       const found = host.shadowRoot?.querySelector(selector);
       if (!found) throw new Error(`there is no ${selector}`);
@@ -1162,15 +1162,15 @@ describe('the promises', () => {
     expect(page.getByText('is no longer in memory').query()).toBeNull();
   });
 
-  test('have the verdict of the last test beside them', async () => {
+  test('include the last test’s linearizability verdict', async () => {
     await expect.element(row('linearizability')).toHaveTextContent(/unknown.*run a test to check/);
     controller.change({ test: failedTest() });
     await expect.element(row('linearizability')).toHaveTextContent(/violated.*in the last test, nemesis/);
   });
 });
 
-describe('the places', () => {
-  test('fit on two screens, until something is unfolded', async () => {
+describe('the page sections', () => {
+  test('each fit on two screens while their details are collapsed', async () => {
     await page.viewport(1280, 800);
     for (const { id: place } of sectionsOf(false)) {
       await goTo(place);
@@ -1181,7 +1181,7 @@ describe('the places', () => {
 });
 
 describe('the search', () => {
-  test('finds what happened by words, and leads all pictures to that moment', async () => {
+  test('finds events by keyword and jumps to the time of the selected result', async () => {
     const time = Date.now() - 9000;
     const event = (name: string, at: number, detail: object): TraceEvent =>
       ({ seq: at, node: id(name), name, time: time + at, clock: {}, ...detail }) as TraceEvent;
@@ -1214,7 +1214,7 @@ describe('the member’s link', () => {
     await expect.element(page.getByRole('status', { name: 'Copying' })).toHaveTextContent('Link copied.');
   });
 
-  test('is selected, to be copied by hand, where the browser rejects', async () => {
+  test('is selected for manual copying if the browser denies clipboard access', async () => {
     vi.spyOn(navigator.clipboard, 'writeText').mockRejectedValue(new Error('not allowed'));
     await button('Copy link').click();
     await expect
@@ -1225,7 +1225,7 @@ describe('the member’s link', () => {
     expect([link.selectionStart, link.selectionEnd]).toEqual([0, controller.view.joinLink.length]);
   });
 
-  test('opens in another tab that shares nothing with this one', async () => {
+  test('opens in another tab with noopener', async () => {
     const open = vi.spyOn(window, 'open').mockReturnValue(null);
     await button('Open another tab').click();
     expect(open).toHaveBeenCalledWith(controller.view.joinLink, '_blank', 'noopener');
@@ -1259,7 +1259,7 @@ describe('the QR code', () => {
     };
   }
 
-  test.each<Theme>(['light', 'dark'])('is the member’s link to a camera in the %s theme', async (theme) => {
+  test.each<Theme>(['light', 'dark'])('decodes to the member’s link in the %s theme', async (theme) => {
     chooseTheme(theme);
     await button('QR code').click();
     await expect
@@ -1270,7 +1270,7 @@ describe('the QR code', () => {
     expect(quietModules).toBeGreaterThan(3.5);
   });
 
-  test('is of the link that is valid now, and goes by Escape', async () => {
+  test('encodes the current link and closes on Escape', async () => {
     const joinLink = 'https://192.168.1.7:5173/?channel=relay#c=AAECAwQFBgcICQoLDA0ODw';
     controller.change({ joinLink });
     await button('QR code').click();
@@ -1281,7 +1281,7 @@ describe('the QR code', () => {
     await expect.poll(() => hasFocus('QR code')).toBe(true);
   });
 
-  test('that cannot be drawn is an error in words', async () => {
+  test('shows an error message if it cannot be drawn', async () => {
     controller.change({ joinLink: `https://example.test/${'x'.repeat(4000)}#c=` });
     await button('QR code').click();
     await expect
@@ -1290,7 +1290,7 @@ describe('the QR code', () => {
     expect(code().query()).toBeNull();
   });
 
-  test('where no other device can open the link, the page says so and what to do', async () => {
+  test('explains what to do if no other device can open the link', async () => {
     const note = page.getByText(/Other devices cannot open a localhost link/);
     const inDialog = page.getByText(/Other devices cannot open this link/);
     for (const [host, isHereOnly] of [
@@ -1314,26 +1314,26 @@ describe('the QR code', () => {
   });
 });
 
-describe('the devices of the members', () => {
+describe('member devices', () => {
   beforeEach(openMembers);
 
   const member = (name: string) => page.getByRole('group', { name: `Member ${name}` });
 
-  test('are told apart, and those of this browser are marked', async () => {
+  test('are distinguished, and members in this browser are marked', async () => {
     await expect.element(member('A')).toHaveTextContent(/Leader\s+this tab.*Chromium on Linux/);
     await expect.element(member('B')).toHaveTextContent(/Voter\s+this browser.*Chromium on Linux/);
     await expect.element(member('C')).toHaveTextContent(/Safari on iPhone/);
     await expect.element(member('C')).not.toHaveTextContent('this browser');
   });
 
-  test('are unknown until they are told', async () => {
+  test('are shown as unknown until they are reported', async () => {
     controller.change({ devices: [{ memberId: id('B'), text: null, isThisBrowser: false }] });
     await expect.element(member('B')).toHaveTextContent('device unknown');
     await expect.element(member('C')).toHaveTextContent('device unknown');
   });
 });
 
-describe('what this tab holds', () => {
+describe('this tab’s replica table', () => {
   beforeEach(() => goTo('data'));
 
   const reads = (): number => controller.calls.filter(({ name }) => name === 'excerpt').length;
@@ -1343,7 +1343,7 @@ describe('what this tab holds', () => {
     return found;
   };
 
-  test('is read again as entries are applied: at once for whoever looks, else some time later', async () => {
+  test('refreshes immediately after applied entries only while it is visible', async () => {
     data().scrollIntoView();
     controller.store.set('k', 'seen');
     controller.changeStatus({ appliedIndex: 100 });
@@ -1359,7 +1359,7 @@ describe('what this tab holds', () => {
     await expect.element(page.getByRole('cell', { name: '"later"', exact: true })).toBeVisible();
   });
 
-  test('is filtered by key, in the node, for whoever looks', async () => {
+  test('can be filtered by key and shows the number of matches', async () => {
     data().scrollIntoView();
     for (const key of ['apple', 'pear', 'pineapple']) controller.store.set(key, 'fruit');
     controller.changeStatus({ appliedIndex: 100 });
@@ -1378,7 +1378,7 @@ describe('what this tab holds', () => {
     await expect.element(row('pear')).toBeInTheDocument();
   });
 
-  test('moves nothing as its keys become many', async () => {
+  test('causes no layout shift as the number of keys grows', async () => {
     await page.viewport(390, 900);
     const table = page.getByRole('region', { name: 'This tab’s replica' });
     const header = (): Element => {
@@ -1423,7 +1423,7 @@ describe('the theme', () => {
   beforeEach(openMenu);
   afterEach(() => metas.forEach((meta) => meta.remove()));
 
-  test('is the system’s until another is chosen, and again when it is chosen', async () => {
+  test('follows the system theme by default and when the user switches back to it', async () => {
     await expect.element(radio('System')).toBeChecked();
     expect(colours()).toEqual({ ...LIGHT, colorScheme: 'light dark' });
     expect(barColours()).toEqual(['#ffffff']);
@@ -1442,14 +1442,14 @@ describe('the theme', () => {
     expect(localStorage.getItem(THEME_KEY)).toBeNull();
   });
 
-  test('reaches what components draw', async () => {
+  test('applies inside components', async () => {
     const panel = app.shadowRoot?.querySelector('.panel');
     if (!panel) throw new Error('no panel');
     await radio('Dark').click();
     expect(getComputedStyle(panel).backgroundColor).toBe('rgb(24, 28, 35)');
   });
 
-  test('reaches what is painted, though it stands still', async () => {
+  test('applies to the timeline canvas even while it is frozen', async () => {
     await goTo('timeline');
     const timeline = app.shadowRoot
       ?.querySelector('tabraft-timeline-section')
@@ -1482,7 +1482,7 @@ describe('the theme', () => {
     await expect.poll(colourOfInk, { timeout: 5000 }).not.toBe(light);
   });
 
-  test('is chosen by keyboard, as one stop of the Tab key', async () => {
+  test('can be chosen by keyboard and is a single tab stop', async () => {
     (radio('System').element() as HTMLInputElement).focus();
     await userEvent.keyboard('{ArrowRight}{ArrowRight}');
     await expect.element(radio('Dark')).toBeChecked();
@@ -1491,7 +1491,7 @@ describe('the theme', () => {
     await expect.element(page.getByRole('group', { name: 'Theme' })).toBeVisible();
   });
 
-  test('is remembered, and put in force before the first paint as it was when it was chosen', async () => {
+  test('is saved, and restored before the first paint', async () => {
     await radio('Dark').click();
     app.remove();
     const state = () => [document.documentElement.dataset['theme'], [...metas].map(({ media }) => media)];
@@ -1506,7 +1506,7 @@ describe('the theme', () => {
     expect(colours()).toEqual({ ...DARK, colorScheme: 'dark' });
   });
 
-  test('what is remembered and makes no sense counts for nothing', async () => {
+  test('ignores an invalid saved value', async () => {
     localStorage.setItem(THEME_KEY, '"><script>');
     await runEarlyScript();
     app.remove();
@@ -1516,7 +1516,7 @@ describe('the theme', () => {
     expect(colours().colorScheme).toBe('light dark');
   });
 
-  test('that another tab chose is in force here, too', async () => {
+  test('follows a change made in another tab', async () => {
     dispatchEvent(new StorageEvent('storage', { key: THEME_KEY, newValue: 'dark' }));
     await expect.element(radio('Dark')).toBeChecked();
     expect(colours().colorScheme).toBe('dark');
@@ -1524,7 +1524,7 @@ describe('the theme', () => {
     await expect.element(radio('System')).toBeChecked();
   });
 
-  test('changes also where the browser keeps nothing', async () => {
+  test('can be changed even if browser storage is unavailable', async () => {
     vi.spyOn(Storage.prototype, 'setItem').mockImplementation(() => {
       throw new DOMException('full', 'QuotaExceededError');
     });
@@ -1547,7 +1547,7 @@ describe('the theme', () => {
 });
 
 describe('a hidden page', () => {
-  test('loads what only people need once it is seen', () => {
+  test('defers UI-only loading until it becomes visible', () => {
     const hidden = vi.spyOn(document, 'hidden', 'get').mockReturnValue(true);
     const load = vi.fn();
     const change = (): boolean => document.dispatchEvent(new Event('visibilitychange'));
@@ -1562,7 +1562,7 @@ describe('a hidden page', () => {
     expect(load).toHaveBeenCalledTimes(2);
   });
 
-  test('has a place for a new member at once, so that nothing grows when it is seen', async () => {
+  test('reserves space for a new member immediately, so the layout does not shift when it is shown', async () => {
     const timeline = (): Timeline | null =>
       app.shadowRoot
         ?.querySelector('tabraft-timeline-section')
@@ -1589,7 +1589,7 @@ describe('a hidden page', () => {
     expect(await lanes()).toBe(many.length);
   });
 
-  test('says how the node is at once, renews its sections seldom, and all of them when it is seen', async () => {
+  test('updates the node status immediately, but throttles section updates until it is visible', async () => {
     const shownLink = (): string | undefined => app.shadowRoot?.querySelector('tabraft-join')?.link;
     controller.change({ joinLink: 'https://first.example/' });
     await expect.poll(shownLink).toBe('https://first.example/');
@@ -1608,7 +1608,7 @@ describe('a hidden page', () => {
 });
 
 describe('live data', () => {
-  test('leaves focus, selection and what is typed alone', async () => {
+  test('does not disturb focus, selection or typed text', async () => {
     await goTo('data');
     await field('Value').fill('half a wo');
     const before = deepActiveElement();
@@ -1628,7 +1628,7 @@ describe('live data', () => {
     await expect.poll(() => inMembers('Heal B').query()?.matches(':focus')).toBe(true);
   });
 
-  test('the page lets go of a controller that it no longer shows', async () => {
+  test('the page unsubscribes from a controller that it no longer shows', async () => {
     expect(controller.listenerCount).toBe(1);
     const next = new FakeController(readyView());
     app.controller = next;

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 const ROOT = join(import.meta.dirname, '..', '..');
 const REFERENCE = /docs\/(?:decisions|internals)\/[\w-]+(?:\.md)?/g;
 
-test('the design pages that source comments name exist', () => {
+test('every design page referenced in a source comment exists', () => {
   const files = ['scripts', 'signaling', 'src']
     .flatMap((folder) =>
       readdirSync(join(ROOT, folder), { recursive: true, encoding: 'utf8' }).map((path) =>

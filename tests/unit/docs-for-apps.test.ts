@@ -10,6 +10,6 @@ const PAGES = [
 
 const textOf = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 
-test('the pages have at most 9,000 words together, with their code', () => {
+test('the app guides total at most 9,000 words, including code', () => {
   expect(PAGES.flatMap((page) => textOf(page).trim().split(/\s+/)).length).toBeLessThanOrEqual(9000);
 });

@@ -43,21 +43,21 @@ function missing(pattern: RegExp, exists: (name: string) => boolean): string[] {
   return named.filter(({ name }) => !exists(name)).map(({ page, name }) => `${page}: ${name}`);
 }
 
-test('the paths that the docs name exist', () => {
+test('every path mentioned in the docs exists', () => {
   const paths = new RegExp(`(?<![\\w./-])((?:${FOLDERS.join('|')})/[\\w./*-]*[\\w*])`, 'g');
   expect(
     missing(paths, (path) => PATHS.includes(path) || EXAMPLES.includes(path) || path.includes('*')),
   ).toEqual([]);
 });
 
-test('the source files that the docs name exist in some folder', () => {
+test('every source file mentioned in the docs exists in some folder', () => {
   const files = /(?<![\w./*-])(\w[\w./-]*\.(?:ts|mjs))\b/g;
   expect(
     missing(files, (file) => [...PATHS, ...EXAMPLES].some((path) => `/${path}`.endsWith(`/${file}`))),
   ).toEqual([]);
 });
 
-test('the relative links of the docs lead to files and headings', () => {
+test('relative links in the docs point to existing files and headings', () => {
   expect(brokenLinks(ROOT, PAGES)).toEqual([]);
   // The check finds links that leave its root.
   expect(brokenLinks(join(ROOT, 'docs/testing'), ['simulator.md'])).not.toEqual([]);
@@ -81,7 +81,7 @@ test('the relative imports of a sample resolve from the path on its first line',
 });
 
 // A room can open with a fork in its status, and then no event follows.
-test('code that listens for a new status also reads the first one', async () => {
+test('code samples that listen for status changes also read the initial status', async () => {
   const listeners: { place: string; readsStatus: boolean }[] = [];
   for (const page of PAGES)
     for (const { heading, code } of await codeBlocksOf(page))
@@ -123,7 +123,7 @@ function declarationsIn(file: string, interfaces: string[] = []) {
     .filter(({ name }) => !/EventListener$|^\[Symbol/.test(name));
 }
 
-test('each public call has a comment for editors, and one entry in the reference', () => {
+test('each public call has a doc comment and one entry in the reference', () => {
   const calls = [
     ...['src/library/index.ts', 'src/library/guest.ts', 'src/library/actions/index.ts'].flatMap((file) =>
       declarationsIn(file),
@@ -150,7 +150,7 @@ test('each public call has a comment for editors, and one entry in the reference
   expect(names.filter((name) => !index.includes(`[\`${name}\`]`))).toEqual([]);
 });
 
-test('the README has the size that the performance page has', () => {
+test('the README and the performance page state the same size', () => {
   const [, size] = /The library adds (\d+ KB)/.exec(textOf('README.md')) ?? [];
   expect(textOf('docs/performance/README.md')).toContain(
     `| The library and its worker, with gzip | ${size} |`,

@@ -15,7 +15,7 @@ const entries = ['src', 'signaling']
   // Translations fix the paths of texts, and a translation itself may be in the lab's folder.
   .filter(({ parent, name }) => !/^src\/lab\/([^/]+\/texts\/|texts-)/.test(`${parent}/${name}`));
 
-test('the top level of the lab has only its entry', () => {
+test('the lab’s top-level folder contains only its entry point', () => {
   const files = entries.filter(({ parent, isFolder }) => parent === 'src/lab' && !isFolder);
   expect(files.map(({ name }) => name)).toEqual(['main.ts']);
 });
@@ -31,7 +31,7 @@ test('the unit tests mirror the folders of the source', () => {
   );
 });
 
-test('each folder has its place among the layers of its parent', () => {
+test('each folder is assigned to a layer within its parent folder', () => {
   const { forbidden } = createRequire(import.meta.url)('../../.dependency-cruiser.cjs') as {
     forbidden: { name: string }[];
   };

@@ -55,7 +55,7 @@ async function noticesOf(tab: Tab, text: string): Promise<number> {
 
 const AGAIN = 'This tab’s node is running again.';
 
-test('a node that was paused on purpose is not started again', async ({ context, server }) => {
+test('a deliberately paused node is not restarted', async ({ context, server }) => {
   const [tab] = await openCluster(context, server.url, 1);
   if (tab === undefined) throw new Error('one tab');
   await closeDatabase(tab, () => tab.page.evaluate(() => window.tabraft.node.pause()));
@@ -64,7 +64,7 @@ test('a node that was paused on purpose is not started again', async ({ context,
   expect((await tab.status()).role).toBe('stopped');
 });
 
-test.describe('where all tabs are visible:', () => {
+test.describe('when all tabs are visible:', () => {
   const cluster = shareCluster();
 
   test('a leader whose page is blocked for three seconds still leads', async () => {
@@ -92,7 +92,7 @@ test.describe('where all tabs are visible:', () => {
     expect(await agreedLeader(tabs)).toBe(leader);
   });
 
-  test('a node whose database the browser closes starts again by itself, and loses nothing', async () => {
+  test('a node restarts automatically without data loss when the browser closes its database', async () => {
     const tabs = await cluster.tabs();
     const writer = new Writer('closed', () => tabs);
     for (const [round, tab] of [...tabs, await agreedLeader(tabs)].entries()) {
@@ -109,7 +109,7 @@ test.describe('where all tabs are visible:', () => {
   });
 });
 
-test.describe('where two of the tabs are hidden:', () => {
+test.describe('when two of the tabs are hidden:', () => {
   const cluster = shareRealCluster();
 
   test('hidden, throttled tabs keep their leader for a minute and commit writes', async () => {

@@ -5,7 +5,7 @@ import { WebKit, webKitPath } from '../support/webkit.ts';
 // The departures of departures.waiting.e2e.ts, in other browsers than Chromium.
 
 for (const [departure, play] of Object.entries(IN_ONE_BROWSER)) {
-  test(`one Firefox writes after ${departure}`, async ({ firefoxBrowser, site }) => {
+  test(`a single Firefox browser can write after ${departure}`, async ({ firefoxBrowser, site }) => {
     test.skip(firefoxPath === undefined, 'no Firefox is installed');
     const context = await firefoxBrowser.createBrowserContext();
     await play(async () => {
@@ -17,7 +17,7 @@ for (const [departure, play] of Object.entries(IN_ONE_BROWSER)) {
   });
 }
 
-test('one WebKit writes after each of these departures', async ({ site }) => {
+test('a single WebKit browser can write after each kind of tab departure', async ({ site }) => {
   test.skip(webKitPath === undefined, 'webkit2gtk-driver or xvfb is not installed');
   for (const [departure, play] of Object.entries(IN_ONE_BROWSER))
     await test.step(departure, async () => {

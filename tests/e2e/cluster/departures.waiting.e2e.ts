@@ -18,12 +18,12 @@ const databasesOf = (page: Page) =>
   );
 
 for (const [departure, play] of Object.entries(IN_ONE_BROWSER)) {
-  test(`one Chromium writes after ${departure}`, async ({ context, newPage }) => {
+  test(`a single Chromium browser can write after ${departure}`, async ({ context, newPage }) => {
     await play(() => newPage(context));
   });
 }
 
-test('six people write after two voters have closed their tabs', async ({ newPage }) => {
+test('a room of six people accepts writes after two voters have closed their tabs', async ({ newPage }) => {
   const three = () => Promise.all([newPage(), newPage(), newPage()]);
   const [first, second, , , , last] = await gather([...(await three()), ...(await three())]);
   await first.page.close();
@@ -33,7 +33,10 @@ test('six people write after two voters have closed their tabs', async ({ newPag
   await last.expectToWrite();
 });
 
-test('four people write after the host, who had two tabs, has left', async ({ context, newPage }) => {
+test('a room of four people accepts writes after the host, who had two tabs, has left', async ({
+  context,
+  newPage,
+}) => {
   const pages = await Promise.all([newPage(context), newPage(context), newPage(), newPage(), newPage()]);
   const [, , guest] = await gather(pages);
   await guest.untilVoters(/^[AB][CDE]{2}$/);
@@ -45,7 +48,9 @@ for (const [quorum, call] of [
   ['dynamic', 'close'],
   ['fixed', 'leave'],
 ] as const) {
-  test(`the guest of a ${quorum} quorum writes after the host has called ${call}()`, async ({ newPage }) => {
+  test(`with a ${quorum} quorum, the guest can write after the host has called ${call}()`, async ({
+    newPage,
+  }) => {
     const [host, guest] = await gather([await newPage(), await newPage()], { quorum });
     await host.until({ isEssential: true });
     await host.call(call);
@@ -55,7 +60,7 @@ for (const [quorum, call] of [
 }
 
 test(
-  'the host of a dynamic quorum writes after the guests have closed their tabs',
+  'with a dynamic quorum, the host can write after the guests have closed their tabs',
   MAIN,
   async ({ newPage }) => {
     const [host, first, second] = await gather([await newPage(), await newPage(), await newPage()], DYNAMIC);
@@ -66,7 +71,7 @@ test(
   },
 );
 
-test('the leader says goodbye as its tab closes, and a survivor of a lost majority is led to the successor', async ({
+test('a closing leader notifies its peers, and after quorum loss an old link leads to the successor room', async ({
   newPage,
 }) => {
   const [leader, second, third] = await gather([await newPage(), await newPage(), await newPage()]);
@@ -89,7 +94,7 @@ test('the leader says goodbye as its tab closes, and a survivor of a lost majori
   await fourth.until({ phase: 'ready', name: 'B' });
 });
 
-test('a goodbye arrives although the browser drops what the closing page sends over WebRTC', async ({
+test('a closing page’s goodbye message arrives even if the browser drops its last WebRTC messages', async ({
   newPage,
 }) => {
   const [host, visitor] = await gather([await newPage(), await newPage()]);
@@ -104,7 +109,7 @@ test('a goodbye arrives although the browser drops what the closing page sends o
   await expect.poll(() => host.page.evaluate(() => appCluster.get('here')), BEFORE_LEASE_ENDS).toBeNull();
 });
 
-test('a sibling stands in for a crashed and for a frozen tab, and deletes the copy of the crashed one', async ({
+test('a tab of the same browser stands in for a crashed and a frozen tab, and deletes the crashed replica', async ({
   realBrowser,
   site,
 }) => {
@@ -127,7 +132,7 @@ test('a sibling stands in for a crashed and for a frozen tab, and deletes the co
   await frozen.expectToWrite();
 });
 
-test('on an imitated iPhone, the tab in front takes the member of the hidden one, and gives it back', async ({
+test('on an emulated iPhone, the foreground tab takes over the hidden tab’s member, and later returns it', async ({
   context,
   newPage,
 }) => {
@@ -148,7 +153,7 @@ test('on an imitated iPhone, the tab in front takes the member of the hidden one
   await second.until({ phase: 'starting' });
 });
 
-test('tabs of 0.1.0 share a cluster with this release, and one tab takes over what three of them left', async ({
+test('tabs of 0.1.0 share a cluster with this release, and one new tab takes over from three closed ones', async ({
   context,
   otherBrowser,
   site,
@@ -189,7 +194,7 @@ test('tabs of 0.1.0 share a cluster with this release, and one tab takes over wh
   await guest.expectToWrite();
 });
 
-test('both sides say so if the server shows a peer and no connection opens, and the advised relay connects them', async ({
+test('both peers report a failed direct connection, and connect through the relay as the warning advises', async ({
   newPage,
 }) => {
   const [host] = await gather([await newPage()]);

@@ -34,7 +34,7 @@ async function nameOf(tab: ScriptedTab): Promise<string> {
   return name;
 }
 
-test('Firefox tabs form a cluster, and come back from a reload and a closed leader', async ({
+test('Firefox tabs form a cluster, and recover after a reload and after the leader’s tab closes', async ({
   firefox,
   server,
 }) => {
@@ -110,7 +110,7 @@ test('Firefox tabs obey fault rules, and a paused or crashed node catches up', a
   expect(await first.get('key')).toEqual({ outcome: 'ok', value: 'after the crash' });
 });
 
-test('a remote crash succeeds in Firefox even if it ends the connection before the answer', async ({
+test('crashing a remote node succeeds in Firefox, even if the connection closes before the response', async ({
   firefox,
   server,
 }) => {
@@ -158,10 +158,7 @@ test('Firefox and Chromium form one cluster, and each of them leads it', async (
   await expectAgreement(guests, 'Chromium is gone');
 });
 
-test('a private window of Firefox has no private files, and the lab works without them', async ({
-  privateFirefox,
-  server,
-}) => {
+test('the lab works in a Firefox private window, which has no OPFS', async ({ privateFirefox, server }) => {
   const tabs = await openFirefoxCluster(privateFirefox, server.url, 3);
   const [tab] = tabs;
   if (tab === undefined) throw new Error('three tabs');

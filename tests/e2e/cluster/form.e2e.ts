@@ -79,7 +79,7 @@ test('transactions are atomic across tabs', async ({ context, server }) => {
   expect(ping).toMatchObject({ ok: true });
 });
 
-test('separate browsers join by the link; a fourth tab learns, a duplicated tab is a new member', async ({
+test('separate browsers join by link, a fourth tab is a learner, and a duplicated tab is a new member', async ({
   server,
   otherBrowser,
 }) => {
@@ -117,10 +117,7 @@ test('separate browsers join by the link; a fourth tab learns, a duplicated tab 
   expect((await founder.status()).members).toHaveLength(5);
 });
 
-test('a link to a cluster that is not there does not become this browser’s cluster', async ({
-  context,
-  server,
-}) => {
+test('the browser does not remember a linked cluster that cannot be found', async ({ context, server }) => {
   const own = await Tab.open(context, server.url);
   const { clusterId } = await own.ready();
   const stray = await Tab.open(context, `${server.url}#c=${'A'.repeat(22)}`);
@@ -130,7 +127,10 @@ test('a link to a cluster that is not there does not become this browser’s clu
   expect((await next.ready()).clusterId).toBe(clusterId);
 });
 
-test('the relay stands in where channels cannot be transferred', async ({ context, server }) => {
+test('the page relays frames if data channels cannot be transferred to the worker', async ({
+  context,
+  server,
+}) => {
   const tabs = await openCluster(context, `${server.url}?channel=relay`, 3);
   for (const tab of tabs) {
     await directTo(tab, 2);
@@ -139,7 +139,7 @@ test('the relay stands in where channels cannot be transferred', async ({ contex
   }
 });
 
-test('limits and nonsense get clear answers', async ({ context, server }) => {
+test('oversized and invalid inputs get clear error messages', async ({ context, server }) => {
   const [tab] = await openCluster(context, server.url, 1);
   if (tab === undefined) throw new Error('one tab');
   const long = await tab.put('k'.repeat(1025), 'v');

@@ -1,7 +1,7 @@
 import { agreedLeader, expect, openTabs, test } from '../support/fixtures.ts';
 import { missingWrites, Writer } from '../support/writer.ts';
 
-test('a frozen leader comes back as a follower, and loses nothing that was acknowledged', async ({
+test('a frozen leader resumes as a follower, and no acknowledged write is lost', async ({
   realBrowser: browser,
   server,
 }) => {

@@ -27,7 +27,7 @@ async function kindsIn(tab: Tab): Promise<Record<string, string>> {
 // Its tabs are opened when a test first asks for them, so the tests that share them come last.
 const cluster = shareCluster();
 
-test('a learner takes the place of a lost leader, whose page says so when it comes back', async ({
+test('a learner is promoted to replace a lost leader, whose page reports this when it rejoins', async ({
   context,
   profile,
 }) => {
@@ -71,7 +71,7 @@ test('a learner takes the place of a lost leader, whose page says so when it com
   }
 });
 
-test('leadership is handed over by the page’s button, and writes go on', async () => {
+test('the page’s button transfers leadership, and writes continue', async () => {
   const tabs = await cluster.tabs();
   const first = await agreedLeader(tabs);
   const [second, bystander] = tabs.filter((tab) => tab !== first);
@@ -101,7 +101,7 @@ test('leadership is handed over by the page’s button, and writes go on', async
   for (const tab of tabs) expect(await missingWrites(tab, writer.acknowledged)).toEqual([]);
 });
 
-test('a snapshot is taken by the page’s button, and is there after a reload', async () => {
+test('the page’s button takes a snapshot, which survives a reload', async () => {
   const tabs = await cluster.tabs();
   const [tab, other] = tabs;
   for (const value of ['1', '2', '3']) expect(await tab.put('key', value)).toMatchObject({ outcome: 'ok' });
@@ -122,7 +122,7 @@ test('a snapshot is taken by the page’s button, and is there after a reload', 
   expect(await tab.get('key')).toEqual({ outcome: 'ok', value: '4' });
 });
 
-test('a removed member says so, and comes back as a new one', async () => {
+test('a removed member reports its removal, and rejoins as a new member', async () => {
   const tabs = await cluster.tabs();
   const leader = await agreedLeader(tabs);
   const removed = tabs.find((tab) => tab !== leader);

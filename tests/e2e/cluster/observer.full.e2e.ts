@@ -1,7 +1,7 @@
 import { expect, goTo, openCluster, Tab, test } from '../support/fixtures.ts';
 import { limitMembers } from '../support/member-limit.ts';
 
-test('a tab beyond the member limit observes, and uses Raft and the registers', async ({
+test('a tab beyond the member limit becomes an observer, and can use Raft and the registers', async ({
   context,
   server,
 }) => {

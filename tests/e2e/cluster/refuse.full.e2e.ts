@@ -11,7 +11,7 @@ const isWorkerScript = (url: URL): boolean => /\/assets\/worker-.*\.js$/.test(ur
 // Its tabs are opened when a test first asks for them, so the tests that share them come last.
 const cluster = shareCluster();
 
-test('a wrong value in config.json is named on the page, with its path and what was expected', async ({
+test('the page reports an invalid value in config.json, with its path and the expected value', async ({
   context,
   profile,
 }) => {
@@ -34,7 +34,7 @@ test('a wrong value in config.json is named on the page, with its path and what 
   }
 });
 
-test('a browser that lets the page store nothing is named on the page, with what to allow', async ({
+test('the page reports that the browser blocks storage, and says what to allow', async ({
   profile,
   server,
 }) => {
@@ -53,7 +53,10 @@ test('a browser that lets the page store nothing is named on the page, with what
   }
 });
 
-test('a worker that cannot be loaded is named on the page, with what to do', async ({ context, server }) => {
+test('the page reports that the worker cannot be loaded, and says what to do', async ({
+  context,
+  server,
+}) => {
   await context.route(isWorkerScript, (route) => route.abort());
   const tab = await Tab.open(context, server.url);
   await expect(
@@ -68,7 +71,7 @@ test('a worker that cannot be loaded is named on the page, with what to do', asy
   expect((await other.ready()).members).toHaveLength(2);
 });
 
-test('a node that crashes before it runs can be brought back', async ({ context, server }) => {
+test('a node that crashes during startup can be restarted', async ({ context, server }) => {
   const tab = await Tab.open(context, server.url);
   const { memberId } = await tab.ready();
   await context.route(isWorkerScript, () => undefined); // it never comes
@@ -81,7 +84,10 @@ test('a node that crashes before it runs can be brought back', async ({ context,
   expect((await tab.ready()).memberId).toBe(memberId);
 });
 
-test('storage of a newer version stops the node, with the reason', async ({ context, server }) => {
+test('a node stops and reports why if a newer version has written its storage', async ({
+  context,
+  server,
+}) => {
   const tab = await Tab.open(context, server.url);
   const { clusterId, memberId } = await tab.ready();
   await tab.page.goto(`${server.url}healthz`);
@@ -106,10 +112,7 @@ test('storage of a newer version stops the node, with the reason', async ({ cont
   expect(await tab.put('key', 'value')).toMatchObject({ outcome: 'failed', code: 'not-running' });
 });
 
-test('storage that is cleared under a running node stops it, with the reason', async ({
-  context,
-  server,
-}) => {
+test('a running node stops and reports why if its storage is cleared', async ({ context, server }) => {
   const tab = await Tab.open(context, server.url);
   const { clusterId, memberId } = await tab.ready();
   await tab.page.evaluate((name) => void indexedDB.deleteDatabase(name), `tabraft/${clusterId}/${memberId}`);
@@ -134,7 +137,7 @@ test('a tab whose node has crashed sets fault rules for the others, clears them,
   await expect.poll(async () => (await first.status()).peers.map(({ id }) => id)).not.toContain(memberId);
 });
 
-test('a node that is wiped while it still reads its storage comes back as a new member', async () => {
+test('a node that is wiped while loading its storage rejoins as a new member', async () => {
   const [, , tab] = await cluster.tabs();
   const { memberId } = await tab.status();
   let wiping: Promise<void> | undefined;
@@ -150,7 +153,7 @@ test('a node that is wiped while it still reads its storage comes back as a new 
   expect((await tab.ready()).memberId).not.toBe(memberId);
 });
 
-test('a log that cannot be read stops the node, with the reason; wiped, it comes back as a new member', async () => {
+test('a node with an unreadable log stops and reports why, and rejoins as a new member after a wipe', async () => {
   const [first, , tab] = await cluster.tabs();
   expect(await first.put('key', 'value')).toMatchObject({ outcome: 'ok' });
   const { clusterId, memberId } = await tab.status();

@@ -4,7 +4,7 @@ import { missingWrites, Writer } from '../support/writer.ts';
 
 const cluster = shareCluster();
 
-test('every tab is reloaded in turn under a stream of writes', async () => {
+test('the cluster survives reloading each tab in turn during continuous writes', async () => {
   const tabs = await cluster.tabs();
   let available: readonly Tab[] = tabs;
   const writer = new Writer('reload', () => available);
@@ -23,7 +23,7 @@ test('every tab is reloaded in turn under a stream of writes', async () => {
   expect(logs[2]).toEqual(logs[0]);
 });
 
-test('the leader’s tab is closed, and comes back as the same member', async () => {
+test('the leader’s tab rejoins as the same member after it is closed and reopened', async () => {
   const tabs = await cluster.tabs();
   const leader = await agreedLeader(tabs);
   const before = await leader.status();
@@ -45,7 +45,7 @@ test('the leader’s tab is closed, and comes back as the same member', async ()
   expect(await reopened.get('before', 'local')).toEqual({ outcome: 'ok', value: '1' });
 });
 
-test('the leader’s tab crashes', async () => {
+test('the cluster survives a crash of the leader’s tab', async () => {
   const tabs = await cluster.tabs();
   const leader = await agreedLeader(tabs);
   const { memberId } = await leader.status();

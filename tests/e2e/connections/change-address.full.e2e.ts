@@ -26,7 +26,7 @@ function changeAddress(): void {
   ip('route', 'replace', 'default', 'dev', 'tabraft0');
 }
 
-test('two tabs whose address changes write again before ICE gives their connection up', async ({
+test('two tabs whose IP address changes can write again before ICE declares their connection failed', async ({
   otherBrowser,
   server,
 }) => {

@@ -5,7 +5,7 @@ import { gather, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 import { isOwnNetwork, OWN_ADDRESS, repeatInOwnNetwork } from '../support/own-network.ts';
 
-test('the diagnosis tells a wrong TURN secret from a server that does not respond', async ({
+test('the diagnosis distinguishes a wrong TURN secret from an unresponsive server', async ({
   newPage,
   profile,
 }) => {

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { connectedTo, expect, Tab, test, TestServer } from '../support/fixtures.ts';
 
-test('a tab that connects again has the newest credentials of config.json', async ({ context, profile }) => {
+test('a reconnecting tab uses the latest credentials from config.json', async ({ context, profile }) => {
   const file = join(profile, 'config.json');
   const provide = async (username: string): Promise<void> => {
     // Nothing listens there: these tabs need no relay.

@@ -80,7 +80,7 @@ test('over plain HTTP at an address that is not localhost, the page says what it
   });
 });
 
-test('what draws the QR code is loaded when it is first shown', async ({ context, server }) => {
+test('the QR code renderer is loaded when a QR code is first shown', async ({ context, server }) => {
   const [tab] = await openCluster(context, server.url, 1);
   if (tab === undefined) throw new Error('one tab');
   const { page } = tab;
@@ -95,7 +95,7 @@ test('what draws the QR code is loaded when it is first shown', async ({ context
   expect(scripts.length).toBeGreaterThan(0);
 });
 
-test('a guest from another browser may leave for good, and can start anew once its host is gone for good', async ({
+test('a tab of another browser can leave permanently, or force recovery once its host is permanently lost', async ({
   server,
   otherBrowser,
 }) => {

@@ -6,7 +6,7 @@ import { hasInterface } from '../support/loopback.ts';
 /** These tests run again in a network namespace that has nothing but loopback. */
 const TESTS = ['without any network interface', 'with the server stopped'];
 
-test('tabs meet, and open without their server, on a machine without any network interface', async () => {
+test('tabs connect, and load without their server, on a machine with no network interface', async () => {
   test.skip(!hasInterface, 'this machine has none, so the tests themselves show it');
   // One of these tests is in the tier `full`.
   const env = { ...process.env, TEST_TIER: '' };

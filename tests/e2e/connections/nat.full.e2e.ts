@@ -172,12 +172,14 @@ test('three people write on every kind of network', async ({ site, profile }) =>
   const stage: Stage = { internet, visits, serve: (stun) => serve(site.folder, profile, stun) };
   try {
     for (const [name, network] of Object.entries(NETWORKS)) await test.step(name, () => meet(stage, network));
-    await test.step('A and C cannot reach each other, then can, then cannot', () =>
+    await test.step('A and C start without a path to each other, then gain one, then lose it', () =>
       meet(stage, A_AND_C_APART, (tabs) => openAndCutAgain(internet, tabs)));
     await withFirefox(devices[2], profile, async (visit) => {
       const mixed: Stage = { ...stage, visits: [visits[0], visits[1], visit] };
-      await test.step('three homes, C with Firefox', () => meet(mixed, THREE_HOMES));
-      await test.step('three homes, C with Firefox, with STUN', () => meet(mixed, HOMES_WITH_STUN));
+      await test.step('three people write from three home networks, with C on Firefox', () =>
+        meet(mixed, THREE_HOMES));
+      await test.step('three people write from three home networks using STUN, with C on Firefox', () =>
+        meet(mixed, HOMES_WITH_STUN));
     });
   } finally {
     await Promise.all(browsers.map((browser) => browser.close()));

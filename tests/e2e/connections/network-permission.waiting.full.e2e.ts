@@ -36,7 +36,9 @@ function launch(port: number): Promise<Browser> {
 
 for (const relay of [false, true]) {
   const meanwhile = relay ? 'uses the relay' : 'explains the browser’s question';
-  test(`a page of the internet ${meanwhile}, and connects directly once it is allowed`, async ({ serve }) => {
+  test(`a public site ${meanwhile}, and connects directly once local network access is granted`, async ({
+    serve,
+  }) => {
     const port = await serve({ isSecure: true, origins: [`https://${NAME}`], relay });
     const browser = await launch(port);
     try {

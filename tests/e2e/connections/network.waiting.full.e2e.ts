@@ -19,7 +19,7 @@ import { shareCluster } from '../support/shared-cluster.ts';
 // Its tabs are opened when a test first asks for them, so the tests that share them come last.
 const cluster = shareCluster();
 
-test('channels that are lost on their way to the worker are given up, and others take their place', async ({
+test('data channels that are lost during transfer to the worker are replaced', async ({
   context,
   server,
 }) => {
@@ -90,7 +90,7 @@ function loseChannels(most: number): void {
     Array.isArray(transfer) && transfer[0] instanceof RTCDataChannel;
 }
 
-test('nothing is sent by the server to a tab that others have found before it is in the room', async ({
+test('peers do not signal a tab through the server before it has joined the signaling room', async ({
   context,
   server,
 }) => {
@@ -114,7 +114,7 @@ test('nothing is sent by the server to a tab that others have found before it is
   expect(rejected).toBe(0);
 });
 
-test('a tab to which the signaling server never answers finds the others within their browser', async ({
+test('a tab finds the other tabs of its browser even if the signaling server never responds', async ({
   context,
   server,
 }) => {
@@ -126,7 +126,7 @@ test('a tab to which the signaling server never answers finds the others within 
   await expectToWriteFor(third, tabs);
 });
 
-test('an address that the browser does not take for an ICE server is told, and tabs still reach each other', async ({
+test('an ICE server URL that the browser rejects is reported, and tabs still connect', async ({
   context,
   profile,
 }) => {
@@ -183,7 +183,7 @@ test('without any network interface three tabs form a cluster within their brows
   }
 });
 
-test('the leader is isolated by the page’s button, and healed', async () => {
+test('the page’s buttons isolate the leader and heal the partition', async () => {
   const tabs = await cluster.tabs();
   const leader = await agreedLeader(tabs);
   const { name, term } = await leader.status();
@@ -229,7 +229,7 @@ async function putOnceRulesAreInForce({ page }: Tab, rules: number): Promise<Wri
   }, rules);
 }
 
-test('node controls: pause, resume, restart, campaign', async () => {
+test('the node controls pause, resume and restart a node, and start an election', async () => {
   const tabs = await cluster.tabs();
   const leader = await agreedLeader(tabs);
   const rest = tabs.filter((tab) => tab !== leader);
@@ -287,7 +287,7 @@ test('a tab whose node has crashed keeps its connections, and another tab restar
   expect(await second.ready()).toMatchObject({ name: 'B' });
 });
 
-test('a crashed node’s member runs in the tab that is opened next, and its page gives way', async () => {
+test('the next tab to open takes over a crashed node’s member from the original page', async () => {
   const tabs = await cluster.tabs();
   const [observer, , crashed] = tabs;
   const { name, memberId } = await crashed.status();
@@ -318,7 +318,7 @@ test('a crashed node’s member runs in the tab that is opened next, and its pag
   await next.page.close();
 });
 
-test('the signaling server goes away and comes back', async () => {
+test('the cluster survives an outage of the signaling server', async () => {
   const tabs = await cluster.tabs();
   const [, , third] = tabs;
   await cluster.server.stop();

@@ -17,7 +17,7 @@ async function withoutWebRtc<P extends Driven>(opening: Promise<P>): Promise<P> 
 const pathsOf = ({ page }: AppTab) =>
   page.evaluate(async () => (await appCluster.diagnose()).links.map(({ path }) => path), null);
 
-test('a leader says goodbye over the relay as its tab closes', async ({ newPage }) => {
+test('a leader sends its goodbye message over the relay when its tab closes', async ({ newPage }) => {
   const [leader, second] = await gather([await withoutWebRtc(newPage()), await newPage(), await newPage()]);
   expect(await pathsOf(leader)).toEqual(['server', 'server']);
   await leader.page.evaluate(() => appCluster.put('here', 'yes', { ephemeral: true }));

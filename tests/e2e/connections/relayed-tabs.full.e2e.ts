@@ -9,7 +9,7 @@ import { LAUNCH } from '../support/launch.ts';
 
 // Real tabs whose links go through the signaling server. nat.full.e2e.ts shows when tabs choose that path by themselves.
 
-test('blockDirect moves a pair or a tab to the relay, where faults of messages still act', async ({
+test('blockDirect moves one link or a whole tab to the relay, where message faults still apply', async ({
   newPage,
   tabraft,
 }) => {
@@ -63,7 +63,7 @@ async function expectActionsAtFullSpeed({ page }: AppTab): Promise<void> {
   expect(lateMs.toSorted((a, b) => a - b)[5]).toBeLessThan(400);
 }
 
-test('hidden tabs keep their circuits and their leader, write over the relay, and run actions at full speed', async ({
+test('hidden tabs keep their relay connections and their leader, write, and run actions at full speed', async ({
   profile,
   site,
 }) => {

@@ -65,7 +65,7 @@ async function pathsOf({ page }: Tab): Promise<string[][]> {
   });
 }
 
-test('tabs on machines without a way to each other connect through coturn in a cloud, one of them over TCP', async ({
+test('tabs on machines with no direct route connect through a remote coturn, one of them over TCP', async ({
   profile,
 }) => {
   test.skip(!isOwnNetwork, 'the test below runs this one in a network of its own');

@@ -24,7 +24,7 @@ for (const [actor, departure] of [
   ['leader', 'leaves after a 1 MB import'],
   ['newcomer', 'closes while its partner downloads 1 MB'],
 ] as const)
-  test(`the only voter hands over on DSL if it ${departure}`, async () => {
+  test(`the only voter hands over its vote on a DSL link if it ${departure}`, async () => {
     const missing = findMissing();
     test.skip(missing !== null, missing ?? '');
     test.setTimeout(360_000);

@@ -49,7 +49,7 @@ test('the page’s panel reads and writes registers', async () => {
   await expect(tab.page.locator('.card .term')).toHaveText([tag, tag, tag]);
 });
 
-test('registers survive the reload of all tabs, and move with the voters', async () => {
+test('registers survive a reload of all tabs, and migrate when the voters change', async () => {
   const tabs = await cluster.tabs();
   await openRegisters(tabs);
   for (let key = 0; key < 30; key += 1)

@@ -5,7 +5,7 @@ import { expect, test } from '../support/fixtures.ts';
 test('the consistency tests pass on 5 tabs', ({ profile, realBrowser }) =>
   expectConsistency(5, realBrowser, profile));
 
-test('npm run client heals what it broke when it is interrupted', async ({ server, profile }) => {
+test('npm run client clears its injected faults when it is interrupted', async ({ server, profile }) => {
   const here = ['--url', server.url, '--log-dir', profile];
   const options = ['--algorithm', 'raft', '--test', 'nemesis', '--duration', '10m'];
   const { status, reports, err } = await runClient([...here, ...options], ' operations; now ');

@@ -10,7 +10,7 @@ test.describe.configure({ mode: 'parallel' });
 test('the consistency tests pass on 3 tabs', ({ profile, realBrowser }) =>
   expectConsistency(3, realBrowser, profile));
 
-test('npm run client leaves the history, and each node’s log, trace and recording, and says what became of the tests', async ({
+test('npm run client reports the results, and saves the history and each node’s log, trace and recording', async ({
   server,
   profile,
 }) => {
@@ -41,7 +41,7 @@ test('npm run client leaves the history, and each node’s log, trace and record
   expect(await readFile(join(profile, 'A.log'), 'utf8')).toContain('is the leader in term');
 });
 
-test('npm run client says so where no cluster can be formed', async ({ server, profile }) => {
+test('npm run client reports an error if no cluster can be formed', async ({ server, profile }) => {
   await server.stop();
   const { status, reports, err } = await runClient(['--url', server.url, '--log-dir', profile]);
   expect(reports).toEqual([]);

@@ -124,7 +124,7 @@ test('each preset cuts the links that it names, in every tab, and another tab he
   }
 });
 
-test('held messages come late, all counters tell, and a follower that was cut off catches up', async () => {
+test('held messages arrive late, each fault is counted, and an isolated follower catches up', async () => {
   const tabs = await cluster.tabs();
   const leader = await agreedLeader(tabs);
   const leads = (await leader.status()).name ?? '';
@@ -173,7 +173,7 @@ test('held messages come late, all counters tell, and a follower that was cut of
   expect(delivered).toBeGreaterThan(0);
 });
 
-test('rules outlive the tab that set them, reach who comes later, and a reload', async () => {
+test('fault rules outlive the tab that set them, reach tabs that join later, and survive a reload', async () => {
   const tabs = await cluster.tabs();
   const [a, b, c] = await three(tabs);
   await preset(c, 'slow', 'A');
@@ -195,46 +195,42 @@ test('rules outlive the tab that set them, reach who comes later, and a reload',
   for (const tab of [a, b, late]) expect(await rules(tab)).toEqual([]);
 });
 
-test(
-  'any node is paused, crashed and brought back from any tab, and nothing acknowledged is lost',
-  MAIN,
-  async () => {
-    const tabs = await cluster.tabs();
-    const [a, b, c] = await three(tabs);
-    expect(await a.put('key', '1')).toMatchObject({ outcome: 'ok' });
-    await act(a, 'crash', 'B');
-    expect((await b.status()).role).toBe('stopped');
-    await a.show();
-    await goTo(a.page, 'Inspect', 'Faults');
-    await expect(a.page.getByRole('button', { name: 'Restart: B has crashed' })).toBeVisible();
-    await expect.poll(() => canPing(a, 'B')).toBe(false);
-    expect(await a.put('key', '2', 30_000)).toMatchObject({ outcome: 'ok' });
-    await act(c, 'restart', 'B');
-    await b.ready();
-    expect(await b.get('key')).toEqual({ outcome: 'ok', value: '2' });
+test('any tab can pause, crash and restart any node, and no acknowledged write is lost', MAIN, async () => {
+  const tabs = await cluster.tabs();
+  const [a, b, c] = await three(tabs);
+  expect(await a.put('key', '1')).toMatchObject({ outcome: 'ok' });
+  await act(a, 'crash', 'B');
+  expect((await b.status()).role).toBe('stopped');
+  await a.show();
+  await goTo(a.page, 'Inspect', 'Faults');
+  await expect(a.page.getByRole('button', { name: 'Restart: B has crashed' })).toBeVisible();
+  await expect.poll(() => canPing(a, 'B')).toBe(false);
+  expect(await a.put('key', '2', 30_000)).toMatchObject({ outcome: 'ok' });
+  await act(c, 'restart', 'B');
+  await b.ready();
+  expect(await b.get('key')).toEqual({ outcome: 'ok', value: '2' });
 
-    await act(c, 'pause', 'A');
-    await b.show();
-    await goTo(b.page, 'Inspect', 'Faults');
-    await expect(b.page.getByRole('button', { name: 'Resume: A is paused' })).toBeVisible();
-    expect(await b.put('key', '3', 30_000)).toMatchObject({ outcome: 'ok' });
-    await act(b, 'resume', 'A');
-    await expect.poll(() => a.get('key')).toEqual({ outcome: 'ok', value: '3' });
+  await act(c, 'pause', 'A');
+  await b.show();
+  await goTo(b.page, 'Inspect', 'Faults');
+  await expect(b.page.getByRole('button', { name: 'Resume: A is paused' })).toBeVisible();
+  expect(await b.put('key', '3', 30_000)).toMatchObject({ outcome: 'ok' });
+  await act(b, 'resume', 'A');
+  await expect.poll(() => a.get('key')).toEqual({ outcome: 'ok', value: '3' });
 
-    const rejected = (name: string): Promise<string> =>
-      a.page.evaluate(
-        (who) =>
-          window.tabraft.node.pause(who).then(
-            () => '',
-            (error: unknown) => String(error),
-          ),
-        name,
-      );
-    expect(await rejected('X')).toContain('There is no member "X", only A, B, C.');
-  },
-);
+  const rejected = (name: string): Promise<string> =>
+    a.page.evaluate(
+      (who) =>
+        window.tabraft.node.pause(who).then(
+          () => '',
+          (error: unknown) => String(error),
+        ),
+      name,
+    );
+  expect(await rejected('X')).toContain('There is no member "X", only A, B, C.');
+});
 
-test('what makes no sense is rejected, and changes nothing', async () => {
+test('invalid input is rejected, and changes nothing', async () => {
   const [tab] = await cluster.tabs();
   const rejected = (rule: unknown): Promise<string> =>
     tab.page.evaluate(
@@ -260,7 +256,7 @@ test('what makes no sense is rejected, and changes nothing', async () => {
   expect(await tab.page.evaluate(() => window.tabraft.faults.list())).toEqual([]);
 });
 
-test('a tab that is reloaded behind a fault says nothing before it obeys', async () => {
+test('a reloaded tab sends no messages until it has applied the active fault rules', async () => {
   const [a, b, c] = await three(await cluster.tabs());
   await a.page.evaluate(() => window.tabraft.faults.set({ id: 'mute', kind: 'drop', from: 'C' }));
   // Each receiver tells its own count. Another tab may have an old report of it.
@@ -283,7 +279,7 @@ test('a tab that is reloaded behind a fault says nothing before it obeys', async
   await agreedLeader([a, b, c]);
 });
 
-test('a tab of another browser gets rules of more than a browser sends as one message', async ({
+test('a tab of another browser receives fault rules that exceed the browser’s message size limit', async ({
   otherBrowser,
 }) => {
   const [first] = await cluster.tabs();

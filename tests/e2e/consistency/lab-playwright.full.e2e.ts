@@ -5,7 +5,7 @@ import { Pages } from '../../../src/test-kits/playwright/pages.ts';
 import { expect, ROOT, test } from '../support/fixtures.ts';
 import { runAsUser } from '../support/user-command.ts';
 
-test('the Playwright test that the lab and the manual show passes', async ({
+test('the example Playwright test from the lab and the manual passes', async ({
   server,
   launchOptions,
 }, info) => {
@@ -17,7 +17,7 @@ test('the Playwright test that the lab and the manual show passes', async ({
   expect([code, output]).toEqual([0, expect.stringContaining('1 passed')]);
 });
 
-test('openPeople says that the kit is not for the lab, and explains a wait for any other page', async ({
+test('openPeople rejects the lab’s page, and explains a timeout on a page that opens no cluster', async ({
   server,
   browser,
   profile,

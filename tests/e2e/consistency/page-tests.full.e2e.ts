@@ -9,7 +9,7 @@ const run = (tab: Tab, name: string, options: TestRunOptions): Promise<TestRepor
 const rules = (tab: Tab): Promise<string[]> =>
   tab.page.evaluate(async () => (await window.tabraft.faults.list()).map(({ id }) => id));
 
-test('the page runs a test from the keyboard alone, and shows the verdict with its picture', async () => {
+test('the page runs a test by keyboard alone, and shows the verdict with a diagram', async () => {
   const [, tab] = await cluster.tabs();
   const { page } = tab;
   await tab.show();
@@ -35,7 +35,7 @@ test('the page runs a test from the keyboard alone, and shows the verdict with i
   await expect(page.getByRole('status', { name: 'Selected operation' })).toHaveText(/writer at .*Position 2/);
 });
 
-test('a test names the user’s fault that is in its way, and passes after the offered healing', async () => {
+test('a test reports the user-injected fault that blocks it, and passes once that fault is healed', async () => {
   const [a, b] = await cluster.tabs();
   await b.show();
   await goTo(b.page, 'Inspect', 'Tests');
@@ -50,7 +50,7 @@ test('a test names the user’s fault that is in its way, and passes after the o
   await expect(result).toContainText('Consistent');
 });
 
-test('one test at a time, cancelled ones heal what they broke, and so do the others for a tab that went', async () => {
+test('only one test runs at a time, and its faults are cleared if it is cancelled or its tab closes', async () => {
   const tabs = await cluster.tabs();
   const [a, b, c] = tabs;
   await expect(run(a, 'speed', {})).rejects.toThrow(/There is no test "speed", only read-after-write/);

@@ -105,7 +105,7 @@ async function killInLastSecond(page: Page): Promise<void> {
   await page.close();
 }
 
-test('five browsers sell a lot by sealed bids over 200 ms, although the host is killed in the last second', async ({
+test('five browsers finish a sealed-bid auction on 200 ms links, although the host is killed in the last second', async ({
   tabraft,
 }) => {
   const server = await serveAuction();

@@ -93,7 +93,7 @@ test('three browsers play the game to its end while the host leaves', async ({ t
 });
 
 for (const major of [6, 7]) {
-  test(`Vite ${major} serves the worker and signaling with the plugin, and the remedy without it`, async ({
+  test(`Vite ${major} serves the worker and signaling with the plugin, and without it the error gives the fix`, async ({
     otherBrowser,
   }) => {
     const vite = await load<typeof vite8>(
@@ -194,7 +194,7 @@ for (const major of [18, 19]) {
   });
 }
 
-test('the recipe for Lit follows a write', async ({ context }) => {
+test('the Lit recipe updates after a write', async ({ context }) => {
   const root = await placeExample(installed.fromTarball);
   await writeFile(join(root, 'lit.ts'), await recipeOf('Lit'));
   await writeFile(

@@ -105,7 +105,7 @@ for (const [bundler, build] of Object.entries(BUILDS)) {
   });
 }
 
-test('served from its sources by Vite, no seat is sold twice, and a killed tab stops nobody', async ({
+test('when Vite serves the sources, no seat is sold twice, and a killed tab does not block the others', async ({
   context,
   tabraft,
 }) => {

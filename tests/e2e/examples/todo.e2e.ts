@@ -11,7 +11,7 @@ test('the data layer has at most 30 lines', async () => {
   expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
 });
 
-test('a second device at a round trip of 150 ms works the list without waiting, and two tabs follow', async ({
+test('a second device edits the list without waiting for its 150 ms round trip, and two tabs stay in sync', async ({
   context,
   otherBrowser,
   todoUrl,
@@ -72,7 +72,7 @@ test('a second device at a round trip of 150 ms works the list without waiting, 
   expect(await device.shown()).toEqual(['soy milk']);
 });
 
-test('each list has an address that founds nothing elsewhere, and signing out leaves none in any tab', async ({
+test('a list’s URL creates no room in another browser, and signing out removes the lists from every tab', async ({
   context,
   otherBrowser,
   todoUrl,

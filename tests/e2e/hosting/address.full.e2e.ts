@@ -8,7 +8,7 @@ import { agreedLeader, expect, goTo, openCluster, ROOT, Tab } from '../support/f
 import { documentedLocation, NGINX, startNginx } from '../support/nginx.ts';
 import { startStaticHost, test } from '../support/sites.ts';
 
-test('tabs form a cluster beneath a path of nginx, configured as the documentation says', async ({
+test('tabs form a cluster under an nginx subpath with the documented configuration', async ({
   profile,
   certificate,
   visit,
@@ -39,7 +39,7 @@ test('tabs form a cluster beneath a path of nginx, configured as the documentati
   }
 });
 
-test('an app’s server relays behind nginx under a name that it does not know', async ({
+test('an app’s server offers the relay behind nginx without knowing its public host name', async ({
   profile,
   certificate,
 }) => {
@@ -71,7 +71,7 @@ test('an app’s server relays behind nginx under a name that it does not know',
   }
 });
 
-test('pages of a static host use a signaling server elsewhere if it knows them', async ({
+test('pages on a static host can use a separate signaling server if it allows their origin', async ({
   certificate,
   visit,
   serve,

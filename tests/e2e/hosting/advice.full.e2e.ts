@@ -224,7 +224,7 @@ test('the advice on a secure frame in an insecure page works', async ({ context,
   expect(await openInFrame(scheme)).toBe(WORKS);
 });
 
-test('the advice on a page from a file works', async ({ page, site, profile }) => {
+test('the advice for a page opened from a file: URL works', async ({ page, site, profile }) => {
   await buildClassic(site.folder, profile);
   await writeFile(join(profile, 'index.html'), '<meta charset="utf-8"><script src="index.js"></script>');
   await page.goto(pathToFileURL(join(profile, 'index.html')).href);

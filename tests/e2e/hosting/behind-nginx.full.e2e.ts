@@ -89,7 +89,9 @@ for (const appPath of ['/', '/quiz/']) {
   test.describe(`behind nginx at ${appPath}`, () => {
     test.use({ appPath });
 
-    test('a client at its limit does not keep out a client from another address', async ({ deployment }) => {
+    test('a client that has reached its limit does not block a client from another address', async ({
+      deployment,
+    }) => {
       test.skip(process.platform !== 'linux', 'only Linux has more than one loopback address by default');
       for (let count = 0; count < CONNECTIONS_PER_ADDRESS; count += 1) {
         expect(await connect(deployment, '127.0.0.2')).toBe('pong');
@@ -100,7 +102,7 @@ for (const appPath of ['/', '/quiz/']) {
       expect(await connect(deployment, '127.0.0.3')).toBe('pong');
     });
 
-    test('the check of the address shows no forged one', async ({ deployment }) => {
+    test('healthz?address ignores a forged X-Forwarded-For header', async ({ deployment }) => {
       const response = await load(`${deployment.url}healthz?address`, { 'x-forwarded-for': '192.0.2.1' });
       expect(await json(response)).toEqual({ address: '127.0.0.1' });
     });

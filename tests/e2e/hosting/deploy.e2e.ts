@@ -88,10 +88,10 @@ const CLAIMS: Record<string, (browser: Browser, host: Host) => Promise<void>> = 
 };
 
 for (const [claim, play] of Object.entries(CLAIMS)) {
-  test(`the remaining tab of a Chromium ${claim}`, ({ context, host }) => play(context, host));
+  test(`in Chromium, the remaining tab ${claim}`, ({ context, host }) => play(context, host));
 
   test.describe(() => {
     test.skip(firefoxPath === undefined, 'no Firefox is installed');
-    test(`the remaining tab of a Firefox ${claim}`, ({ firefox, host }) => play(firefox, host));
+    test(`in Firefox, the remaining tab ${claim}`, ({ firefox, host }) => play(firefox, host));
   });
 }

@@ -18,7 +18,7 @@ async function serveFirstVersion(profile: string): Promise<{ server: TestServer;
   return { server, distDir };
 }
 
-test('a tab hears of a version that came before its first connection to the server', async ({
+test('a tab detects a version that was deployed before it first connected to the server', async ({
   context,
   profile,
 }) => {
@@ -40,7 +40,7 @@ test('a tab hears of a version that came before its first connection to the serv
   }
 });
 
-test('a tab that reloads gets the new version, and another goes on with all of the old one', async ({
+test('a reloaded tab gets the new version, while another tab keeps working entirely on the old one', async ({
   context,
   profile,
 }) => {
@@ -88,7 +88,10 @@ test('a tab that reloads gets the new version, and another goes on with all of t
   }
 });
 
-test('the page takes a changed configuration once the server answers again', async ({ context, profile }) => {
+test('the page picks up a changed configuration once the server responds again', async ({
+  context,
+  profile,
+}) => {
   const configFile = join(profile, 'config.json');
   const configure = async (servers: number): Promise<void> =>
     writeFile(
@@ -133,7 +136,7 @@ test('the page takes a changed configuration once the server answers again', asy
   }
 });
 
-test('the reload that the page offers waits for an operation in flight, and keeps what is typed', async ({
+test('the page’s reload button waits for an operation in flight, and preserves typed text', async ({
   context,
   profile,
 }) => {

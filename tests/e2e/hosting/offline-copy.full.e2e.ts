@@ -15,7 +15,7 @@ test.use({ serviceWorkers: 'allow' });
 /** This machine by a name that is not local: there the page expects networks that drop all packets. */
 const NAME = 'table.test';
 
-test('a server that takes connections and never answers delays the page for two seconds', async ({
+test('a server that accepts connections but never responds delays the page by two seconds', async ({
   profile,
 }) => {
   const configFile = join(profile, 'config.json');
@@ -50,7 +50,7 @@ test('a server that takes connections and never answers delays the page for two 
   }
 });
 
-test('on a static host the page opens without it, beneath its path only', async ({ context }) => {
+test('a page from a static host opens offline, but only under its own path', async ({ context }) => {
   const files = sirv(join(ROOT, 'dist'));
   const host = createHttpServer((request, response) => {
     const path = request.url?.replace(/^\/tabraft(?=\/)/, '') ?? '';
@@ -114,7 +114,7 @@ test('Chromium offers to install the page as an app', async ({ realBrowser, serv
   expect(await session.send('Page.getInstallabilityErrors')).toEqual({ installabilityErrors: [] });
 });
 
-test('npm run dev at the address of an earlier npm start serves its own page', async ({
+test('npm run dev serves its own page, even if npm start used the same address earlier', async ({
   context,
   server,
 }) => {

@@ -1,6 +1,6 @@
 import { expect, openCluster, test, goTo, openMembers } from '../support/fixtures.ts';
 
-test('nothing is asked of any other origin, and the page’s policy forbids nothing that it does', async ({
+test('the page makes no cross-origin requests, and never violates its Content Security Policy', async ({
   context,
   server,
 }) => {

@@ -18,7 +18,7 @@ function write(page: Page, prefix: string, count: number): Promise<void> {
   );
 }
 
-test('a keeper warns before its disk is full, and has its room afterwards', async ({
+test('a keeper warns before its disk is full, and its room survives the full disk', async ({
   profile: home,
   otherBrowser,
 }) => {

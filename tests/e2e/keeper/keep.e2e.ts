@@ -82,7 +82,7 @@ test('tabraft keep holds a room open through crashes, a deploy and the loss of i
       return page;
     });
 
-  await test.step('the keeper is healthy, holds its profile, and has no debugging port', async () => {
+  await test.step('the keeper is healthy, locks its profile, and has no debugging port', async () => {
     expect(await keep('--health')).toMatchObject({ status: 0, out: expect.stringContaining(': ready') });
     expect(await keep()).toMatchObject({ status: 1, err: expect.stringContaining('profile is in use') });
     const lines = await commandLinesOf(await keeper.processes());
@@ -90,7 +90,7 @@ test('tabraft keep holds a room open through crashes, a deploy and the loss of i
     expect(lines).not.toMatch(new RegExp(`debugging-port|${secret}`));
   });
 
-  await test.step('kill -9 under a stream of actions loses none that was acknowledged', async () => {
+  await test.step('kill -9 during a stream of actions loses no acknowledged action', async () => {
     const acknowledged: string[] = [];
     const stop = new AbortController();
     const stream = (async () => {
@@ -144,18 +144,19 @@ test('tabraft keep holds a room open through crashes, a deploy and the loss of i
     return page;
   });
 
-  const backup = await test.step('SIGTERM leaves a private backup, and no process', async () => {
-    const newest = async () => {
-      const names = (await readdir(join(home, 'backups'))).filter((name) => name.endsWith('.jsonl'));
-      return join(home, 'backups', names.sort().at(-1) ?? '');
-    };
-    await expect.poll(async () => readFile(await newest(), 'utf8')).toContain('Soup');
-    const processes = await keeper.processes();
-    expect(await keeper.end()).toBe(0);
-    await expect.poll(() => commandLinesOf(processes)).toBe('');
-    for (const path of [await newest(), links, profile]) expect((await stat(path)).mode & 0o077).toBe(0);
-    return newest();
-  });
+  const backup =
+    await test.step('SIGTERM writes a private backup, and leaves no process running', async () => {
+      const newest = async () => {
+        const names = (await readdir(join(home, 'backups'))).filter((name) => name.endsWith('.jsonl'));
+        return join(home, 'backups', names.sort().at(-1) ?? '');
+      };
+      await expect.poll(async () => readFile(await newest(), 'utf8')).toContain('Soup');
+      const processes = await keeper.processes();
+      expect(await keeper.end()).toBe(0);
+      await expect.poll(() => commandLinesOf(processes)).toBe('');
+      for (const path of [await newest(), links, profile]) expect((await stat(path)).mode & 0o077).toBe(0);
+      return newest();
+    });
 
   const { room } =
     await test.step('the profile is deleted, the backup is restored once, and the old guest’s link works', async () => {
@@ -179,7 +180,7 @@ test('tabraft keep holds a room open through crashes, a deploy and the loss of i
       return report;
     });
 
-  await test.step('the room goes back to a member, and no log has a link', async () => {
+  await test.step('--release hands the room back to a member, and no log contains an invitation link', async () => {
     const [, newLink = ''] = (await readFile(links, 'utf8')).split('\r\n');
     const member = await open(newLink);
     await keeper.end();

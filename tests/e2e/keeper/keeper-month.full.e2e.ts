@@ -63,7 +63,7 @@ class Stream {
   }
 }
 
-test('a keeper is operated for a month, and a stream of actions in another room loses nothing', async ({
+test('a keeper goes through a month of maintenance without losing any action in another room', async ({
   profile: home,
   otherBrowser,
 }) => {
@@ -137,7 +137,7 @@ test('a keeper is operated for a month, and a stream of actions in another room 
     await stream.untilMore();
   });
 
-  await test.step('a broken deploy leaves the working page, and a rollback ends its report', async () => {
+  await test.step('a broken deploy keeps the working page running, and a rollback clears the health error', async () => {
     site.mistake = 'missingFunction();';
     await untilHealth(room, 'bad-deploy');
     expect(await keep(['--health'])).toMatchObject({
@@ -204,7 +204,7 @@ test('a keeper is operated for a month, and a stream of actions in another room 
     expect((await readFile(links, 'utf8')).trim().split('\n')).toHaveLength(1);
   });
 
-  await test.step('the stream has lost nothing', async () => {
+  await test.step('no action in the stream was lost', async () => {
     await stream.untilMore();
     await stream.stop();
     expect(stream.errors).toEqual([]);
@@ -212,7 +212,7 @@ test('a keeper is operated for a month, and a stream of actions in another room 
     expect(keeper.output).not.toMatch(/"failed"|c=[\w-]{22}/);
   });
 
-  await test.step('the disk is lost, and a backup alone brings the room back to its guest', async () => {
+  await test.step('after the disk is lost, a backup alone restores the room for its guest', async () => {
     const { out } = await keep(['--backup-now', room]);
     await keeper.end('SIGKILL');
     // An action that the guest still sent to the dead keeper would be `unknown`.

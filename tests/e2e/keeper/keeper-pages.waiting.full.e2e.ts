@@ -117,7 +117,10 @@ async function copiesIn(browser: BrowserContext): Promise<string[]> {
   return (all ?? []).map(({ name = '' }) => name).filter((name) => name.startsWith('tabraft/'));
 }
 
-test('a keeper’s actions go on through broken deploys and a good one', async ({ otherBrowser, profile }) => {
+test('a keeper keeps running actions through broken deploys and a good one', async ({
+  otherBrowser,
+  profile,
+}) => {
   test.setTimeout(300_000);
   await buildLibrary(profile);
   const site = await startSite(profile);
@@ -141,13 +144,13 @@ test('a keeper’s actions go on through broken deploys and a good one', async (
     return count;
   })();
 
-  await test.step('a deploy that raises the version and then hangs leaves the old actions in force', async () => {
+  await test.step('the old actions stay active if a deploy raises the version and then hangs', async () => {
     const after = 'await appCluster.ready(); setTimeout(() => { for (;;); }, 1000);';
     Object.assign(site, { folder: '/2/', script: scriptOf({ version: 2, after }) });
     await until(/^bad-deploy: .*is not responding/);
   });
 
-  await test.step('a good deploy takes over, and the closed pages leave no copy', async () => {
+  await test.step('a good deploy takes over, and the closed pages leave no replica behind', async () => {
     Object.assign(site, { folder: '/3/', script: scriptOf() });
     await until(/^ready: $/);
     stop.abort();
@@ -167,7 +170,7 @@ test('a keeper’s actions go on through broken deploys and a good one', async (
     expect(restarted.lines.join('\n')).not.toMatch(/^ready/m);
   });
 
-  await test.step('Playwright records no request of the page', async () => {
+  await test.step('Playwright records none of the page’s requests', async () => {
     const [page] = browser.pages();
     const requests: string[] = [];
     page?.on('request', (request) => requests.push(request.url()));

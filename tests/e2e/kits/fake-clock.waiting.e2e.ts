@@ -42,7 +42,7 @@ test('locks, presences and actions work after each change of a fake clock', asyn
     });
 });
 
-test('members and guests join while the clock is paused, and a timer of an action follows that clock', async ({
+test('members and guests join while the fake clock is paused, and action timers follow that clock', async ({
   otherBrowser,
   site,
   tabraft,

@@ -16,7 +16,7 @@ const outcomeOfPut = (page: Page, value: string) =>
     value,
   );
 
-test('a partition holds across a reload and a crash of the worker, and ends with the heal', async ({
+test('a partition persists across a reload and a worker crash, until it is healed', async ({
   newPage,
   tabraft,
 }) => {
@@ -38,7 +38,7 @@ test('a partition holds across a reload and a crash of the worker, and ends with
   expect(await tabraft.trace()).toMatch(/ to C is dropped/);
 });
 
-test('an isolated guest waits, and reads what it has missed after the heal', async ({ newPage, tabraft }) => {
+test('an isolated guest waits, and catches up once the partition heals', async ({ newPage, tabraft }) => {
   const [host] = await gather([await newPage()]);
   const link = await host.page.evaluate(() => appCluster.invite({ read: ['open/'] }));
   const page = await newPage();
@@ -58,7 +58,7 @@ test('an isolated guest waits, and reads what it has missed after the heal', asy
   expect(await guest.evaluate((own) => own.get('open/a'))).toMatchObject({ value: 'yes' });
 });
 
-test('busy tabs stay linearizable under the nemesis, also if they write while they unload', async ({
+test('busy tabs stay linearizable under the nemesis, even if they write while unloading', async ({
   context,
   site,
   tabraft,

@@ -1,7 +1,7 @@
 import { gather, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 
-test('openKeeper makes a keeper of an unchanged app, and a person names it after a reload', async ({
+test('openKeeper runs an unmodified app as a keeper, and a reloaded tab reports when that keeper is away', async ({
   site,
   tabraft,
 }) => {

@@ -84,7 +84,7 @@ const STALE_READS = {
     id.endsWith('node-operations.ts') ? code.replace('if (this.#isLocal(consistency))', 'if (true)') : null,
 };
 
-test('a seats app that reads and then writes fails in both kits, and a wrong or empty run fails with its evidence', async () => {
+test('a seats app with a read-then-write race fails in both kits, and a wrong or empty run fails with details', async () => {
   const project = await placeExample(installation);
   const source = await readFile(join(project, 'seats.js'), 'utf8');
   await writeFile(join(project, 'seats.js'), source.replace(/const \{ applied \}.*?\}\);/s, GET_THEN_PUT));
@@ -114,7 +114,7 @@ test('a seats app that reads and then writes fails in both kits, and a wrong or 
   expect(await attached('trace.log')).toMatch(/^# A runs in tab 2\n.* to B is dropped/s);
 });
 
-test('the kit needs no test runner, its process ends by itself, and an app ships none of it', async () => {
+test('the test kit needs no test runner, lets its process exit, and is not bundled into apps', async () => {
   const script = `delete globalThis.TextEncoder; // as in Jest's jsdom
     delete globalThis.TextDecoder;
     const { ClusterError } = await import('tabraft');

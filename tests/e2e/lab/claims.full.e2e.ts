@@ -74,7 +74,7 @@ async function expectTruth(
   expect(Number(disks), note).toBe(atLeast ? Math.min(Number(disks), holders.size) : holders.size);
 }
 
-test('the stage of real tabs says only what is true', async ({ context, server }) => {
+test('the stage of real tabs shows only true statements', async ({ context, server }) => {
   const random = createRandom(SEED);
   const [shown, ...others] = await openAndPut(context, server.url);
   const holders = new Set<string>();
@@ -151,7 +151,10 @@ test('one click reloads all tabs, and the last tab shows its data without the ot
   await expect(stage(shown)).toContainText('x=last is on 3 of 3 disks and committed');
 });
 
-test('the keys of Present work in a tab whose node has crashed', async ({ context, server }) => {
+test('the keyboard shortcuts of Present mode work in a tab whose node has crashed', async ({
+  context,
+  server,
+}) => {
   const tabs = await openAndPut(context, server.url);
   const [{ page }] = tabs;
   await page.getByRole('button', { name: 'Menu' }).click();

@@ -95,7 +95,7 @@ test('groups of three get clusters of their own', async ({ context, otherBrowser
     .toBe(3);
 });
 
-test('a page that finds the class full says so, and joins once there is room', async ({
+test('a page reports that the class is full, and joins once a place is free', async ({
   context,
   otherBrowser,
 }) => {
@@ -123,7 +123,7 @@ test('a page that finds the class full says so, and joins once there is room', a
   }
 });
 
-test('a damaged link of a class is told, and opens no cluster', async ({ page, server }) => {
+test('a corrupt class link shows an error, and opens no cluster', async ({ page, server }) => {
   await page.goto(`${server.url}#class=abc`);
   await expect(page.getByRole('alert', { name: 'The class link is invalid' })).toBeVisible();
   expect(await page.evaluate(() => 'tabraft' in window)).toBe(false);

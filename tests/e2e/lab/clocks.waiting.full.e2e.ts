@@ -33,7 +33,7 @@ async function expectLively(page: Page, members: readonly string[]): Promise<voi
   await expect(page.locator('tabraft-timeline .counts')).toHaveText(/ [1-9]\d* messages? shown/);
 }
 
-test('after a machine slept for an hour, the pictures move on, and so do its traces', async ({
+test('diagrams and traces keep updating after the machine has slept for an hour', async ({
   context,
   server,
 }) => {
@@ -67,7 +67,7 @@ test('after a machine slept for an hour, the pictures move on, and so do its tra
   await expectLively(page, ['A', 'B', 'C']);
 });
 
-test('devices with other clocks, one of them in the wrong year, share one picture', async ({
+test('devices with different clocks, one of them in the wrong year, appear in one diagram', async ({
   context,
   otherBrowser,
   server,

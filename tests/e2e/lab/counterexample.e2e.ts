@@ -47,7 +47,9 @@ async function watch(page: Page, report: string, next: () => Promise<void>): Pro
   }
 }
 
-test('the link for the README’s edit steps to two leaders, and back', async ({ page }) => {
+test('the counterexample link for the README’s edit steps forward to two leaders, and back', async ({
+  page,
+}) => {
   const report = exploreDoubleVoting();
   expect(report).toMatch(/^Voters: /);
   await watch(page, report, () => button(page, 'Next').click());
@@ -66,7 +68,9 @@ test('the link for the README’s edit steps to two leaders, and back', async ({
   expect(await page.evaluate(() => indexedDB.databases())).toEqual([]);
 });
 
-test('the link for Figure 8 steps by keyboard to two different entries 4', async ({ page }) => {
+test('the Figure 8 link can be stepped by keyboard to two conflicting entries at index 4', async ({
+  page,
+}) => {
   const file = test.info().outputPath('rules.ts');
   await writeFile(file, filledIn({ mayCommit: 'index > commitIndex' }));
   await watch(page, outputOf('tools/exercise/main.ts', 'commits', '--file', file), () =>
@@ -95,7 +99,7 @@ test('the link for an ABD bug shows the registers', async ({ page }) => {
   await expect(page.locator('.card.marked')).toHaveAttribute('data-name', 'A');
 });
 
-test('the file for a long link opens the whole run', async ({ page }) => {
+test('the file that replaces an overlong link opens the whole run', async ({ page }) => {
   const steps = Array.from({ length: 1000 }, (_, at) => ({ text: `Step ${Math.sin(at)}.`, member: null }));
   const invitation = invitationTo({ ...TWO_STEPS, steps }, test.info().outputPath());
   expect(invitation).toContain('\nfile:');
@@ -104,7 +108,7 @@ test('the file for a long link opens the whole run', async ({ page }) => {
   await expect(narration(page)).toContainText(`Step ${Math.sin(999)}.`);
 });
 
-test('markup in a link is shown as text, and half a link is rejected', async ({ page }) => {
+test('markup in a link is shown as text, and a truncated link is rejected', async ({ page }) => {
   const markup = '<img src="x">';
   const fragment = fragmentOf({ ...TWO_STEPS, start: markup });
   await open(page, LAB + fragment);

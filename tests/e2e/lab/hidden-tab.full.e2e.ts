@@ -10,7 +10,7 @@ const button = (page: Page, name: string) => page.getByRole('button', { name, ex
 const headline = (page: Page) => page.locator('tabraft-stage .say');
 const isHidden = (page: Page) => page.evaluate(() => document.hidden);
 
-test('a tab that was hidden during an election shows the present, and marks what it missed', async () => {
+test('a tab that was hidden during an election shows the current state, and marks the gap', async () => {
   const tabs = await cluster.tabs();
   const [a, b, { page }] = tabs;
   expect(await agreedLeader(tabs)).toBe(a);

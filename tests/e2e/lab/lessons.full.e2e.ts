@@ -87,7 +87,7 @@ async function expectHealed(
   expect(Object.keys(states)).toEqual([]);
 }
 
-test.describe('in one cluster, since each lesson leaves it healed:', () => {
+test.describe('in one shared cluster, since each lesson clears its faults:', () => {
   const cluster = shareCluster();
   let tabs: readonly Tab[];
 
@@ -96,7 +96,7 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
   });
 
   for (const where of ['leader', 'follower'] as const)
-    test(`Figure 8, read in the tab of a ${where}`, async () => {
+    test(`the Figure 8 lesson runs in the tab of a ${where}`, async () => {
       const reader = await begin(tabs, 'Figure 8', where);
       const { page, own } = reader;
       expect(await press(page, `Cut off ${own} and write`)).toContain('This is part (a) of the figure.');
@@ -114,7 +114,7 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
       await expectHealed(reader);
     });
 
-  test('a lesson that is left in the middle is healed, and so is one whose tab goes', async () => {
+  test('a lesson’s faults are cleared if the user exits it early or its tab closes', async () => {
     const reader = await begin(tabs, 'The network splits', 'follower');
     const { page, leader } = reader;
     await press(page, 'Split the network');
@@ -144,7 +144,7 @@ test.describe('in one cluster, since each lesson leaves it healed:', () => {
   });
 });
 
-test('all lessons, one after the other, in a browser as a person runs it: the other tabs are hidden', async ({
+test('all lessons run in sequence while the other tabs are hidden, as in normal use', async ({
   realBrowser,
   server,
 }) => {
@@ -171,7 +171,10 @@ test('all lessons, one after the other, in a browser as a person runs it: the ot
   await expect(page.locator('tabraft-lessons')).toContainText('7 of 7 completed');
 });
 
-test('a lesson leaves what the person has set alone, and says what it lacks', async ({ context, server }) => {
+test('a lesson keeps the user’s own fault rules, and explains what it needs before it can start', async ({
+  context,
+  server,
+}) => {
   const [first, second] = await openCluster(context, server.url, 2);
   if (first === undefined || second === undefined) throw new Error('two tabs');
   const { page } = first;

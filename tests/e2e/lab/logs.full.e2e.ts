@@ -17,7 +17,7 @@ const cell = (page: Page, text: string | RegExp): Locator => grid(page).getByRol
 
 const cluster = shareCluster();
 
-test('thousands of entries: a bounded number of cells, walked by keyboard', async () => {
+test('the log grid renders a bounded number of cells for thousands of entries, with keyboard navigation', async () => {
   const tabs = await cluster.tabs();
   const page = await looked(tabs);
   const leader = await agreedLeader(tabs);
@@ -49,7 +49,7 @@ test('thousands of entries: a bounded number of cells, walked by keyboard', asyn
   expect(await grid(page).getByRole('gridcell').count()).toBeLessThan(400);
 });
 
-test('the grid shows every member’s log, what is committed, and what only one of them has', async () => {
+test('the grid shows every member’s log, the committed entries, and entries that only one member has', async () => {
   const tabs = await cluster.tabs();
   const page = await looked(tabs);
   const leader = await agreedLeader(tabs);

@@ -18,7 +18,7 @@ async function smallestLabel(page: Page): Promise<number> {
   });
 }
 
-test('a room sees the cluster, and a key writes, kills the leader, splits the vote and heals', async ({
+test('Present mode shows the cluster, and its shortcuts write, kill the leader, split the vote and heal', async ({
   context,
   server,
 }) => {

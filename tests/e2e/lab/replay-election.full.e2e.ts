@@ -1,6 +1,6 @@
 import { agreedLeader, expect, openCluster, test } from '../support/fixtures.ts';
 
-test('after the leader crashes, a write waits for a leader, and the stage replays the election', async ({
+test('after the leader crashes, a write waits for a new one, and the stage replays the election', async ({
   context,
   server,
 }) => {

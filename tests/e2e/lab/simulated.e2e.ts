@@ -89,7 +89,7 @@ test('the simulator loads on demand, and a link opens the same moment in Chromiu
   await expect(notice(other)).toContainText('This link is invalid.');
 });
 
-test('the link of a failing seed leads to its violation, with the hash of the command line', async ({
+test('a failing seed’s link opens its violation, with the same hash as on the command line', async ({
   page,
   server,
 }) => {
@@ -107,7 +107,10 @@ test('the link of a failing seed leads to its violation, with the hash of the co
   for (const name of ['Run', 'Next commit']) await expect(button(page, name)).toBeDisabled();
 });
 
-test('a reload keeps a challenge, and the steps after its link', async ({ context, server }) => {
+test('a reload preserves a challenge, including the steps taken after opening its link', async ({
+  context,
+  server,
+}) => {
   const tab = await Tab.open(context, server.url);
   const { page } = tab;
   const panel = page.locator('tabraft-challenges');

@@ -44,7 +44,7 @@ test('a fault survives a reload of all tabs, and Start over moves all of them to
   }
 });
 
-test('the stage names a browser without WebRTC, and Start over takes that browser along', async ({
+test('the stage identifies a browser without WebRTC, and Start over moves that browser too', async ({
   context,
   otherBrowser,
   server,

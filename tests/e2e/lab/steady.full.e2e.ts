@@ -111,7 +111,7 @@ async function renewalsWhile(page: Page, work: () => Promise<void>): Promise<num
 
 const cluster = shareRealCluster({ hasMotion: true });
 
-test('however fast data flow, the page is renewed ten times a second at most', async () => {
+test('the page renders at most ten times a second, however fast data arrives', async () => {
   const [writer, , shown] = await cluster.tabs();
   const renewals = await renewalsWhile(shown.page, async () => {
     for (let round = 0; round < 20; round += 1) await write(writer, round);
@@ -124,7 +124,7 @@ test('however fast data flow, the page is renewed ten times a second at most', a
 });
 
 for (const width of [1280, 390]) {
-  test(`while data flows nothing moves, at ${width} px, and neither focus nor scroll position are lost`, async () => {
+  test(`live updates cause no layout shift at ${width} px, and preserve focus and scroll position`, async () => {
     test.setTimeout(300_000);
     const [writer, , shown] = await cluster.tabs();
     const { page } = shown;

@@ -1,6 +1,6 @@
 import { expect, test } from '../support/fixtures.ts';
 
-test('a remembered theme is there before anything else of the page runs', async ({ context, server }) => {
+test('the saved theme is applied before the rest of the page runs', async ({ context, server }) => {
   const page = await context.newPage();
   await page.goto(server.url);
   await page.getByRole('button', { name: 'Menu' }).click();

@@ -26,7 +26,7 @@ async function exported(page: Page, button: string | RegExp): Promise<string> {
 
 const cluster = shareCluster();
 
-test('the timeline is walked by keyboard: elections, events, causes, a range and its export', async () => {
+test('the keyboard navigates the timeline’s elections, events and causes, and exports a range', async () => {
   const tabs = await cluster.tabs();
   const { page } = await looked(tabs);
   const { name } = await (await agreedLeader(tabs)).status();
@@ -60,7 +60,7 @@ test('the timeline is walked by keyboard: elections, events, causes, a range and
   await page.keyboard.press('Escape');
 });
 
-test('what is left out is not pointed at, and a received message leads to where it was sent', async () => {
+test('navigation skips filtered-out events, and a received message links to its send event', async () => {
   const tabs = await cluster.tabs();
   const { page } = await looked(tabs);
   await expect(diagram(page)).toHaveAccessibleName(/A, B, C/);
@@ -80,7 +80,7 @@ test('what is left out is not pointed at, and a received message leads to where 
   await expect(chosen(page)).toContainText(new RegExp(`${sender} sends`));
 });
 
-test('the view freezes, goes back, steps and plays slowly, while the cluster goes on', async () => {
+test('the view can freeze, rewind, step and play slowly while the cluster keeps running', async () => {
   const tabs = await cluster.tabs();
   const viewer = await looked(tabs);
   const { page } = viewer;
@@ -134,7 +134,7 @@ test('the log of each member shows a write', async () => {
   );
 });
 
-test('a member is acted on on the stage: by mouse, keyboard and touch', async () => {
+test('a member in the stage can be controlled by mouse, keyboard and touch', async () => {
   const tabs = await cluster.tabs();
   const { page } = await looked(tabs);
   const leader = await (await agreedLeader(tabs)).status();
@@ -180,7 +180,7 @@ test('a member is acted on on the stage: by mouse, keyboard and touch', async ()
   ]);
 });
 
-test('the curves tell how fast the cluster commits', async () => {
+test('the charts show how fast the cluster commits', async () => {
   const tabs = await cluster.tabs();
   const viewer = await looked(tabs);
   const curves = viewer.page.locator('tabraft-curves');

@@ -1,6 +1,6 @@
 import { agreedLeader, expect, goTo, openCluster, test } from '../support/fixtures.ts';
 
-test('a write of a tab that is cut off ends as unknown, and the page tells why and what became of it', async ({
+test('an isolated tab’s write ends as unknown, and the page explains why and shows the final outcome', async ({
   context,
   server,
 }) => {

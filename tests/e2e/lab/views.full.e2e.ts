@@ -8,7 +8,7 @@ const button = (page: Page, name: string) => page.getByRole('button', { name, ex
 const place = (page: Page, name: string) => page.locator(`tabraft-app:not([hidden]) tabraft-${name}`);
 const loadedAt = (page: Page) => page.evaluate(() => performance.timeOrigin);
 
-test('Back and Forward move between views without a reload, and an address opens its view offline', async ({
+test('Back and Forward switch views without a reload, and a view’s URL opens offline', async ({
   context,
   server,
 }) => {
@@ -53,7 +53,10 @@ test('Back and Forward move between views without a reload, and an address opens
   await expect(place(copy.page, 'faults')).toBeVisible();
 });
 
-test('Back stays in a new cluster, and a pasted link leaves it', async ({ context, server }) => {
+test('the Back button keeps the tab in its new cluster, but a pasted link switches clusters', async ({
+  context,
+  server,
+}) => {
   const tab = await Tab.open(context, server.url);
   const { page } = tab;
   await tab.ready();

@@ -24,7 +24,7 @@ async function expectAhead(tab: AppTab, aheadMs: number): Promise<void> {
   await expect.poll(async () => Math.abs((await aheadMsOf(tab)) - aheadMs)).toBeLessThan(200);
 }
 
-test('devices whose dates are hours apart share one time, and an action that loops blocks only one of them', async ({
+test('devices with clocks hours apart agree on the time, and a looping action blocks only one device', async ({
   otherBrowser,
   site,
 }) => {
@@ -59,7 +59,7 @@ test('tabs of one browser without WebRTC share a channel', async ({ context, sit
 });
 
 for (const path of ['direct', 'server']) {
-  test(`a congested ${path} path drops a channel’s values, and carries writes`, async ({
+  test(`a congested ${path} path drops channel messages, but still delivers writes`, async ({
     otherBrowser,
     site,
   }) => {

@@ -33,17 +33,17 @@ test('with 100,000 keys, the panel pages, searches, edits and resets without cop
   await mount(page);
   await expect(page.getByRole('button')).toBeVisible();
   const before = await heapBytes();
-  await test.step('open', async () => {
+  await test.step('the panel opens', async () => {
     await click(page, /tabraft/);
     await expect(rows).toHaveCount(100);
   });
   // The values alone have 10 MB.
   expect((await heapBytes()) - before).toBeLessThan(4_000_000);
-  await test.step('next page', async () => {
+  await test.step('the panel shows the next page', async () => {
     await click(page, 'Next');
     await expect(rows.first()).toContainText('key/100099');
   });
-  await test.step('search for the last key', async () => {
+  await test.step('a search finds the last key', async () => {
     await page.getByRole('searchbox').fill('customer 199999');
     await expect(rows).toHaveText([/key\/199999/]);
   });
@@ -53,7 +53,7 @@ test('with 100,000 keys, the panel pages, searches, edits and resets without cop
   await expect(rows).toHaveText([/was served/]);
   await click(page, 'Reset', 'tab');
   await click(page, 'Reset room…');
-  await test.step('reset', async () => {
+  await test.step('the panel resets the room', async () => {
     await click(page, 'Delete everything');
     await expect(page.getByRole('status')).toHaveText('The room was reset.');
   });
@@ -76,7 +76,7 @@ async function expectUsable(page: Page, text: string): Promise<void> {
   }
 }
 
-test('each section of a member and of a guest shows its data, fits a phone and is accessible', async ({
+test('for members and guests, each panel section shows its data, fits a phone and is accessible', async ({
   context,
   site,
 }) => {

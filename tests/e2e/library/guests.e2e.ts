@@ -231,7 +231,7 @@ test('a named invitation that 0.4.0 has stored keeps its link and its rights', a
   expect(statuses).toEqual(['fulfilled', 'fulfilled', 'rejected']);
 });
 
-test('a member of 0.3.0 serves a named invitation with own keys, and grants the rest of it', async ({
+test('a 0.3.0 member serves a named invitation that has readOwn, and grants only its other permissions', async ({
   otherBrowser,
   site,
 }) => {
@@ -298,7 +298,7 @@ test('a guest with relay: false is served only over WebRTC', async ({ otherBrows
   await guest.untilWatched([]);
 });
 
-test('a server without a relay introduces a guest, which then does without it', async ({
+test('a guest connects through a server without a relay, and keeps working after that server stops', async ({
   otherBrowser,
   site,
 }) => {
@@ -331,7 +331,10 @@ function removeX25519(): void {
   }
 }
 
-test('a browser without X25519 names it, as a member and as a guest', async ({ context, site }) => {
+test('a browser without X25519 reports the missing feature, both as a member and as a guest', async ({
+  context,
+  site,
+}) => {
   const page = await visit(context, site.url, removeX25519);
   const warnings: string[] = [];
   page.on('console', (message) => warnings.push(message.text()));
@@ -355,7 +358,10 @@ test('a guest reaches its member through TURN', async ({ otherBrowser, profile, 
   }
 });
 
-test('a guest moves when its member closes, and its watch continues', async ({ otherBrowser, site }) => {
+test('a guest switches to another member when its member closes, and its watch continues', async ({
+  otherBrowser,
+  site,
+}) => {
   const home = await otherBrowser();
   const elsewhere = await otherBrowser();
   const members = await gather([await visit(elsewhere, site.url), await visit(home, site.url)]);
@@ -379,7 +385,11 @@ test('a guest moves when its member closes, and its watch continues', async ({ o
 test.describe(() => {
   test.skip(firefoxPath === undefined, 'No Firefox is installed.');
 
-  test('Firefox is a guest of Chromium, and a member for both', async ({ context, firefox, site }) => {
+  test('Firefox works as a guest of Chromium, and as a member that serves guests in both browsers', async ({
+    context,
+    firefox,
+    site,
+  }) => {
     const inFirefox = async (): Promise<Driven> => {
       const page = await firefox.newPage();
       await page.goto(site.url);
@@ -407,7 +417,7 @@ function fillLocalStorage(): void {
   }
 }
 
-test('a member and a guest work with a full localStorage, and each warns of its self.id', async ({
+test('a member and a guest work with a full localStorage, and each logs a warning about self.id', async ({
   context,
   site,
 }) => {

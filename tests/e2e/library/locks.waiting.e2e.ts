@@ -46,7 +46,7 @@ async function expectRejected({ page }: Tab): Promise<void> {
   expect(applied).toBe(false);
 }
 
-test('the lock of a tab that is cut off, frozen, killed or closed goes to the next one with a higher token', async () => {
+test('a lock passes to the next tab with a higher token if its holder is isolated, frozen, killed or closed', async () => {
   const [a, b, c] = await cluster.tabs();
   await ask(a);
   const tokens = [await granted(a)];

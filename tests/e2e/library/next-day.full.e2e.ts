@@ -90,14 +90,14 @@ async function expectBothToWrite(adas: PersonTab, cleos: PersonTab): Promise<voi
     expect(await keysOf(tab, 'linearizable')).toEqual(['before', 'evening', 'from Ada', 'from Cleo']);
 }
 
-test('two of three browsers write in the morning, after one has closed a window with two tabs', async ({
+test('two of three browsers can write the next day, after one has closed a window with two tabs', async ({
   people,
 }) => {
   const evening = await spendEvening(people, {});
   await expectBothToWrite(...(await meetInTheMorning(people, evening, {})));
 });
 
-test('a tab that returns alone shows its own last write, and names who must return', async ({
+test('a tab that reopens alone shows its own last write, and lists the members that must return', async ({
   people: { ada, bob },
 }) => {
   const [, evening] = await gather([await ada.newPage(), await bob.newPage()]);
@@ -124,7 +124,7 @@ test('a tab that returns alone shows its own last write, and names who must retu
   ).toContain('"last"');
 });
 
-test('both sides of a fork are told, until the host has joined the successor', async ({ people }) => {
+test('both sides of a fork report it until the host has joined the successor room', async ({ people }) => {
   const [host, guest] = await gather([await people.ada.newPage(), await people.bob.newPage()]);
   const invitation = await invitationOf(host);
   // The host commits alone. A write that had not reached the guest would keep her from joining him.
@@ -167,7 +167,7 @@ test.describe('with release 0.2.0', () => {
     return { founder, invitation };
   }
 
-  test('a room that it has left stuck writes once its tabs load this release', async ({ people }) => {
+  test('a room that 0.2.0 left stuck accepts writes once its tabs load this release', async ({ people }) => {
     const evening = await spendEvening(people, OLD);
     const [adas, cleos] = await meetInTheMorning(people, evening, OLD);
     await expect
@@ -181,7 +181,7 @@ test.describe('with release 0.2.0', () => {
     await expectBothToWrite(adas, cleos);
   });
 
-  test('a browser that its startAnew() has stranded gets its old copy back, and founds a cluster from it', async ({
+  test('a browser stranded by the old startAnew() recovers its replica, and creates a cluster from it', async ({
     people,
   }) => {
     const { founder, invitation } = await letBobStartAnew(people);
@@ -206,7 +206,7 @@ test.describe('with release 0.2.0', () => {
     await tab.expectToWrite();
   });
 
-  test('a tab of this release joins a successor that it has founded and written to', async ({ people }) => {
+  test('a tab of this release joins a successor room that 0.2.0 created and wrote to', async ({ people }) => {
     const { founder, invitation } = await letBobStartAnew(people);
     const joiner = await people.cleo.newTab();
     await joiner.open({ invitation });
@@ -218,7 +218,7 @@ test.describe('with release 0.2.0', () => {
       expect(await keysOf(tab, 'linearizable')).toEqual(['anew', 'before', 'joined', 'without Cleo']);
   });
 
-  test('its guest writes after a sole voter of this release has called close()', async ({
+  test('a 0.2.0 guest can write after the sole voter, on this release, has called close()', async ({
     people: { ada, bob },
   }) => {
     // The old tab founds the cluster, because one without old members rises to a version that 0.2.0 cannot read.

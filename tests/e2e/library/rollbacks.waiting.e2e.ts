@@ -4,7 +4,7 @@ import { gather, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 import { buildReleaseLibrary, hasReleases } from '../support/release-builds.ts';
 
-test('a fork with a successor of 0.6.0 is resolved, and its rollback is restored', async ({
+test('a fork with a successor room created by 0.6.0 is resolved, and its rollback backup is restored', async ({
   otherBrowser,
   site,
 }) => {
@@ -20,14 +20,14 @@ test('a fork with a successor of 0.6.0 is resolved, and its rollback is restored
   await ada.open({ invitation });
   await ada.page.evaluate(() => appCluster.put('seat', 'Ada'));
 
-  await test.step('the old tab stays, but the only side with writes is not told to drop them', async () => {
+  await test.step('while the old tab is open, the only side with writes is not made to discard them', async () => {
     await ada.until({ advice: 'join-other-side' });
     await expect(ada.page.evaluate(() => appCluster.joinOtherSide())).rejects.toThrow('has writes');
     await ada.until({ advice: 'follow-message' });
     await bob.until({ isForked: true, advice: 'wait' });
   });
 
-  await test.step('after its update, the unused successor is told to move, until it has a write too', async () => {
+  await test.step('after its update, the unused successor room is advised to join the other side, until it has a write', async () => {
     await bob.page.reload();
     await bob.open({ invitation });
     await bob.until({ advice: 'join-other-side' });

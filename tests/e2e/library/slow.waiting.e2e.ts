@@ -8,7 +8,7 @@ import { expect } from '../support/fixtures.ts';
 
 const AWAY_MS = 3 * 3_600_000;
 
-test('a laptop that returns after three hours succeeds with an action before it is connected', async ({
+test('an action succeeds if a laptop calls it before reconnecting after three hours away', async ({
   otherBrowser,
   site,
 }) => {
@@ -46,7 +46,7 @@ test('a laptop that returns after three hours succeeds with an action before it 
   expect(await run(await comeBack(browsers[2], false), 'add')).toBe(4);
 });
 
-test('a write, a lock and a presence work after the round trip has jumped to 3 s, and the status explains their wait', async ({
+test('writes, locks and presence work after the round trip jumps to 3 s, and the status explains the delay', async ({
   newPage,
   tabraft,
 }) => {

@@ -158,7 +158,7 @@ test('each kind of field stores what is typed, composed and pasted at a round tr
       await page.evaluate(() => showField('none'));
       await expectStored('big big 日本 unmousummer party');
     });
-  await test.step('a field that is bound anew in the middle of a word writes each text to its own key', async () => {
+  await test.step('a field that is rebound in the middle of a word writes each text to the correct key', async () => {
     await member.evaluate(() => showField('a plain page'));
     const field = member.getByRole('textbox');
     await field.fill('firs');

@@ -68,7 +68,7 @@ const invite = (host: Page): Promise<string> =>
     appCluster.invite({ readOwn: ['answers/'], actions: ['answer', 'createCode', 'redeemCode', 'bug'] }),
   );
 
-test('a page load keeps a narrowed link as it is, and does not revive a revoked one', async ({
+test('a page load neither widens a restricted link nor restores a revoked one', async ({
   otherBrowser,
   site,
 }) => {
@@ -88,7 +88,7 @@ test('a page load keeps a narrowed link as it is, and does not revive a revoked 
   await expect(host.locator('output')).not.toContainText(link);
 });
 
-test('a code moves a guest’s answer to another device, once', async ({ otherBrowser, site }) => {
+test('a single-use code transfers a guest’s answer to another device', async ({ otherBrowser, site }) => {
   const url = `${site.url}recipes.html`;
   const host = await open(await otherBrowser(), url);
   const link = await invite(host);
@@ -110,7 +110,7 @@ test('a code moves a guest’s answer to another device, once', async ({ otherBr
   expect(await attempt(phone, 'redeemCode', code)).toBe('This code is not valid.');
 });
 
-test('guests see plain texts during a deploy, and the host is asked to reload', async ({
+test('guests see plain-language messages during a deploy, and the host is asked to reload', async ({
   otherBrowser,
   site,
 }) => {

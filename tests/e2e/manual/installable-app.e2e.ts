@@ -145,7 +145,7 @@ test('two tabs of an installable app get a deploy, and then start offline', asyn
   await expect(buttonIn(first)).toBeHidden();
   await first.evaluate(() => caches.open('photos').then(() => undefined));
 
-  await test.step('half of a deploy is not installed', async () => {
+  await test.step('an incomplete deploy is not installed', async () => {
     host.stalePage = await (await fetch(host.url)).text();
     await host.deploy(2);
     expect(await tryToInstall(second)).toBe('redundant');
@@ -153,7 +153,7 @@ test('two tabs of an installable app get a deploy, and then start offline', asyn
     host.stalePage = null;
   });
 
-  await test.step('a return to one tab brings the button to both', async () => {
+  await test.step('switching back to one tab shows the update button in both tabs', async () => {
     // The browser's own check after a page load may find the deploy too.
     const checks = await countChecks(first);
     await show(first);
@@ -188,10 +188,7 @@ test('two tabs of an installable app get a deploy, and then start offline', asyn
   });
 });
 
-test('behind a service worker that waits, the status gives the advice that helps', async ({
-  context,
-  host,
-}) => {
+test('the status gives working advice while a new service worker is waiting', async ({ context, host }) => {
   await host.removeSkipWaiting();
   await host.deploy(1);
   const page = await context.newPage();

@@ -59,7 +59,7 @@ async function open(browser: BrowserContext, url: string): Promise<Page> {
 const storedIn = (page: Page) =>
   page.evaluate(() => [...Object.keys(localStorage), ...Object.keys(sessionStorage)]);
 
-test('a member’s link is in no address and no report, and signing out leaves nothing of it', async ({
+test('a member’s link appears in no URL or report, and signing out removes every trace of it', async ({
   otherBrowser,
   site,
 }) => {
@@ -93,7 +93,7 @@ test('a member’s link is in no address and no report, and signing out leaves n
   expect((await ready(await open(device, url + invitation))).id).not.toBe(before.id);
 });
 
-test('the guide’s page follows a pasted link, a step back from it, and its plain address', async ({
+test('the guide’s page opens the right room after a pasted link, after Back, and at its bare URL', async ({
   otherBrowser,
   site,
 }) => {
@@ -113,7 +113,7 @@ test('the guide’s page follows a pasted link, a step back from it, and its pla
   expect(await roomAfter(() => page.goto(url))).toBe(theirs.roomId);
 });
 
-test('a guest that signs out closes in all tabs, and the next one gets a new id', async ({
+test('signing out closes a guest in all tabs, and the next guest gets a new id', async ({
   otherBrowser,
   site,
 }) => {

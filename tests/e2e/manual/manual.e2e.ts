@@ -52,7 +52,7 @@ async function errorsInBlocks(
   return typeErrorsOf(project, [...files, 'given.d.ts'], options);
 }
 
-test('the package has the users’ pages, and each of their links leads to a file and a heading in it', () => {
+test('the package includes the user manual, whose links all resolve to packaged files and headings', () => {
   expect(pages).toEqual(expect.arrayContaining(['README.md', TUTORIAL, 'docs/testing/your-app.md']));
   expect(
     pages.filter((page) => /decisions|internals|mutants|results|targets|CONTRIBUTING/.test(page)),
@@ -80,7 +80,7 @@ test('the code blocks in plain JavaScript call the package correctly', async () 
   expect(await errorsInBlocks(PLAIN_PAGES, 'js', given, PLAIN)).toBe('');
 });
 
-test('the code blocks for the lab fit window.tabraft', async () => {
+test('the code blocks for the lab match the types of window.tabraft', async () => {
   const given = `declare const tabraft: import('tabraft/lab').Tabraft;`;
   expect(await errorsInBlocks([LAB_PAGE], 'ts', given, STRICT)).toBe('');
 });

@@ -73,7 +73,10 @@ async function scriptsOf(page: Page): Promise<string[]> {
 
 test.afterEach(endAll);
 
-test('the tutorial leads from an empty folder to an app for two homes', async ({ profile, otherBrowser }) => {
+test('the tutorial leads from an empty folder to an app that works across two home networks', async ({
+  profile,
+  otherBrowser,
+}) => {
   test.setTimeout(900_000); // npm and three builds, on a machine that may be busy
   delete process.env['NODE_ENV'];
   const { tarball, tutorial } = await installPackage();
@@ -107,7 +110,7 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
     await closed;
   };
 
-  await test.step('2. two tabs share a list, which outlasts them', async () => {
+  await test.step('2. two tabs share a list, which persists after they close', async () => {
     await whileDeveloping(async (url) => {
       const one = await visit(adasBrowser, url);
       const other = await visit(adasBrowser, url);
@@ -165,41 +168,42 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
     await writeFile(file, rules);
   });
 
-  const deployedHost = await test.step('6. the build serves two homes that have no direct path', async () => {
-    const [build = '', serve = '', commit = ''] = await follow(project, 6);
-    await run(project, build);
-    await run(project, commit);
-    const committed = (await run(project, 'git ls-files')).split('\n');
-    expect(committed).toEqual(expect.arrayContaining([basename(tarball), 'package-lock.json']));
-    expect(committed.filter((path) => path.includes('/'))).toEqual([]);
+  const deployedHost =
+    await test.step('6. the build works across two home networks that have no direct path', async () => {
+      const [build = '', serve = '', commit = ''] = await follow(project, 6);
+      await run(project, build);
+      await run(project, commit);
+      const committed = (await run(project, 'git ls-files')).split('\n');
+      expect(committed).toEqual(expect.arrayContaining([basename(tarball), 'package-lock.json']));
+      expect(committed.filter((path) => path.includes('/'))).toEqual([]);
 
-    const { url: deployed, printed } = await start(project, ['sh', '-c', serve], LOCAL_URL);
-    await expect.poll(printed).toContain('HTTPS, which a hosting platform');
-    for (const browser of [adasBrowser, bobsBrowser]) await browser.addInitScript(forceTurn);
-    const host = await visit(adasBrowser, deployed);
-    await add(host, 'Soup');
-    const friend = await visit(bobsBrowser, await guestsLinkOf(host));
-    await bring(friend, 'Soup', 'Bob');
-    await expectList([host, friend], ['Soup: Bob']);
+      const { url: deployed, printed } = await start(project, ['sh', '-c', serve], LOCAL_URL);
+      await expect.poll(printed).toContain('HTTPS, which a hosting platform');
+      for (const browser of [adasBrowser, bobsBrowser]) await browser.addInitScript(forceTurn);
+      const host = await visit(adasBrowser, deployed);
+      await add(host, 'Soup');
+      const friend = await visit(bobsBrowser, await guestsLinkOf(host));
+      await bring(friend, 'Soup', 'Bob');
+      await expectList([host, friend], ['Soup: Bob']);
 
-    // The build keeps the colour of errors, and they stay in sight at the end of a page that scrolls.
-    await host.setViewportSize({ width: 390, height: 120 });
-    await add(host, 'Soup');
-    await expect(host.getByRole('alert')).toHaveText('Soup is already on the list.');
-    await host.getByRole('link').scrollIntoViewIfNeeded();
-    await expect(host.getByRole('alert')).toBeInViewport();
-    await expect(host.getByRole('alert')).toHaveCSS('color', 'rgb(187, 0, 0)');
+      // The build keeps the colour of errors, and they stay in sight at the end of a page that scrolls.
+      await host.setViewportSize({ width: 390, height: 120 });
+      await add(host, 'Soup');
+      await expect(host.getByRole('alert')).toHaveText('Soup is already on the list.');
+      await host.getByRole('link').scrollIntoViewIfNeeded();
+      await expect(host.getByRole('alert')).toBeInViewport();
+      await expect(host.getByRole('alert')).toHaveCSS('color', 'rgb(187, 0, 0)');
 
-    // The member's library and its worker load beside the page's script. The guest loads neither, and takes the early socket.
-    await expect(host.locator('link[rel=modulepreload][href*=worker]')).toHaveCount(1);
-    expect(await scriptsOf(host)).toHaveLength(3);
-    expect(await scriptsOf(friend)).toHaveLength(1);
-    expect(await friend.content()).toContain('tabraft/early-socket');
-    expect(await friend.evaluate(`globalThis[Symbol.for('tabraft/early-socket')]`)).toBeNull();
-    return host;
-  });
+      // The member's library and its worker load beside the page's script. The guest loads neither, and takes the early socket.
+      await expect(host.locator('link[rel=modulepreload][href*=worker]')).toHaveCount(1);
+      expect(await scriptsOf(host)).toHaveLength(3);
+      expect(await scriptsOf(friend)).toHaveLength(1);
+      expect(await friend.content()).toContain('tabraft/early-socket');
+      expect(await friend.evaluate(`globalThis[Symbol.for('tabraft/early-socket')]`)).toBeNull();
+      return host;
+    });
 
-  await test.step('the calls for the console give the member’s link, and empty the list', async () => {
+  await test.step('the console snippets return the member’s link, and clear the list', async () => {
     const blocks = await codeBlocksOf('docs/tutorial.md');
     const membersLink = blocks.find(({ heading }) => heading.startsWith('7. '));
     const empty = blocks.find(({ heading }) => heading === 'Next');
@@ -212,7 +216,7 @@ test('the tutorial leads from an empty folder to an app for two homes', async ({
     await expect(member.getByRole('listitem')).toHaveCount(0);
   });
 
-  await test.step('8. a fork is made and ended by the banner’s button alone', async () => {
+  await test.step('8. a fork is created and resolved using only the banner’s button', async () => {
     await follow(project, 8);
     const banner = join(project, 'banner.js');
     // The test, and not the clock, ends the banner's three minutes.

@@ -147,7 +147,7 @@ test.describe(() => {
   });
 });
 
-test('a script without an address asks for the option "worker"', async ({ page, root, serve }) => {
+test('an inline script gets an error that asks for the "worker" option', async ({ page, root, serve }) => {
   await buildWithEsbuild(root);
   const code = await readFile(join(root, 'dist/main.js'), 'utf8');
   await writeFile(join(root, 'dist/index.html'), `<meta charset="utf-8"><script>${code}</script>`);
@@ -240,7 +240,7 @@ for (const [name, layout] of Object.entries(LAYOUTS)) {
   });
 }
 
-test('without the plugin, the error for a linked folder names it, and an option that works', async ({
+test('with a linked folder and no plugin, the error suggests the plugin and a Vite option that works', async ({
   page,
   root,
 }) => {

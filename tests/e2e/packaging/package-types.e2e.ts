@@ -7,7 +7,7 @@ import { expect, ROOT, test } from '../support/fixtures.ts';
 
 const run = promisify(execFile);
 
-test('the types and the metadata of the package fit what it holds', async () => {
+test('the package’s types and metadata match its contents', async () => {
   test.setTimeout(600_000); // npm and two builds, on a machine that may be busy
   const { tarball, fromTarball: folder } = await installPackage();
   await writeFile(

@@ -40,7 +40,7 @@ for (const [source, folder] of [
   });
 }
 
-test('an installation holds no development package', async () => {
+test('an installation contains no development dependencies', async () => {
   for (const folder of [installed.fromTarball, installed.fromGit]) {
     const packages = await readdir(join(folder, 'node_modules'));
     expect(packages).toContain('tabraft');
@@ -49,7 +49,7 @@ test('an installation holds no development package', async () => {
   }
 });
 
-test('only an app that imports tabraft/actions ships the add-on, and neither the add-on nor a guest imports the library', async () => {
+test('the actions add-on is bundled only if imported, and neither it nor the guest entry imports the library', async () => {
   const filesOf = async (entry: string) => {
     const stdin = { contents: `export * from '${entry}';`, resolveDir: installed.fromTarball };
     const options = { stdin, bundle: true, write: false, format: 'esm' } as const;
@@ -79,7 +79,7 @@ test('npx tabraft --redis names the package that it needs', async () => {
   });
 });
 
-test('npx tabraft takes the configuration that --config names, and no other', async () => {
+test('npx tabraft uses only the configuration file given by --config', async () => {
   const folder = installed.fromTarball;
   const heartbeatOf = async (...args: string[]): Promise<unknown> => {
     const { url } = await start(folder, ['npx', 'tabraft', ...args], LOCAL_URL);
@@ -91,7 +91,7 @@ test('npx tabraft takes the configuration that --config names, and no other', as
   expect(await heartbeatOf('--config', 'config.json')).toBe(70);
 });
 
-test('npx tabraft --serve serves an app’s build at the port of the environment', async ({ profile }) => {
+test('npx tabraft --serve serves an app’s build on the port set in the environment', async ({ profile }) => {
   await writeFile(join(profile, 'index.html'), '<title>My app</title>');
   const { url } = await start(installed.fromTarball, ['npx', 'tabraft', '--serve', profile], LOCAL_URL);
   const response = await fetch(`${url}rooms/42`);
@@ -116,7 +116,7 @@ test.describe('the tools of the installed tarball', () => {
     await symlink(join(ROOT, 'node_modules', name), link, 'junction');
   }
 
-  test('each help names the commands as the user types them', async ({ profile }) => {
+  test('each help text shows the commands as the user types them', async ({ profile }) => {
     for (const tool of ['check', 'sim', 'client', 'monitor', 'replay', 'keep']) {
       const { status, out } = await tabraft(profile, `${tool} --help`);
       expect([status, out]).toEqual([0, expect.stringMatching(`^Usage: npx --no-install tabraft ${tool} `)]);
@@ -126,7 +126,7 @@ test.describe('the tools of the installed tarball', () => {
     expect([status, err]).toEqual([2, expect.stringContaining('\nSee tabraft sim --help\n')]);
   });
 
-  test('npx tabraft check judges histories and draws them', async ({ profile }) => {
+  test('npx tabraft check verifies histories and draws them', async ({ profile }) => {
     const files = ['register.edn', 'bad.jsonl'].map((name) => join(ROOT, 'tests/fixtures/histories', name));
     const page = join(profile, 'history.html');
     const args = ['tabraft', 'check', '--html', page, ...files];
@@ -137,7 +137,7 @@ test.describe('the tools of the installed tarball', () => {
     expect(await readFile(page, 'utf8')).toContain('not linearizable');
   });
 
-  test('sim runs whole tabs, and catches a mutant', async ({ profile }) => {
+  test('the sim command simulates complete tabs, and catches a mutant', async ({ profile }) => {
     const tabs = await tabraft(profile, 'sim --algorithm tabs --seeds 1 --json');
     expect([tabs.status, JSON.parse(tabs.out)]).toMatchObject([0, { seeds: 1, violation: null }]);
     const { status, out } = await tabraft(profile, 'sim --mutant own-write-not-awaited');
@@ -162,7 +162,7 @@ test.describe('the tools of the installed tarball', () => {
     await expect(page.getByRole('application', { name: /space-time diagram of A, B, C/i })).toBeVisible();
   });
 
-  test('client tests a cluster of the package’s page', async ({ profile }) => {
+  test('the client command tests a cluster that runs the packaged page', async ({ profile }) => {
     await addPlaywright(profile, '@playwright/test');
     const line = 'client --tabs 2 --algorithm raft --test read-after-write --json';
     const { status, out, err } = await tabraft(profile, line, { CHROMIUM_PATH: LAUNCH.executablePath });
@@ -200,7 +200,7 @@ test.describe('the tools of the installed tarball', () => {
   }
 });
 
-test('the example of docs/signaling.md introduces tabs to each other', async ({ server, context }) => {
+test('the example in docs/signaling.md connects tabs to each other', async ({ server, context }) => {
   const blocks = await codeBlocksOf('docs/signaling.md');
   const example = blocks.find(({ language }) => language === 'js')?.code ?? '';
   await writeFile(join(installed.fromTarball, 'example.mjs'), example);

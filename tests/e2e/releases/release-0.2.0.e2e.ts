@@ -30,7 +30,7 @@ async function expectMixedUse(current: AppTab<Page & Driven>[], old: AppTab<Page
 }
 
 for (const storage of ['indexeddb', 'opfs'] as const) {
-  test(`tabs of 0.2.0 write with this release, which opens their ${storage} as each is reloaded`, async ({
+  test(`tabs of 0.2.0 and of this release write together, and their ${storage} opens after each upgrade`, async ({
     otherBrowser,
     site,
   }) => {

@@ -3,7 +3,7 @@ import { LAUNCH } from '../support/launch.ts';
 import { RealBrowser } from '../../../src/cli/drive/browser.ts';
 import { missingWrites, Writer } from '../support/writer.ts';
 
-test('the browser is killed in the middle of writes, and its profile opened again', async ({
+test('data survives when the browser is killed during writes and its profile is reopened', async ({
   profile,
   server,
 }) => {

@@ -21,7 +21,7 @@ async function storedMembers(tab: Tab): Promise<{ database: string[]; files: str
 const idsOf = async (tabs: readonly Tab[]): Promise<string[]> =>
   (await Promise.all(tabs.map((tab) => tab.ready()))).map(({ memberId }) => memberId).sort();
 
-test('tabs with their logs in private files lose nothing when all are reloaded, and when the browser is killed', async ({
+test('tabs with logs in OPFS lose no data when all are reloaded, or when the browser is killed', async ({
   profile,
   server,
 }) => {
@@ -69,7 +69,7 @@ test('tabs with their logs in private files lose nothing when all are reloaded, 
   }
 });
 
-test('a node whose files the browser has taken away stops and says so', async ({ context, server }) => {
+test('a node stops and reports it when the browser deletes its files', async ({ context, server }) => {
   const [tab] = await openCluster(context, `${server.url}?storage=opfs`, 1);
   if (tab === undefined) throw new Error('one tab');
   const session = await context.newCDPSession(tab.page);

@@ -35,7 +35,7 @@ test('a profile that is copied to a second browser becomes two members, which se
   for (const tab of tabs) await tab.until(QUIET);
 });
 
-test('a restored profile that sells a seat again is a fork, until its user takes the other copy', async ({
+test('a restored profile that resells a seat is reported as a fork, until its user joins the other side', async ({
   people: { ada, bob, cleo: backup },
 }) => {
   const first = await ada.newTab();

@@ -84,7 +84,7 @@ async function stored(tab: Tab): Promise<Stored> {
   }, `tabraft/${clusterId}/${memberId}`);
 }
 
-test('a tab that is reloaded behind a long log comes back from its snapshot', async ({ context, server }) => {
+test('a tab that is reloaded after many writes recovers from its snapshot', async ({ context, server }) => {
   await changeConfig(context, server.url, 'limits', { snapshotEntries: SNAPSHOT_ENTRIES });
   const tabs = await openCluster(context, server.url, 3);
   const leader = await agreedLeader(tabs);

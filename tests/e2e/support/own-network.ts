@@ -16,7 +16,7 @@ export const OWN_ADDRESS = '10.77.0.1';
  * it can.
  */
 export function repeatInOwnNetwork(file: string, missing: string | null = null, timeoutMs?: number): void {
-  test('the same in a network of its own', () => {
+  test('this file’s test passes in its own network namespace', () => {
     test.skip(isOwnNetwork, 'this is the run in that network');
     test.skip(missing !== null, missing ?? '');
     if (timeoutMs !== undefined) test.setTimeout(timeoutMs);

@@ -9,7 +9,7 @@ import { runCommand } from '../support/command.ts';
 import { ROOT } from '../support/fixtures.ts';
 
 // How fast anything is, is not for tests to say: only that it is measured.
-test('npm run bench measures commits, watches and locks in real tabs, beside their baseline', async () => {
+test('npm run bench measures commits, watches and locks in real tabs, and compares them with a baseline', async () => {
   const names = ['commit', 'watch', 'lock'];
   const { status, out, err } = await runCommand('bench', ['--quick', '--json', '--runs', '1', ...names]);
   expect(err).toContain('commit: starting');

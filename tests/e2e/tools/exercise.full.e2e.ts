@@ -12,7 +12,7 @@ async function serveTabs(source: string): ReturnType<typeof start> {
   return start(ROOT, [process.execPath, ...args], LOCAL_URL, 120_000);
 }
 
-test('three tabs on a student’s rules keep a value when their leader closes', async ({ context }) => {
+test('three tabs that run a student’s rules keep a value when their leader closes', async ({ context }) => {
   const logsFirstCalls = filledIn(UNUSUAL).replace(
     /export function (\w+)[^]*?\{\n/g,
     "$& if (!$1.wasCalled) console.log('$1'); $1.wasCalled = true;",
@@ -31,7 +31,9 @@ test('three tabs on a student’s rules keep a value when their leader closes', 
   await expect.poll(() => Object.keys(UNUSUAL).filter((name) => !logged.includes(name))).toEqual([]);
 });
 
-test('a tab runs a wrong rule as written, and the built-in versions of blank rules', async ({ context }) => {
+test('a tab runs an incorrect rule as written, and uses the built-in version of each blank rule', async ({
+  context,
+}) => {
   const { url, printed } = await serveTabs(filledIn({ mayServeReads: 'false' }));
   expect(printed()).toMatch(/mayServeReads +yours, which is WRONG\nisReadConfirmed +built-in/);
   const tab = await Tab.open(context, url);
@@ -41,7 +43,7 @@ test('a tab runs a wrong rule as written, and the built-in versions of blank rul
   expect((await tab.get('colour')).outcome).not.toBe('ok');
 });
 
-test('tabs with double voting say so, and their test shows the violation on the stage', async ({
+test('tabs whose rule allows double voting report it, and their test shows the violation in the stage', async ({
   context,
 }) => {
   const { url } = await serveTabs(filledIn({ hasVoteToGive: 'true' }));

@@ -22,7 +22,7 @@ async function npmStart(
 
 test.afterEach(endAll);
 
-test('npm run example seats serves an app that sells a seat once, also to a page into which its link is pasted', async ({
+test('npm run example seats serves an app that sells each seat once, including after a link is pasted', async ({
   otherBrowser,
   profile,
 }) => {
@@ -48,7 +48,7 @@ test('npm run example seats serves an app that sells a seat once, also to a page
   }
 });
 
-test('npm start builds, serves with the configuration that --config names, says where, and ends cleanly', async ({
+test('npm start builds, serves with the --config file, prints its URL, and exits cleanly', async ({
   context,
   profile,
 }) => {
@@ -66,7 +66,7 @@ test('npm start builds, serves with the configuration that --config names, says 
   expect(await exited).toEqual([0, null]);
 });
 
-test('npm start at a taken port says so in one line', async ({ profile }) => {
+test('npm start prints a one-line error if its port is in use', async ({ profile }) => {
   const taken = createServer();
   await new Promise<void>((resolve) => taken.listen(0, '127.0.0.1', resolve));
   const { port } = taken.address() as AddressInfo;
@@ -78,7 +78,7 @@ test('npm start at a taken port says so in one line', async ({ profile }) => {
   taken.close();
 });
 
-test('the installed command at a taken port says what to type instead', async () => {
+test('the installed command suggests what to run instead if its port is in use', async () => {
   const taken = createServer().listen(0, '127.0.0.1');
   await once(taken, 'listening');
   const { port } = taken.address() as AddressInfo;

@@ -7,7 +7,7 @@ import { parseTrace } from '../../../src/instruments/trace/events/lines.ts';
 import { byNode, randomTrace } from '../../support/random-trace.ts';
 import { expect, ROOT, test } from '../support/fixtures.ts';
 
-test('the monitor’s page has the space-time diagram and the report, and needs nothing else', async ({
+test('the monitor’s page is self-contained, and has the space-time diagram and the report', async ({
   context,
   profile,
 }) => {

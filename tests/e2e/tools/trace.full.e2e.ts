@@ -24,7 +24,7 @@ async function eventsOf(tab: Tab, scope: Scope): Promise<TraceEvent[]> {
 // Its tabs are opened when a test first asks for them, so the tests that share them come last.
 const cluster = shareCluster();
 
-test('a trace outlives a reload, and a new run begins behind it', async ({ context, server }) => {
+test('a trace survives a reload, and the new run is appended to it', async ({ context, server }) => {
   const tab = await Tab.open(context, server.url);
   await tab.ready();
   await tab.put('key', 'before');
@@ -41,7 +41,7 @@ test('a trace outlives a reload, and a new run begins behind it', async ({ conte
   ]);
 });
 
-test('a node that keeps no trace says so, and works', async ({ context, server }) => {
+test('a node without a trace reports that, and still works', async ({ context, server }) => {
   const tab = await Tab.open(context, `${server.url}?trace=off`);
   await tab.ready();
   expect(await tab.put('key', 'value')).toMatchObject({ outcome: 'ok' });
@@ -90,7 +90,7 @@ async function hasTwoLeadersOfOneTerm(tabs: readonly Tab[]): Promise<boolean> {
   return new Set(terms).size < terms.length;
 }
 
-test('the monitor finds two leaders of one term, where voters forget their votes', async ({
+test('the monitor finds two leaders in one term if voters forget their votes', async ({
   profile,
   context,
 }) => {
@@ -122,7 +122,7 @@ test('the monitor finds two leaders of one term, where voters forget their votes
   }
 });
 
-test('a cluster’s trace tells a write from the client to all logs, in an order in which causes come first', async () => {
+test('a cluster’s trace follows a write from the client to all logs, in causal order', async () => {
   const tabs = await cluster.tabs();
   // It leads at first, and then follows.
   const leader = await agreedLeader(tabs);
@@ -179,7 +179,7 @@ test('a cluster’s trace tells a write from the client to all logs, in an order
   expect(await exported(follower, 'text', 'node')).toContain('commits up to');
 });
 
-test('what a real node was fed replays to the same effects, and the state can be looked at', async () => {
+test('replaying a real node’s inputs produces the same effects, and its state can be inspected', async () => {
   const tabs = await cluster.tabs();
   const leader = await agreedLeader(tabs);
   for (let round = 0; round < 20; round += 1) await leader.put('round', `${round}`);

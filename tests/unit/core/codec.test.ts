@@ -247,8 +247,8 @@ function decode(encoded: Uint8Array): Message | string {
 
 // ── The claims ────────────────────────────────────────────────────────────────────────────────
 
-describe('the form of messages', () => {
-  it.each(MESSAGE_TYPES)('a %s comes back as it was', (name) => {
+describe('message encoding', () => {
+  it.each(MESSAGE_TYPES)('a %s round-trips', (name) => {
     fc.assert(
       fc.property(MESSAGES[name], (message) => {
         expect(decodeMessage(encodeMessage(message))).toEqual(message);
@@ -269,7 +269,7 @@ describe('the form of messages', () => {
     (Object.keys(releases) as (keyof typeof releases)[]).map((release) => [name, release] as const),
   );
 
-  it.each(inReleases)('a %s has the same form as in release %s', (name, release) => {
+  it.each(inReleases)('a %s has the same encoding as in release %s', (name, release) => {
     const clock = new ManualClock();
     const carriers = createMemoryLink((callback) => clock.soon(callback));
     const received: Message[] = [];
@@ -305,7 +305,7 @@ describe('the form of messages', () => {
     );
   });
 
-  it('what observers and their parents say comes back as it was, and only they use other tags', () => {
+  it('messages between observers and their parents round-trip with their own tags', () => {
     const route = fc.record({
       leader: fc.option(memberId),
       ancestors: fc.array(memberId, { maxLength: 4 }),
@@ -341,7 +341,7 @@ describe('the form of messages', () => {
     );
   });
 
-  it('a message is rejected if any bytes at its end are cut off', () => {
+  it('a truncated message is rejected', () => {
     fc.assert(
       fc.property(anyMessage, (message) => {
         const encoded = encodeMessage(message);
@@ -352,7 +352,7 @@ describe('the form of messages', () => {
     );
   });
 
-  it('a message is rejected if any bytes follow its end', () => {
+  it('a message with trailing bytes is rejected', () => {
     const more = fc.uint8Array({ minLength: 1, maxLength: 9 });
     fc.assert(
       fc.property(anyMessage, more, (message, rest) => {
@@ -363,7 +363,7 @@ describe('the form of messages', () => {
     );
   });
 
-  it('arbitrary bytes are rejected with a DecodeError, or are the encoding of the decoded message', () => {
+  it('arbitrary bytes either throw a DecodeError or re-encode to the same bytes', () => {
     const tagged = fc.tuple(fc.nat(15), fc.uint8Array({ maxLength: 60 })).map(([tag, rest]) => {
       const writer = new Writer();
       writer.byte(tag);
@@ -380,7 +380,7 @@ describe('the form of messages', () => {
     );
   });
 
-  it('a valid message with one changed byte is rejected, or is the encoding of the decoded message', () => {
+  it('a message with one changed byte is either rejected or re-encodes to the same bytes', () => {
     fc.assert(
       fc.property(anyMessage, fc.nat(), fc.integer({ min: 1, max: 255 }), (message, place, change) => {
         const encoded = encodeMessage(message);
@@ -399,7 +399,7 @@ describe('the form of messages', () => {
   });
 });
 
-describe('what a message may not say', () => {
+describe('invalid messages', () => {
   const noop = (index: number, at: number): LogEntry => ({ index, term: at, payload: { kind: 'noop' } });
   const append = (entries: LogEntry[], prev: [number, number] = [0, 0], at = 5): Message => ({
     type: 'appendRequest',
@@ -511,17 +511,20 @@ describe('what a message may not say', () => {
     'timeoutNow',
   ] as const;
 
-  it.each(MESSAGE_TYPES)('term 0, before the first election, where it cannot be: %s', (name) => {
-    const isRejected = NEVER_IN_TERM_0.some((other) => other === name);
-    fc.assert(
-      fc.property(MESSAGES[name], (message) => {
-        const early = 'term' in message ? { ...message, term: 0 } : message;
-        const decoded = decode(encodeMessage(early));
-        expect(decoded).toEqual(isRejected ? 'no server sends this message in term 0' : early);
-      }),
-      { numRuns: 10 },
-    );
-  });
+  it.each(MESSAGE_TYPES)(
+    'term 0 is rejected only for message types that cannot precede the first election: %s',
+    (name) => {
+      const isRejected = NEVER_IN_TERM_0.some((other) => other === name);
+      fc.assert(
+        fc.property(MESSAGES[name], (message) => {
+          const early = 'term' in message ? { ...message, term: 0 } : message;
+          const decoded = decode(encodeMessage(early));
+          expect(decoded).toEqual(isRejected ? 'no server sends this message in term 0' : early);
+        }),
+        { numRuns: 10 },
+      );
+    },
+  );
 
   it('epoch 0 is rejected, because it has no replicas', () => {
     const query = {
@@ -535,7 +538,7 @@ describe('what a message may not say', () => {
     expect(decode(encodeMessage(query))).toBe('epochs start at 1');
   });
 
-  it('a term is rejected if it leaves no room for later elections', () => {
+  it('a term is rejected if it is too large to allow later elections', () => {
     const vote = (at: number): unknown =>
       decode(
         encodeMessage({ type: 'heartbeatResponse', from: id('A'), to: id('B'), term: at, readRound: 1 }),
@@ -544,7 +547,7 @@ describe('what a message may not say', () => {
     expect(vote(2 ** 52 + 1)).toBe('a term is out of range');
   });
 
-  it('a counter is rejected if it leaves no room for later writes', () => {
+  it('a counter is rejected if it is too large to allow later writes', () => {
     const store = (counter: number): unknown =>
       decode(
         encodeMessage({
@@ -560,7 +563,7 @@ describe('what a message may not say', () => {
     for (const counter of [0, 2 ** 52 + 1]) expect(store(counter)).toBe('a counter is out of range');
   });
 
-  it('a page of registers is rejected if it goes back or never ends', () => {
+  it('a register page is rejected if it would make paging go backwards or never end', () => {
     const page = (after: string | null, keys: string[], isLast: boolean): unknown =>
       decode(
         encodeMessage({
@@ -582,9 +585,12 @@ describe('what a message may not say', () => {
     expect(page(null, [], false)).toBe('a page is empty, but is not the last one');
   });
 
-  it.each([-1, 1.5, 2 ** 53, Number.NaN, Number.POSITIVE_INFINITY])('%s is never written', (value) => {
-    expect(() => new Writer().integer(value)).toThrow(InvariantViolation);
-  });
+  it.each([-1, 1.5, 2 ** 53, Number.NaN, Number.POSITIVE_INFINITY])(
+    'writing %s as an integer throws',
+    (value) => {
+      expect(() => new Writer().integer(value)).toThrow(InvariantViolation);
+    },
+  );
 
   it('an index beyond the safe integers is rejected', () => {
     const writer = new Writer();
@@ -595,7 +601,7 @@ describe('what a message may not say', () => {
   });
 });
 
-describe('runs of entries that are stored and sent several times', () => {
+describe('entry batches that are stored and sent several times', () => {
   const entryAt = (index: number, text: string, onRead = (): void => undefined): LogEntry => ({
     index,
     term: 1,
@@ -616,7 +622,7 @@ describe('runs of entries that are stored and sent several times', () => {
   });
   const plain = (entries: readonly LogEntry[]): LogEntry[] => entries.map((entry) => ({ ...entry }));
 
-  it('a run is encoded once', () => {
+  it('a batch is encoded only once', () => {
     let reads = 0;
     const entries = [2, 3, 4].map((index) =>
       entryAt(index, `value ${index}`, () => {
@@ -632,7 +638,7 @@ describe('runs of entries that are stored and sent several times', () => {
     for (const bytes of sent) expect(decodeMessage(bytes)).toMatchObject({ entries: plain(entries) });
   });
 
-  it('a follower stores the bytes that it received, in a buffer of their own', () => {
+  it('a follower stores the received bytes in a separate buffer', () => {
     const bytes = encodeMessage(append('B', [entryAt(2, 'a'), entryAt(3, 'b')]));
     const message = decodeMessage(bytes);
     const entries = message.type === 'appendRequest' ? message.entries : [];
@@ -642,7 +648,7 @@ describe('runs of entries that are stored and sent several times', () => {
     expect(stored.buffer).not.toBe(bytes.buffer);
   });
 
-  it('two runs are told apart by their first and last entries', () => {
+  it('two batches are distinguished by their first and last entries', () => {
     const a1 = entryAt(1, 'a1');
     const a2 = entryAt(2, 'a2');
     const a3 = entryAt(3, 'a3');
@@ -658,7 +664,7 @@ describe('runs of entries that are stored and sent several times', () => {
 describe('entries on the disk', () => {
   const run = fc.tuple(fc.integer({ min: 1, max: 2 ** 40 }), term).chain(([first, at]) => runFrom(first, at));
 
-  it('entries are read as they were written', () => {
+  it('entries round-trip', () => {
     fc.assert(
       fc.property(run, (entries) => {
         expect(decodeEntries(encodeEntries(entries))).toEqual(entries);
@@ -666,7 +672,7 @@ describe('entries on the disk', () => {
     );
   });
 
-  it('entries are rejected if bytes are missing at the end or follow it', () => {
+  it('entries are rejected if they are truncated or have trailing bytes', () => {
     fc.assert(
       fc.property(run, fc.nat(), (entries, place) => {
         const encoded = encodeEntries(entries);

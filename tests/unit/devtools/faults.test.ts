@@ -16,7 +16,7 @@ async function virtualMs({ time: { scheduler } }: SimTabs, call: Promise<unknown
 }
 
 it.each(['ABC', 'AAA'] as const)(
-  'an offline leader among %s exchanges nothing, even after its node restarts, and then catches up',
+  'an offline leader among %s stays cut off across a node restart, and catches up once online',
   (letters) =>
     inTabs(async (tabs) => {
       const [a, b] = await tabs.gather(letters);
@@ -86,7 +86,7 @@ it(
   }),
 );
 
-it.each(['guest', 'member'])('the faults of a %s apply between the two', (side) =>
+it.each(['guest', 'member'])('faults set on the %s affect the connection between guest and member', (side) =>
   inTabs(async (tabs) => {
     const [{ cluster }] = await tabs.gather('A');
     const link = await cluster.invite({ read: [''] });

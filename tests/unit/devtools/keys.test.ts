@@ -79,7 +79,7 @@ it(
 );
 
 it(
-  'a guest lists and finds only what it may read, as its rights change and end',
+  'a guest can list and search only readable keys, even as its permissions change or end',
   inTabs(async (tabs) => {
     const [{ cluster }] = await tabs.gather('A');
     const link = await cluster.invite({
@@ -150,7 +150,7 @@ it(
 );
 
 it(
-  'an edited ephemeral key stays with its tab',
+  'an edited ephemeral key still belongs to its original tab',
   inTabs(async (tabs) => {
     const [a, b] = await tabs.gather('AB');
     await b.cluster.put('key', 'theirs', { ephemeral: true });

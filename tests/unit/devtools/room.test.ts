@@ -22,7 +22,7 @@ const memberOf = (room: unknown) => targetOf(room) as MemberTarget;
 const timersOf = (room: unknown) => readTimers(memberOf(room), new AbortController().signal);
 
 it(
-  'a follower’s reset removes keys, timers, invitations and the version, also on a device that returns',
+  'a follower’s reset removes keys, timers, invitations and the version, even on a returning device',
   inTabs(async (tabs) => {
     const [a, b, c] = await threeWith(tabs, () => ({ version: 1, actions }));
     const { guest } = await visit(tabs, await a.cluster.invite({ name: 'door', read: [''] }));
@@ -122,7 +122,7 @@ it(
 );
 
 it(
-  'the executor records a guest’s failed actions with the messages that it hides from the guest',
+  'the executor records a guest’s failed actions, including error messages hidden from the guest',
   inTabs(async (tabs) => {
     const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
     onTestFinished(() => logged.mockRestore());
@@ -167,7 +167,7 @@ it(
 );
 
 it(
-  'every member lists a guest, and the one that serves it knows its path',
+  'every member lists a guest, and the serving member knows how it is connected',
   inTabs(async (tabs) => {
     const members = await tabs.gather('AB');
     const { guest } = await visit(tabs, await members[0].cluster.invite({ name: 'door', read: [''] }));

@@ -5,7 +5,7 @@ import { Tracer } from '../../../src/instruments/trace/log/tracer.ts';
 import { NodeTrace } from '../../../src/instruments/node-trace.ts';
 import { CoreCluster, id } from '../../support/core-cluster.ts';
 
-it('all that happened in one step has the time of the step, so that time never goes back', () => {
+it('all events in one step share the step’s timestamp, so time never goes backwards', () => {
   let time = 1000;
   const tracer = new Tracer(id('A'), new MemoryTrace(2 ** 20), {
     // It goes on while the step is told.

@@ -43,14 +43,14 @@ function upgrade(tabs: SimTabs, { tab, cluster }: OpenTab): Promise<OpenTab> {
 }
 
 describe.runIf(hasReleases()).each(['0.5.0', '0.6.0', '0.7.0', '0.8.0'] as const)(
-  'what release %s has stored',
+  'with data stored by release %s',
   (release) => {
     beforeAll(async () => {
       earlier = await loadRelease(release);
     }, 60_000);
 
     it(
-      'a backup with invitations is restored, and its link keeps its rights',
+      'a backup with invitations is restored, and its link keeps its permissions',
       inTabs(async (tabs) => {
         const host = await openEarlier(tabs);
         await host.cluster.put('dish', 'soup');
@@ -90,7 +90,7 @@ describe.runIf(hasReleases()).each(['0.5.0', '0.6.0', '0.7.0', '0.8.0'] as const
     );
 
     it(
-      'the mark of a keeper names the absent keeper, which returns with its vote',
+      'an absent keeper is reported, and is still the voter when it returns',
       inTabs(async (tabs) => {
         const person = await openEarlier(tabs);
         const keeper = await openEarlier(tabs, undefined, true);
@@ -108,7 +108,7 @@ describe.runIf(hasReleases()).each(['0.5.0', '0.6.0', '0.7.0', '0.8.0'] as const
     it.each([
       ['an older copy catches up', [], { isForked: false, phase: 'ready' }, '0,1'],
       ['two histories are a fork', ['2'], { isForked: true }, '0,2'],
-    ])('by the marks of histories, %s', (_, ownKeys, status, keys) =>
+    ])('history marks are compared, so %s', (_, ownKeys, status, keys) =>
       inTabs(async (tabs) => {
         const ada = await openEarlier(tabs);
         const bob = await openEarlier(tabs);
@@ -169,7 +169,7 @@ describe.runIf(hasReleases())('a fork that release 0.6.0 has recorded', () => {
   );
 
   it(
-    'tells only one side to move while a tab of 0.6.0 is on the side with the writes',
+    'advises only one side to switch while a 0.6.0 tab is on the side with the writes',
     inTabs(async (tabs) => {
       const [creator, bob] = await tabs.gather('ab');
       await close(tabs, creator);

@@ -113,7 +113,7 @@ class Rig {
 }
 
 describe('a worker', () => {
-  it('has no node before its start, and starts one only', async () => {
+  it('has no node before it is started, and starts only one', async () => {
     const rig = new Rig();
     expect(rig.main.status()).toBeNull();
     expect(() => rig.main.node).toThrow('still starting');
@@ -127,7 +127,7 @@ describe('a worker', () => {
     await expect(rig.start()).rejects.toThrow('each once');
   });
 
-  it('connects its node, its storage and the space of the browser', async () => {
+  it('connects its node, its storage and the storage space monitor', async () => {
     const rig = new Rig();
     await rig.start();
     rig.parts?.onChange();
@@ -146,7 +146,7 @@ describe('a worker', () => {
     expect(rig.space?.stateBytes()).toBe(77);
   });
 
-  it('watches no space for a member in memory', async () => {
+  it('does not monitor storage space for an in-memory member', async () => {
     const rig = new Rig();
     await rig.start('memory');
     expect([rig.space, rig.events]).toEqual([undefined, []]);
@@ -156,22 +156,25 @@ describe('a worker', () => {
     [['quota'], 'started', 1],
     [['quota', 'quota'], 'stopped', 1],
     [['corrupt'], 'stopped', 0],
-  ] as const)('whose storage fails to open with %j has %s', async (kinds, outcome, attemptsForSpace) => {
-    const rig = new Rig();
-    rig.openErrors.push(...kinds.map((kind) => new StorageError(kind, kind)));
-    const last = rig.openErrors.at(-1) as StorageError;
-    const details = outcome === 'stopped' ? { reason: last.message, canRestart: last.isTransient } : {};
-    expect(await rig.start()).toMatchObject({ outcome, ...details });
-    expect([rig.events.filter((event) => event === 'make room').length, rig.space?.stateBytes()]).toEqual([
-      attemptsForSpace,
-      outcome === 'started' ? 77 : null,
-    ]);
-  });
+  ] as const)(
+    'whose storage fails to open with %j reports the outcome %s',
+    async (kinds, outcome, attemptsForSpace) => {
+      const rig = new Rig();
+      rig.openErrors.push(...kinds.map((kind) => new StorageError(kind, kind)));
+      const last = rig.openErrors.at(-1) as StorageError;
+      const details = outcome === 'stopped' ? { reason: last.message, canRestart: last.isTransient } : {};
+      expect(await rig.start()).toMatchObject({ outcome, ...details });
+      expect([rig.events.filter((event) => event === 'make room').length, rig.space?.stateBytes()]).toEqual([
+        attemptsForSpace,
+        outcome === 'started' ? 77 : null,
+      ]);
+    },
+  );
 
   it.each([
     ['stop', []],
     ['wipe', ['delete the member', 'wipe the rest']],
-  ] as const)('releases its lock last in a %s', async (call, deletions) => {
+  ] as const)('releases its lock as the last step of %s()', async (call, deletions) => {
     const rig = new Rig();
     await rig.start();
     await rig.main.api[call]();
@@ -184,7 +187,7 @@ describe('a worker', () => {
   });
 });
 
-it('a worker that is stopped during its start closes what the start opens', async () => {
+it('a worker that is stopped during startup closes everything that the startup opens', async () => {
   const rig = new Rig();
   const stopping = new Promise(
     (resolve) => (rig.onOpen = () => queueMicrotask(() => resolve(rig.main.api.stop()))),
@@ -194,8 +197,8 @@ it('a worker that is stopped during its start closes what the start opens', asyn
   expect(rig.events).toEqual(['room is low', 'close the space', 'close the node', 'release the lock']);
 });
 
-describe('the reports of a worker', () => {
-  it('come at once for a new standing, and else after 100 ms', async () => {
+describe('a worker’s status reports', () => {
+  it('are sent at once for an urgent change, and otherwise after 100 ms', async () => {
     const rig = new Rig();
     await rig.start();
     rig.clock.advance(0);
@@ -205,14 +208,14 @@ describe('the reports of a worker', () => {
     expect([rig.delayOf({ commitIndex: 3 }), rig.delayOf({ commitIndex: 4 })]).toEqual([0, 100]);
   });
 
-  it('do not come without news, even to a visible page', async () => {
+  it('are not sent if nothing has changed, even to a visible page', async () => {
     const rig = new Rig();
     await rig.start();
     rig.clock.advance(0);
     expect(rig.delayOf({})).toBeNull();
   });
 
-  it('are neither multiplied nor postponed by further changes', async () => {
+  it('are neither duplicated nor postponed by additional changes', async () => {
     const rig = new Rig();
     await rig.start();
     for (let ms = 0; ms < 1050; ms += 10) {
@@ -226,7 +229,7 @@ describe('the reports of a worker', () => {
     expect(rig.clock.pendingTimers).toBe(1);
   });
 
-  it('bring a hidden page only what it acts on, until it is visible', async () => {
+  it('are sent to a hidden page only for important changes, until it becomes visible', async () => {
     const rig = new Rig(false);
     await rig.start();
     const link = { link: 'link', memberId: null, roundTripMs: null };
@@ -246,7 +249,7 @@ describe('the reports of a worker', () => {
     expect(rig.reports).toMatchObject([{ status: { commitIndex: 9 } }]);
   });
 
-  it('carry each notice once, also to a hidden page', async () => {
+  it('deliver each notice once, even to a hidden page', async () => {
     const rig = new Rig(false);
     await rig.start();
     const onNotices = vi.fn();

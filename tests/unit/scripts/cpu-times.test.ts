@@ -27,7 +27,7 @@ test('files that run together share their CPU time, and the table sums and sorts
   ]);
 });
 
-test.runIf(process.platform === 'linux')('a file is charged for the processes that it starts', () => {
+test.runIf(process.platform === 'linux')('a file’s CPU time includes its child processes', () => {
   const records = createRecordsFile();
   const meter = new CpuMeter(records);
   meter.charge([]);

@@ -37,7 +37,7 @@ async function build(...names: string[]): Promise<string[]> {
   return (await readdir(join(dir, 'assets'))).filter((name) => name !== '.npmignore').sort();
 }
 
-test('what tabs of a former build may still load stays for a week from its end', async () => {
+test('assets that old tabs may still load are kept for a week after their build is replaced', async () => {
   await build('worker-1.js', 'worker-1.js.map', 'same.js');
   // The build was in use for a year.
   await write('worker-1.js', 365 * DAY_MS);
@@ -54,7 +54,7 @@ test('what tabs of a former build may still load stays for a week from its end',
   expect(await build('worker-3.js', 'same.js')).toEqual(['same.js', 'worker-2.js', 'worker-3.js']);
 });
 
-test('the package leaves out the files of former builds', async () => {
+test('the package excludes files from previous builds', async () => {
   await build('worker-1.js', 'same.js');
   await build('worker-2.js', 'same.js');
   await build('worker-1.js', 'same.js');

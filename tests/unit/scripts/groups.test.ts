@@ -24,7 +24,7 @@ test.each([
   ['clock.test.tsx', null],
   ['e2e/lead.long.e2e.ts', null],
   ['unit/lead.e2e.ts', null],
-])('the name %s states %j', (file, place) => {
+])('the file name %s maps to the tier and group %j', (file, place) => {
   expect([placeOf(`tests/${file}`), placeOf(`src/${file}`)]).toEqual([place, null]);
 });
 
@@ -42,7 +42,7 @@ test('each Vitest file is either primary or secondary', () => {
   expect(testFiles().filter((file) => file.endsWith('.test.ts') && partsOf(file).length !== 1)).toEqual([]);
 });
 
-test('each subject for the oldest Node has tests', () => {
+test('each path listed for testing on the oldest Node version matches a test file', () => {
   const files = testFiles();
   expect(testsOfNodeCode().filter((path) => !files.some((file) => file.startsWith(path)))).toEqual([]);
 });
@@ -53,7 +53,7 @@ test('each group has a file', () => {
   expect(groups.filter((group) => !used.includes(group))).toEqual([]);
 });
 
-test('the gate has each test in real tabs that belongs to npm test', () => {
+test('no browser test that belongs to npm test is in the full tier', () => {
   const full = testFiles().filter((file) => file.endsWith('.full.e2e.ts'));
   expect(full.filter((file) => /\bMAIN\b|@main/.test(readFileSync(join(ROOT, file), 'utf8')))).toEqual([]);
 });

@@ -17,7 +17,7 @@ test.each([
   ['pm2 start tabraft', false],
   ['tabraft-deploy', false],
   ['', false],
-])('the shell of the script %j waits for the server: %s', (script, expected) => {
+])('the check whether the npm script %j waits for the server returns %s', (script, expected) => {
   expect(waitsFor(script, 'tabraft')).toBe(expected);
 });
 

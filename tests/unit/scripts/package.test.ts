@@ -8,7 +8,7 @@ import vite from '../../../node_modules/vite/package.json' with { type: 'json' }
 import own from '../../../package.json' with { type: 'json' };
 import { isSupportedNode } from '../../../scripts/setup/setup.mjs';
 
-test('the package asks for the versions of Node that Vite, which builds it, accepts', () => {
+test('the package requires the Node versions that its build tool, Vite, supports', () => {
   expect(own.engines).toEqual(vite.engines);
   const versions = ['18.20.0', '20.18.3', '20.19.0', '21.7.3', '22.11.0', '22.12.0', '23.0.0'];
   expect(versions.filter(isSupportedNode)).toEqual(['20.19.0', '22.12.0', '23.0.0']);

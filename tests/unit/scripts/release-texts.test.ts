@@ -74,7 +74,7 @@ function call(texts: Texts, path: string, name: string, ...args: unknown[]): unk
   return (texts[path]?.[name] as (...all: unknown[]) => unknown)(...args);
 }
 
-describe.skipIf(!hasReleases()).each(RELEASES)('a copy of the texts of %s, as a translation', (release) => {
+describe.skipIf(!hasReleases()).each(RELEASES)('a translation copied from the strings of %s', (release) => {
   let folder: string;
   let translated: Texts;
 
@@ -92,14 +92,14 @@ describe.skipIf(!hasReleases()).each(RELEASES)('a copy of the texts of %s, as a 
 
   afterAll(() => rm(folder, { recursive: true }));
 
-  test('gives the page each text with the type and the parameters that it expects', () => {
+  test('provides each string with the type and parameters that the page expects', () => {
     const former = release < '0.5.0' ? FORMER_SIGNATURES : {};
     expect(signaturesOf(translated, english)).toEqual(
       signaturesOf(english, english).map((line) => former[line] ?? line),
     );
   });
 
-  test('gets the values that it imports from the code', () => {
+  test('can still resolve its imports from the source code', () => {
     const leaderless = {
       ...readyView(),
       phase: 'no-quorum',
@@ -144,7 +144,7 @@ describe.skipIf(!hasReleases()).each(RELEASES)('a copy of the texts of %s, as a 
       ['joining', { phase: 'joining' }],
       ['no-quorum', { phase: 'no-quorum', rules: [{ id: 'lesson:x', kind: 'drop' }] }],
       ['signaling-lost', { signaling: { state: 'lost', url: 'wss://table.test/', detail: null } }],
-    ])('builds its banner "%s" from today’s view', (id, change) => {
+    ])('builds its banner "%s" from the current view model', (id, change) => {
       expect(call(translated, 'banners.ts', 'bannersOf', { ...readyView(), ...change })).toMatchObject([
         { id },
       ]);
@@ -153,7 +153,7 @@ describe.skipIf(!hasReleases()).each(RELEASES)('a copy of the texts of %s, as a 
   // Only 0.3.0 has these texts in another wording than today's.
   if (release !== '0.3.0') return;
 
-  test('shows its own texts, and English ones where it has none', () => {
+  test('shows its own strings, and falls back to English for missing ones', () => {
     const opening = translated['plots/opening.ts'];
     expect(opening?.['oneServer']).toEqual({
       tell: expect.stringContaining('two pale entries') as unknown,

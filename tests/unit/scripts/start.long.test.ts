@@ -85,7 +85,7 @@ describe('the options of npm start', () => {
     expect(() => readStartOptions(args, env)).toThrow(problem);
   });
 
-  test('nonsense ends with exit code 2 and where to read more, before anything is done', () => {
+  test('invalid options exit with code 2 and a pointer to the help, before anything else happens', () => {
     const script = join(import.meta.dirname, '../../../scripts/start.mjs');
     const { status, stdout, stderr } = spawnSync(process.execPath, [script, '--port', 'x'], {
       encoding: 'utf8',
@@ -99,24 +99,24 @@ describe('the installed command', () => {
   const tabraft = (...args: string[]) =>
     runSource('src/cli/commands/tabraft.ts', args, { ...process.env, npm_command: 'exec' });
 
-  test('its help names what the person typed', async () => {
+  test('shows npx tabraft, not npm start, in its help', async () => {
     const { status, out, err } = await tabraft('--help');
     expect([status, err]).toEqual([0, '']);
     expect(out).toMatch(/^Usage: npx --no-install tabraft \[OPTION\.\.\.\]\n/);
     expect(out).not.toContain('npm start');
   });
 
-  test('--version prints the version of the package', async () => {
+  test('prints the package version with --version', async () => {
     expect(await tabraft('--version')).toEqual({ status: 0, out: `${own.version}\n`, err: '' });
   });
 
-  test('its help lists the subcommands', async () => {
+  test('lists the subcommands in its help', async () => {
     const { out } = await tabraft('--help');
     const names = [...out.matchAll(/^ {2}([a-z]+) {2,}/gm)].map(([, name]) => name);
     expect(names).toEqual(['check', 'sim', 'client', 'monitor', 'replay', 'keep']);
   });
 
-  test('an unknown subcommand ends it with exit code 2', async () => {
+  test('exits with code 2 for an unknown subcommand', async () => {
     expect(await tabraft('simulate')).toEqual({
       status: 2,
       out: '',
@@ -124,7 +124,7 @@ describe('the installed command', () => {
     });
   });
 
-  test('a configuration that is not there ends it with exit code 1', async () => {
+  test('exits with code 1 if the configuration file is missing', async () => {
     const { status, err } = await tabraft('--port=0', '--config', 'missing.json');
     expect([status, err]).toEqual([1, expect.stringContaining('missing.json: cannot be read: ENOENT')]);
   });
@@ -138,7 +138,7 @@ describe('with --log json, each line is an object', () => {
       .map((line) => JSON.parse(line) as unknown);
   const time = expect.stringMatching(/^\d{4}-\d\d-\d\dT/) as string;
 
-  test('from the start to the end', async () => {
+  test('from startup to shutdown', async () => {
     const folder = await mkdtemp(join(tmpdir(), 'tabraft-'));
     await writeFile(join(folder, 'index.html'), '<!doctype html>');
     const options = { ...DEFAULTS, log: 'json', port: 0, distDir: folder, certificatesDir: folder };
@@ -163,7 +163,7 @@ describe('with --log json, each line is an object', () => {
   });
 });
 
-describe('where a server is reached', () => {
+describe('the server’s addresses', () => {
   const address = (text: string, family: 'IPv4' | 'IPv6', internal = false) => {
     const common = { address: text, netmask: '', mac: '', internal, cidr: null };
     return family === 'IPv4' ? { ...common, family } : { ...common, family, scopeid: 0 };
@@ -180,11 +180,11 @@ describe('where a server is reached', () => {
     ['::', ['localhost'], ['192.168.1.7', '2001:db8::7']],
     ['192.168.1.7', [], ['192.168.1.7']],
     ['table.local', [], ['table.local']],
-  ])('listening on %s', (host, here, elsewhere) => {
+  ])('are split into local and network addresses when it listens on %s', (host, here, elsewhere) => {
     expect(reachOf(host, interfaces)).toEqual({ here, elsewhere });
   });
 
-  test('an address of IPv6 stands in brackets', () => {
+  test('use brackets for IPv6', () => {
     expect(urlOf('https', '2001:db8::7', 5173)).toBe('https://[2001:db8::7]:5173/');
     expect(urlOf('http', 'localhost', 80)).toBe('http://localhost:80/');
   });

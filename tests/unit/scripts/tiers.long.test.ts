@@ -29,17 +29,14 @@ async function filesRunWith(tier: string): Promise<string[]> {
 test.each([
   ['gate', ['gate']],
   ['', ['gate', 'full']],
-])(
-  'with TEST_TIER=%j, the runners take each file of the tiers %j once, in its group',
-  async (tier, tiers) => {
-    // The IndexedDB tests run a second time, on the other back end.
-    const expected = [...testFiles(), ...INDEXEDDB_TESTS].flatMap((file) => {
-      const place = placeOf(file);
-      return place !== null && tiers.includes(place.tier) ? `${file} ${place.group}` : [];
-    });
-    expect(await filesRunWith(tier)).toEqual(expected.sort());
-  },
-);
+])('with TEST_TIER=%j, each file in the tiers %j runs once, in its own group', async (tier, tiers) => {
+  // The IndexedDB tests run a second time, on the other back end.
+  const expected = [...testFiles(), ...INDEXEDDB_TESTS].flatMap((file) => {
+    const place = placeOf(file);
+    return place !== null && tiers.includes(place.tier) ? `${file} ${place.group}` : [];
+  });
+  expect(await filesRunWith(tier)).toEqual(expected.sort());
+});
 
 test('an unknown tier is rejected', async () => {
   await expect(filesRunWith('ful')).rejects.toThrow('TEST_TIER: expected "gate", or no value for all tests');

@@ -76,13 +76,13 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true }));
 
-test('a translation shows its texts, with imports of the former layout or the current one', () => {
+test('a translation works with imports from either the old or the current folder layout', () => {
   expect(page.actions['resume']).toBe('Fortsetzen');
   expect(page.hindrance['broken']).toBe('Viele Fehler function.');
   expect(page.announcer['noRules']).toBe('Keine Regeln');
 });
 
-test('a missing module, text or key of a table stays English', () => {
+test('a missing module, string or table key falls back to English', () => {
   expect(page.views['learn']).toBe('Learn');
   expect(page.actions['restart']).toBe('Restart');
   expect(page.roles).toMatchObject({ leader: 'Anführer', follower: 'Follower' });
@@ -92,18 +92,18 @@ test('an English sentence does not use the grammar of the translation', () => {
   expect((page.announcer['rules'] as (count: number) => string)(2)).toBe('2 fault rules active.');
 });
 
-test('an older translation that builds whole banners shows those that it knows', () => {
+test('an older translation that builds whole banners still shows the banners that it defines', () => {
   const status = { ...readyView().status, members: [] };
   const view = { ...readyView(), status, paused: true, isReplaced: true, wasDiscarded: true };
   expect(page.bannersOf(view).map(({ title }) => title)).toEqual(['Angehalten']);
   expect(page.marksOf(view).map(({ title }) => title)).toEqual(['Ersetzt', 'This tab was asleep']);
 });
 
-test('no two features have texts at the same path, because a translation is one folder', () => {
+test('no two features have string files at the same path, because a translation is a single folder', () => {
   const paths = englishModules().map(([path]) => path);
   expect(paths.filter((path, at) => paths.indexOf(path) !== at)).toEqual([]);
 });
 
-test('a folder that does not exist is an error, and not an English page', () => {
+test('a missing translation folder is an error, and does not fall back to English', () => {
   expect(() => translation('src/lab/texts-xx')).toThrow('TEXTS: there is no folder src/lab/texts-xx');
 });

@@ -18,7 +18,7 @@ test.each<[string, number, (root: string) => void]>([
   ['an input has changed', 2, (root) => writeFileSync(join(root, 'src/deep/a.ts'), '2')],
   ['an input is renamed', 2, (root) => renameSync(join(root, 'src/deep/a.ts'), join(root, 'src/b.ts'))],
   ['the results are deleted', 2, (root) => rmSync(join(root, 'stamp'))],
-])('if %s between two calls, the builds are %i', (_, builds, change) => {
+])('if %s between two calls, the build count is %i', (_, builds, change) => {
   const project = createProject();
   const build = vi.fn(() => 0);
   buildUnlessCurrent(project, build);

@@ -48,7 +48,7 @@ describe.each<[string, 'only it' | 'all']>([
   ['safari-web-extension://0b6f2c1e-7a54-4d0c-9f3b-2e8d1c5a7b90', 'all'],
   ['null', 'all'],
   [`https://${'preview.'.repeat(20)}example`, 'all'],
-])('a rejected page of %s', (origin, admitted) => {
+])('a rejected page from %s', (origin, admitted) => {
   /** The advice admits other sites only if it says so. */
   async function expectAdmitted(site: { readonly port: number }, reason: string): Promise<void> {
     expect(await visit(site, { origin })).toBe('joined');
@@ -56,14 +56,14 @@ describe.each<[string, 'only it' | 'all']>([
     expect([admitsAll, reason.includes('all origins')]).toEqual([admitted === 'all', admitted === 'all']);
   }
 
-  test('joins with the advised flag', async () => {
+  test('can join once the suggested flag is set', async () => {
     const reason = await visit(await serveFolder('an app'), { origin });
     // This server reads no configuration, so the flag ends the advice.
     const { origins } = readStartOptions(wordsOf(adviceIn(reason, /start it with (\S+ \S+)$/)), {});
     await expectAdmitted(await serveFolder('an app', {}, { origins }), reason);
   });
 
-  test('joins with the advised configuration', async () => {
+  test('can join once the suggested configuration is used', async () => {
     const configFile = await emptyConfig();
     const site = await serveFolder('an app', {}, { configFile });
     const reason = await visit(site, { origin });
@@ -72,7 +72,7 @@ describe.each<[string, 'only it' | 'all']>([
     await expectAdmitted(site, reason);
   });
 
-  test('joins with the advised option', async () => {
+  test('can join once the suggested option is set', async () => {
     const reason = await visit(await startSite(), { origin });
     const origins = [adviceIn(reason, /add "(\S+)" to the option origins of createSignalingServer/)];
     await expectAdmitted(await startSite({ origins }), reason);
@@ -87,36 +87,39 @@ test.each(['capacitor://localhost', 'tauri://localhost', 'http://tauri.localhost
 );
 
 test.each(['null', 'wss://example.org', 'example.org:8443', 'chrome-extension://'])(
-  'neither the flag nor the option takes %s for an origin',
+  'neither the flag nor the option accepts %s as an origin',
   async (origin) => {
     expect(() => readStartOptions(['--origin', origin], {})).toThrow('--origin is');
     await expect(startSite({ origins: [origin] })).rejects.toThrow('origins: expected');
   },
 );
 
-describe.each(['tabs.example', 'tabs.example:8443', 'tabs.example.'])('under the unknown name %s', (host) => {
-  test('the lab’s server works with the advised flag', async () => {
-    const reason = await visit(await serveFolder('the lab'), named(host));
-    const { origins } = readStartOptions(wordsOf(adviceIn(reason, /start it with (.+)$/)), {});
-    const site = await serveFolder('the lab', {}, { origins });
-    expect(await visit(site, named(host))).toBe('joined');
-    expect((await site.ask('/config.json', { host })).status).toBe(200);
-  });
+describe.each(['tabs.example', 'tabs.example:8443', 'tabs.example.'])(
+  'with the unknown host name %s',
+  (host) => {
+    test('the lab’s server works with the suggested flag', async () => {
+      const reason = await visit(await serveFolder('the lab'), named(host));
+      const { origins } = readStartOptions(wordsOf(adviceIn(reason, /start it with (.+)$/)), {});
+      const site = await serveFolder('the lab', {}, { origins });
+      expect(await visit(site, named(host))).toBe('joined');
+      expect((await site.ask('/config.json', { host })).status).toBe(200);
+    });
 
-  test('an app’s server works with the advised option', async () => {
-    const reason = await visit(await startSite({ allowedHosts: [] }), named(host));
-    const allowedHosts = [adviceIn(reason, /add "(\S+)" to allowedHosts/)];
-    expect(await visit(await startSite({ allowedHosts }), named(host))).toBe('joined');
-  });
-});
+    test('an app’s server works with the suggested option', async () => {
+      const reason = await visit(await startSite({ allowedHosts: [] }), named(host));
+      const allowedHosts = [adviceIn(reason, /add "(\S+)" to allowedHosts/)];
+      expect(await visit(await startSite({ allowedHosts }), named(host))).toBe('joined');
+    });
+  },
+);
 
-test('the server listens on the address that it advises in place of a foreign one', async () => {
+test('the error for a non-local listen address suggests an address that works', async () => {
   const problem = await serveFolder('an app', {}, { host: '192.0.2.1' }).then(String, String);
   const { host } = readStartOptions(['--host', adviceIn(problem, /a local address or (\S+)$/)], {});
   expect(await visit(await serveFolder('an app', {}, { host }), {})).toBe('joined');
 });
 
-test('each client of a proxy has its own limits once the operator has followed the warning', async () => {
+test('each client behind a proxy has its own limits once the warning’s suggestion is applied', async () => {
   const limits = { connectionsPerAddress: 1 };
   const before = await serveFolder('an app', {}, { limits });
   expect(await visit(before, { headers: { 'x-real-ip': '192.0.2.1' } })).toBe('joined');

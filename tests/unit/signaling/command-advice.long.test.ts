@@ -43,7 +43,7 @@ async function run(project: string, line: string): Promise<string> {
 
 const commandIn = (error: string): string => adviceIn(error, /as in npx --no-install tabraft (.+)$/);
 
-test('the command for a taken port keeps the other options', async () => {
+test('the command suggested when the port is in use keeps the other options', async () => {
   const project = await projectWith('my build/index.html');
   const { port } = await serveFolder('an app');
   const advised = commandIn(await run(project, `--serve "my build" --origin "*" --port ${port}`));
@@ -52,7 +52,7 @@ test('the command for a taken port keeps the other options', async () => {
   expect(await run(project, advised.replace('5174', '0'))).toBe('the app');
 });
 
-test('the command for a taken STUN port keeps its address and the other options', async () => {
+test('the command suggested when the STUN port is in use keeps its address and the other options', async () => {
   const project = await projectWith('dist/index.html');
   const taken = createSocket('udp4').bind(0, '127.0.0.1');
   onTestFinished(() => void taken.close());
@@ -63,19 +63,19 @@ test('the command for a taken STUN port keeps its address and the other options'
   expect(await run(project, advised.replace('3480', '0'))).toBe('the app');
 });
 
-test('the command for a folder without a page names the build', async () => {
+test('the command suggested for a folder without index.html serves the build folder', async () => {
   const project = await projectWith('dist/index.html');
   expect(await run(project, commandIn(await run(project, '--serve . --port 0')))).toBe('the app');
 });
 
-test('no command is advised that has just failed', async () => {
+test('the command that has just failed is never suggested', async () => {
   const project = await projectWith('dist/browser/index.html');
   expect(await run(project, '--serve dist --port 0')).toBe(
     "dist has no index.html: specify the app's build folder",
   );
 });
 
-test('an advised command repeats no secret', () => {
+test('a suggested command contains no secrets', () => {
   const args = ['--turn-secret=north', '--redis', 'redis://:south@10.0.0.5', '--no-relay', '--stun'];
   expect(changedCommandLine('start', args, '--port 5174')).toBe(
     'npm start -- --turn-secret SECRET --redis URL --no-relay --stun 3478 --port 5174',

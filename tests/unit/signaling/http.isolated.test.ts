@@ -59,12 +59,12 @@ describe('the server of npm start', () => {
     expect(response.headers.get('content-security-policy')).toContain("default-src 'self'");
   });
 
-  test('keeps an idle connection longer than the ten minutes of a load balancer', async () => {
+  test('keeps an idle connection open longer than a load balancer’s ten-minute timeout', async () => {
     const { headers } = await fetch(`http://${await start()}/healthz`);
     expect(Number(headers.get('keep-alive')?.replace('timeout=', ''))).toBeGreaterThan(600);
   });
 
-  test('serves signaling on the same port, and says in /healthz what it holds', async () => {
+  test('serves signaling on the same port, and reports its state at /healthz', async () => {
     const address = await start();
     const socket = await open(`ws://${address}/signaling`);
     const answer = new Promise((resolve) =>
@@ -89,7 +89,7 @@ describe('the server of npm start', () => {
     });
   });
 
-  test('rejects sockets to other paths, methods that write, and what is not there', async () => {
+  test('rejects WebSockets on other paths, write methods, and requests for missing files', async () => {
     const address = await start();
     await expect(open(`ws://${address}/other`)).rejects.toThrow('404');
     expect((await fetch(`http://${address}/`, { method: 'POST' })).status).toBe(405);
@@ -97,7 +97,7 @@ describe('the server of npm start', () => {
     expect((await fetch(`http://${address}/%2e%2e%2fpackage.json`)).status).toBe(404);
   });
 
-  test('answers a request for what the browser has with 304, and HEAD without the content', async () => {
+  test('responds with 304 for a cached file, and without a body for HEAD', async () => {
     const url = `http://${await start()}/`;
     const first = await fetch(url);
     const tag = first.headers.get('etag') ?? '';
@@ -112,7 +112,7 @@ describe('the server of npm start', () => {
     expect((await fetch(url, { headers: { 'if-none-match': tag } })).status).toBe(200);
   });
 
-  test('answers with whole files or none while a build deletes and writes them', async () => {
+  test('never serves a partial file while a build deletes and rewrites it', async () => {
     const address = await start();
     const file = join(folder, 'page.js');
     const uncaught = vi.fn();
@@ -166,13 +166,13 @@ describe('the server of npm start', () => {
     expect((await fetch(`http://${address}/healthz`)).status).toBe(200);
   });
 
-  test('survives a range that makes no sense', async () => {
+  test('survives an invalid Range header', async () => {
     const address = await start();
     const response = await fetch(`http://${address}/index.html`, { headers: { range: 'bytes=5-2' } });
     expect(response.status).toBe(200);
   });
 
-  test('listens on both loopback addresses unless told otherwise', async () => {
+  test('listens on both loopback addresses by default', async () => {
     const address = await start({ host: null });
     const port = address.split(':')[1] ?? '';
     expect((await fetch(`http://127.0.0.1:${port}/healthz`)).status).toBe(200);
@@ -184,7 +184,7 @@ describe('the server of npm start', () => {
     expect([200, 'EADDRNOTAVAIL', 'EAFNOSUPPORT', 'ENETUNREACH']).toContain(v6);
   });
 
-  test('tells in /metrics what it holds, has received and has rejected', async () => {
+  test('reports connections, received messages and rejections at /metrics', async () => {
     const address = await start();
     const socket = await open(`ws://${address}/signaling`);
     const responses = new Promise<void>((resolve) => {
@@ -214,7 +214,7 @@ describe('the server of npm start', () => {
     );
   });
 
-  test('sends a response to its end before it closes', async () => {
+  test('finishes sending a response before it closes', async () => {
     const size = 32_000_000;
     await writeFile(join(folder, 'page.js'), 'x'.repeat(size));
     const server = await startServer(options);
@@ -229,7 +229,7 @@ describe('the server of npm start', () => {
     await closed;
   });
 
-  test('closes cleanly under open connections, and the port is free again', async () => {
+  test('closes cleanly with connections open, and frees the port', async () => {
     const server = await startServer(options);
     const socket = await open(`ws://127.0.0.1:${server.port}/signaling`);
     await fetch(`http://127.0.0.1:${server.port}/`); // leaves a kept-alive connection
@@ -260,7 +260,7 @@ describe('over HTTPS', () => {
     });
   }
 
-  test('serves page and signaling on one port, to whoever trusts the authority', async () => {
+  test('serves the page and signaling on one port to clients that trust its CA', async () => {
     const { address, ca } = await startSecurely();
     expect(await get(`https://${address}/`, ca)).toEqual({
       status: 200,
@@ -277,7 +277,7 @@ describe('over HTTPS', () => {
     );
   });
 
-  test('hands out the certificate of its authority, for devices to trust', async () => {
+  test('serves its CA certificate, so that devices can trust it', async () => {
     const { address, ca } = await startSecurely();
     const loaded = await new Promise<{ type: string | undefined; body: Buffer }>((resolve, reject) => {
       secureRequest(`https://${address}/authority.crt`, { ca }, (response) => {
@@ -295,7 +295,7 @@ describe('over HTTPS', () => {
     expect((await fetch(`http://${await start()}/authority.crt`)).status).toBe(404);
   });
 
-  test('survives plain HTTP and nonsense on its port', async () => {
+  test('survives plain HTTP and garbage on its port', async () => {
     const { address, ca } = await startSecurely();
     await expect(fetch(`http://${address}/`)).rejects.toThrow();
     await new Promise<void>((resolve) => {
@@ -360,7 +360,7 @@ describe('config.json', () => {
   test.each([
     ['the command line', { turnSecret: 'north' }, {}],
     ['its file', {}, { signaling: { turnSecret: 'north' } }],
-  ])('holds credentials that expire, made with the secret of %s', async (_name, changes, config) => {
+  ])('contains expiring credentials generated with the secret from %s', async (_name, changes, config) => {
     vi.useFakeTimers({ now: 1_800_000_000_000, toFake: ['Date'] });
     const iceServers = [
       { urls: 'stun:10.0.0.1' },
@@ -377,13 +377,13 @@ describe('config.json', () => {
     expect(text).not.toContain('north');
   });
 
-  test('holds the defaults where no file was named, whatever lies in the folder', async () => {
+  test('contains the defaults if no file is specified, even if the folder has one', async () => {
     await writeFile(options.configFile, '{"timing":{"heartbeatMs":50}}');
     const response = await fetch(`http://${await start({ configFile: null })}/config.json`);
     expect(await response.json()).toMatchObject({ timing: { heartbeatMs: 100 } });
   });
 
-  test('is served with its defaults, and read anew after an edit', async () => {
+  test('is served with its defaults, and reloaded after an edit', async () => {
     const address = await start();
     const read = async () => (await fetch(`http://${address}/config.json`)).json() as Promise<object>;
     expect(await read()).toMatchObject({ timing: { heartbeatMs: 100 }, servers: [{ name: 'A' }, {}, {}] });
@@ -403,7 +403,7 @@ describe('config.json', () => {
     expect(await keys()).toEqual([...first, 'removeLearnerMs']);
   });
 
-  test('is read however it was saved', async () => {
+  test('is read in any supported text encoding', async () => {
     const address = await start();
     for (const how of SAVED_AS) {
       await writeFile(options.configFile, saved('{\n  "timing": { "heartbeatMs": 50 }\n}\n', how));
@@ -420,7 +420,7 @@ describe('config.json', () => {
       '{\r\n  "timing": {},,\r\n}',
       /^config\.json: not JSON: line 2, column 16: expected a name in double quotes$/,
     ],
-  ])('edited to %s: HTTP 500 with the problems, and a line on stderr', async (_name, text, problem) => {
+  ])('edited to %s causes HTTP 500 with the errors, and a line on stderr', async (_name, text, problem) => {
     const address = await start();
     const stderr = vi.spyOn(console, 'error').mockImplementation(() => undefined);
     await writeFile(options.configFile, text);
@@ -430,7 +430,7 @@ describe('config.json', () => {
     expect(stderr).toHaveBeenCalledOnce();
   });
 
-  test('with a key that stands twice works, and the log names the key once', async () => {
+  test('with a duplicate key still works, and the key is logged once', async () => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
     await writeFile(options.configFile, '{"timing": {"tickMs": 20},\n"timing": {"heartbeatMs": 50}}');
     const address = await start();
@@ -447,14 +447,14 @@ describe('config.json', () => {
     ]);
   });
 
-  test('that is wrong because a key stands twice names that key', async () => {
+  test('that is invalid because of a duplicate key gets an error that names the key', async () => {
     const text =
       '{"signaling": {"turnSecret": "north"}, "iceServers": [{"urls": "turn:x"}], "signaling": {}}';
     await writeFile(options.configFile, text);
     await expect(startServer(options)).rejects.toThrow(/turnSecret.*\n {2}signaling: the key appears twice/);
   });
 
-  test('wrong at the start: the server does not start', async () => {
+  test('that is invalid at startup prevents the server from starting', async () => {
     await writeFile(options.configFile, '{"storage":{"kind":"disk"}}');
     await expect(startServer(options)).rejects.toThrow(
       'config.json is invalid:\n  storage.kind: expected one of indexeddb, opfs, memory, received "disk"',
@@ -464,8 +464,8 @@ describe('config.json', () => {
   });
 });
 
-describe('what keeps it from starting is said in a line', () => {
-  test('a taken port', async () => {
+describe('the server reports a one-line startup error for', () => {
+  test('a port that is in use', async () => {
     const first = await startServer(options);
     running.push(first);
     const problem = startServer({ ...options, port: first.port });
@@ -473,7 +473,7 @@ describe('what keeps it from starting is said in a line', () => {
     await expect(problem).rejects.toThrow(`Port ${first.port} is taken`);
   });
 
-  test('an address that is not of this machine', async () => {
+  test('an address that does not belong to this machine', async () => {
     await expect(startServer({ ...options, host: '192.0.2.1' })).rejects.toThrow(
       '"192.0.2.1" is not an address of this machine',
     );

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { FaultTimetable } from '../../../src/sim/common/fault-timetable.ts';
 import { Scheduler } from '../../../src/sim/common/scheduler.ts';
 
-it('a fault strikes at its time from now, and ends after its duration unless all end earlier', () => {
+it('a fault starts after its delay, and ends after its duration or when endAll() is called', () => {
   const scheduler = new Scheduler();
   const passUntil = (timeMs: number): void => {
     while (scheduler.step(timeMs));

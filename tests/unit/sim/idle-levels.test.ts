@@ -22,11 +22,11 @@ const levels = (queue: number, timers: number): Level[] => [
   { what: 'timers', now: timers, idle: 2 },
 ];
 
-it('a system has come back if each level has been idle once', async () => {
+it('the idle check passes if each counter has returned to its idle value at least once', async () => {
   expect(await check([levels(1, 2), levels(0, 3)])).toEqual([]);
 });
 
-it('the check names the work that fails, and each level that stays high', async () => {
+it('the idle check reports failed work, and each counter that stays high', async () => {
   expect(await check([levels(0, 0)], ['no write'])).toEqual(['no write']);
   expect(await check([levels(5, 4), levels(1, 3)])).toEqual([
     'queue: 1, compared with 0 when idle',
@@ -34,7 +34,7 @@ it('the check names the work that fails, and each level that stays high', async 
   ]);
 });
 
-describe('a run of nodes', () => {
+describe('the idle check for simulated nodes', () => {
   async function createCalmWorld() {
     const world = createWorld({ seed: 1, nodes: 3, algorithm: 'raft', mutant: null, faults: [] });
     await world.runUntil(3000);
@@ -43,7 +43,7 @@ describe('a run of nodes', () => {
     return { world, first, second };
   }
 
-  it('brings back a node that has crashed for good, and one that is cut off', async () => {
+  it('restores a permanently crashed node and a partitioned node', async () => {
     const { world, first, second } = await createCalmWorld();
     first.crashForGood();
     world.nemesis.cut((from) => from === second.id);
@@ -56,7 +56,7 @@ describe('a run of nodes', () => {
     expect(await checkIdleWorld(world)).toBeNull();
   });
 
-  it('counts the appends in flight to the nodes that run, and no others', async () => {
+  it('counts in-flight appends only to running nodes', async () => {
     const { world, second } = await createCalmWorld();
     const leader = world.members().find(({ raft }) => raft.role === 'leader') ?? expect.unreachable();
     await world.runUntil(5000);
@@ -67,7 +67,7 @@ describe('a run of nodes', () => {
     expect([inFlight(second.id), inFlight()]).toEqual([1, 0]);
   });
 
-  it('fails if a node keeps timers', async () => {
+  it('fails if a node leaks timers', async () => {
     const { world, first } = await createCalmWorld();
     for (let count = 0; count < 2; count += 1) first.process.after(600_000, () => undefined);
     expect(await checkIdleWorld(world)).toEqual({
@@ -83,7 +83,7 @@ describe('a run of nodes', () => {
   });
 });
 
-describe('a run of whole tabs', () => {
+describe('the idle check for simulated tabs', () => {
   const IDLE = { pageTimers: 1, listeners: 2, sockets: 1, workerTimers: 3 };
   const never = (): void => undefined;
 
@@ -118,7 +118,7 @@ describe('a run of whole tabs', () => {
       /lock requests in 1: 1,/,
     ],
     ['a tab cannot write', ({ cluster }) => cluster.close(), /^1 cannot write: .*closed/],
-  ])('is judged if %s', (_, leave, detail) =>
+  ])('gives the expected result if %s', (_, leave, detail) =>
     inTabs(async (tabs) => {
       const all = await tabs.gather('ab');
       void leave(all[1], tabs);

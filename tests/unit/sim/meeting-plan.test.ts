@@ -13,7 +13,7 @@ const budgetWithReturnAt = (atMs: number): SkipBudget =>
     ],
   });
 
-test('a meeting plays more than two minutes between two distant arrivals of a person', () => {
+test('a meeting simulates more than two minutes between a person’s widely spaced arrivals', () => {
   const budget = budgetWithReturnAt(600_000);
   expect(budget.take(0, 10_000)).toBe(10_000);
   expect(budget.take(10_000, 600_000)).toBe(468_000);
@@ -21,14 +21,14 @@ test('a meeting plays more than two minutes between two distant arrivals of a pe
   expect(budget.take(600_000, 700_000)).toBe(100_000);
 });
 
-test('a meeting plays the probation after a quick return', () => {
+test('a meeting simulates the probation period after a person quickly rejoins', () => {
   const budget = budgetWithReturnAt(60_000);
   expect(budget.take(10_000, 60_000)).toBe(50_000);
   expect(budget.take(91_000, 100_000)).toBe(0);
   expect(budget.take(92_000, 100_000)).toBe(8000);
 });
 
-test('only absent people arrive, only present ones leave, and a meeting has 3 to 12', () => {
+test('only absent people arrive, only present people leave, and a meeting has 3 to 12 people', () => {
   const { first, changes } = planMeeting(1, 10 * HOUR_MS);
   const present = new Set(first);
   expect(changes.length).toBeGreaterThan(500);

@@ -10,25 +10,31 @@ const shapesOf = (nodes: number | null, isSuitable?: (shape: RoomShape) => boole
 const sizesOf = (shapes: readonly RoomShape[]): string =>
   [...new Set(shapes.map(({ browsers, keepers }) => `${browsers}/${keepers}`))].sort().join(' ');
 
-it.each(['fixed', 'dynamic'])('seeds draw each number of browsers and keepers with a %s quorum', (wanted) => {
-  expect(sizesOf(shapesOf(null).filter(({ quorum }) => quorum === wanted))).toBe(
-    '1/0 1/1 2/0 2/1 2/2 3/0 3/1 3/2 3/3 5/0 5/1 5/2 5/3',
-  );
-});
+it.each(['fixed', 'dynamic'])(
+  'seeds cover every combination of browser and keeper counts with a %s quorum',
+  (wanted) => {
+    expect(sizesOf(shapesOf(null).filter(({ quorum }) => quorum === wanted))).toBe(
+      '1/0 1/1 2/0 2/1 2/2 3/0 3/1 3/2 3/3 5/0 5/1 5/2 5/3',
+    );
+  },
+);
 
-it('five votes get five browsers that may hold them', () => {
+it('a room with five voters gets five browsers and no keepers', () => {
   expect(sizesOf(shapesOf(5))).toBe('5/0');
 });
 
-it('a workload can restrict the draw', () => {
+it('a workload can restrict which room shapes are generated', () => {
   expect(sizesOf(shapesOf(null, ({ browsers }) => browsers === 2))).toBe('2/0 2/1 2/2');
 });
 
-it.each(['released', undefined] as const)('the profile %s leaves the room to the workload', (profile) => {
-  expect(drawShape({ seed: 1, nodes: null, profile })).toBeNull();
-});
+it.each(['released', undefined] as const)(
+  'the profile %s lets the workload choose the room shape',
+  (profile) => {
+    expect(drawShape({ seed: 1, nodes: null, profile })).toBeNull();
+  },
+);
 
-it('the last browsers of a shape are its keepers, and a later arrival is not one', () => {
+it('the last browsers in a room shape are keepers, but a browser that joins later is not', () => {
   const shape = { browsers: 3, keepers: 2, quorum: 'fixed', voters: 3 } as const;
   expect([0, 1, 2, 3].map((at) => memberOptions(shape, at).keeper)).toEqual([false, true, true, false]);
 });

@@ -27,7 +27,7 @@ it('a timer without a delay takes no time, however many timers have fired at ear
   expect([...delaysMs]).toEqual([0]);
 });
 
-it('a state is overdue when its timer fires, at whichever fraction of a millisecond it began', () => {
+it('an OverdueTimer is overdue when it fires, for any fractional start time', () => {
   const random = createRandom(1);
   for (let run = 0; run < 200; run += 1) {
     const scheduler = new Scheduler();

@@ -12,7 +12,7 @@ const sweptSeedsOf = (wanted: string): number[] =>
     Array.from({ length: seeds }, (_, at) => from + at),
   );
 
-it('at least half of the swept seeds of nodes have a room’s profile, and the others have the lab’s', () => {
+it('at least half of the node sweep’s seeds use an app’s profile, and the rest use the lab’s', () => {
   const seeds = sweptSeedsOf('both');
   const ofApps = seeds.filter((seed) => profileOf(seed, 'raft', 'shipped') === 'room');
   expect(ofApps.length).toBeGreaterThanOrEqual(seeds.length / 2);
@@ -20,7 +20,7 @@ it('at least half of the swept seeds of nodes have a room’s profile, and the o
 });
 
 it.each(['tabs', 'guests'] as const)(
-  'the swept seeds of %s repeat takeovers and outages after their other faults, with recovery in between',
+  'the sweep for %s ends some seeds with repeated failovers or outages, with time to recover',
   (algorithm) => {
     const kinds = sweptSeedsOf(algorithm)
       .filter(hasSeries)
@@ -38,7 +38,7 @@ it.each(['tabs', 'guests'] as const)(
   },
 );
 
-it('about one seed in three has a series, and only seeds with guests have their faults', () => {
+it('about a third of seeds have a fault series, and only seeds with guests have guest faults', () => {
   const seeds = Array.from({ length: 1000 }, (_, seed) => seed);
   expect(seeds.filter(hasSeries).length).toBeGreaterThan(320);
   const kindsOf = (algorithm: 'tabs' | 'guests') =>
@@ -49,7 +49,7 @@ it('about one seed in three has a series, and only seeds with guests have their 
   ]);
 });
 
-it('in most series, one tab is absent until the last round ends, if possible from the middle of a call on', () => {
+it('most fault series keep one tab away until the last round ends, starting mid-call if possible', () => {
   const seeds = Array.from({ length: 40 }, (_, seed) => seed);
   const absences = seeds.flatMap((seed) => {
     const [first = expect.unreachable(), ...rest] = drawSeries(seed, 1000, ACTION_TRANSITIONS);
@@ -70,7 +70,7 @@ it('in most series, one tab is absent until the last round ends, if possible fro
   expect(absences.length).toBeLessThan(seeds.length);
 });
 
-it('in a third of the seeds, each link of a tab keeps a speed of its own, in both directions', () => {
+it('in a third of the seeds, each of a tab’s links has its own fixed speed in both directions', () => {
   const uneven = sweptSeedsOf('tabs')
     .map((seed) => drawNetwork(seed, 3, false))
     .filter(({ hasUnevenLinks }) => hasUnevenLinks);

@@ -59,7 +59,7 @@ const auction = (app: App) => async (network: TestNetwork) => {
   if (sales.length !== 1) throw new Error(`The lot was sold ${sales.length} times.`);
 };
 
-test('explore catches a lot that closes twice, and shrinks the failure to the end of the host’s page', async () => {
+test('explore finds an auction lot sold twice, and shrinks the faults to the host’s tab ending', async () => {
   const failure = await explore(auction(buggy), OPTIONS).catch((error: unknown) => error);
   const { message, seed, keep } = failure as Error & { seed: number; keep: number[] };
   expect(message).toMatch(/sold 2 times\.\nFaults: (close|crash)-tab of tab 1\. Shrunk from \d+ to 1\./);
@@ -69,12 +69,12 @@ test('explore catches a lot that closes twice, and shrinks the failure to the en
   await explore(auction(buggy), { ...OPTIONS, seed, keep: [] });
 });
 
-test('a lot that a timer of actions closes is sold once, although tabs close and crash', async () => {
+test('an auction lot closed by an action timer is sold once, even if tabs close and crash', async () => {
   const { faults } = await explore(auction(correct), { ...OPTIONS, seeds: 4 });
   expect(faults).toBeGreaterThan(8);
 });
 
-test('the nemesis ends no page whose app it cannot start again', async () => {
+test('the nemesis does not close a page whose app it cannot restart', async () => {
   const scenario = async (network: TestNetwork) => {
     await network.openTabs(2, { app: 'test' });
     await network.sleep(1000);

@@ -23,7 +23,7 @@ async function pathsOf({ cluster }: { cluster: Cluster }): Promise<string> {
 const untilPaths = (network: TestNetwork, tab: { cluster: Cluster }, paths: string) =>
   network.until(async () => (await pathsOf(tab)) === paths, { timeoutMs: 3000 });
 
-test('a blocked tab writes over the relay, and is direct again after the heal', async () => {
+test('a blocked tab writes over the relay, and reconnects directly once the block is healed', async () => {
   const { network, a, c } = await three();
   const fault = await network.blockDirect(c);
   await untilPaths(network, c, 'A server, B server');
@@ -34,7 +34,7 @@ test('a blocked tab writes over the relay, and is direct again after the heal', 
   await network.verify();
 });
 
-test('a block between two tabs leaves their other paths, and outlasts the heal of another block', async () => {
+test('a block between two tabs does not affect their other paths, and survives healing another block', async () => {
   const { network, a, b, c } = await three();
   await network.blockDirect({ between: [a, c] });
   const all = await network.blockDirect();
@@ -60,7 +60,7 @@ test('a block applies to tabs that are reloaded or opened later', async () => {
   await untilPaths(network, c, 'A server, B server, D server');
 });
 
-test('faults of messages act on relayed links', async () => {
+test('message faults also apply to relayed links', async () => {
   const { network, a, b } = await three();
   await network.blockDirect();
   await untilPaths(network, b, 'A server, C server');
@@ -86,14 +86,14 @@ test('faults of messages act on relayed links', async () => {
   await network.verify();
 });
 
-test('verify rejects a block that met no pair', async () => {
+test('verify rejects a block that affected no pair of tabs', async () => {
   const { network, a } = await three();
   await network.blockDirect(network.openTab({ name: 'empty' }));
   await a.cluster.put('key', 'value');
   await expect(network.verify()).rejects.toThrow('The fault blockDirect(empty) hit no message');
 });
 
-test('blockDirect names what is wrong with its arguments', async () => {
+test('blockDirect rejects invalid arguments with a descriptive error', async () => {
   const { network, a, b } = await three();
   const block = network.blockDirect.bind(network) as (...given: unknown[]) => Promise<unknown>;
   await expect(block([a, b])).rejects.toThrow('expected tabs, or { between: [a, b] } for one pair');

@@ -25,15 +25,15 @@ function problemOfRead(page: number, atMs: number, isFounded = true): string | n
   return checkHistories(log, 2, () => 0).map(problemOf)[0] ?? null;
 }
 
-test('calls of two pages count as concurrent while their clocks cannot order them', () => {
+test('calls from two pages count as concurrent if their clocks cannot order them', () => {
   expect([problemOfRead(2, 100), problemOfRead(2, 102)]).toEqual([null, null]);
   expect(problemOfRead(2, 105)).toContain('not linearizable');
 });
 
-test('calls of one page keep their order within a millisecond', () => {
+test('calls from one page keep their order within a millisecond', () => {
   expect(problemOfRead(1, 100)).toContain('not linearizable');
 });
 
-test('a cluster that was founded outside of the test gets no verdict', () => {
+test('a cluster created outside the test gets no verdict', () => {
   expect(problemOfRead(2, 90, false)).toContain('its initial state is not known');
 });

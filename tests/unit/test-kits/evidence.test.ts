@@ -29,7 +29,7 @@ async function evidenceOf(play: (network: TestNetwork) => Promise<unknown>) {
   return { attached, traces: files.filter((name) => name.endsWith('.trace.jsonl')).length };
 }
 
-test('a report gets the faults, the history, its diagram and the traces', async () => {
+test('a test report includes the faults, the history, its diagram and the traces', async () => {
   const { attached, traces } = await evidenceOf(async (network) => {
     const [a] = await network.openTabs(3, { app: 'test' });
     await network.nemesis(() => a.cluster.put('colour', 'teal'), { faults: ['slow'], seed: 7 });
@@ -43,6 +43,6 @@ test('a report gets the faults, the history, its diagram and the traces', async 
   expect(traces).toBe(3);
 });
 
-test('a report gets nothing if no tab has opened a cluster', async () => {
+test('nothing is added to the test report if no tab has opened a cluster', async () => {
   expect(await evidenceOf(() => Promise.resolve())).toEqual({ attached: {}, traces: 0 });
 });

@@ -63,7 +63,7 @@ test('every kind of call gives a linearizable history under random faults', asyn
   expect(operations).toBeGreaterThan(60 * seeds);
 });
 
-test('a cluster that starts from a backup or starts anew is checked from its initial state', async () => {
+test('a cluster created from a backup or by startAnew() is checked from its initial state', async () => {
   await explore(
     async (network) => {
       const [a, b, c] = await network.openTabs(3, APP);
@@ -96,7 +96,7 @@ async function fragile(network: TestNetwork): Promise<void> {
   await a.cluster.put('key', 1, { timeoutMs: 500 });
 }
 
-test('a failure names its seed and faults, and that seed repeats it', async () => {
+test('a failure reports its seed and faults, and that seed reproduces it', async () => {
   const failure = (await explore(fragile).catch((error: unknown) => error)) as Error & {
     seed: number;
     keep: number[];
@@ -115,7 +115,7 @@ test('a failure names its seed and faults, and that seed repeats it', async () =
   await expect(explore(fragile)).rejects.toThrow('TABRAFT_SEED: expected an integer');
 });
 
-test('a scenario fails if it meets no fault, makes no call, or never ends', async () => {
+test('a scenario fails if it encounters no fault, makes no call, or never ends', async () => {
   const alone = async (network: TestNetwork) => (await network.openTabs(1, APP))[0].cluster.put('key', 1);
   await expect(explore(alone, { seeds: 2 })).rejects.toThrow('No fault hit anything in 2 seeds');
   await expect(explore((network) => network.openTabs(2, APP))).rejects.toThrow('The history is empty');

@@ -17,7 +17,7 @@ describe('stageFork', () => {
     [3, 0],
     [3, 2],
     [5, 1],
-  ])('of %i tabs, tab %i gets a room of its own, and all report the fork', async (count, at) => {
+  ])('with %i tabs, splits off tab %i, and all tabs report the fork', async (count, at) => {
     const network = start(count + at);
     const tabs = await network.openTabs(count, OPTIONS);
     const [forker] = tabs.splice(at, 1);
@@ -33,7 +33,7 @@ describe('stageFork', () => {
     await network.verify();
   });
 
-  test('each tab stays on its side through a reload', async () => {
+  test('keeps each tab on its side of the fork after a reload', async () => {
     const network = start();
     const [ada, bob] = await network.openTabs(2, OPTIONS);
     await network.stageFork(bob);
@@ -43,7 +43,7 @@ describe('stageFork', () => {
     expect([ada, bob].map(({ cluster }) => cluster.invitation)).toEqual(sides);
   });
 
-  test('a person forks a kept room, and other rooms go on', async () => {
+  test('splits a user’s tab from its keeper, and does not affect other rooms', async () => {
     const network = start();
     const [person] = await network.openTabs(1, OPTIONS);
     const { invitation } = person.cluster;
@@ -59,7 +59,7 @@ describe('stageFork', () => {
     await expect(network.stageFork(person)).rejects.toThrow('is forked already');
   });
 
-  test('it says why a tab cannot fork its room', async () => {
+  test('explains why a tab cannot fork its room', async () => {
     const network = start();
     await expect(network.stageFork(network.openTab())).rejects.toThrow('tab 1 has no open cluster');
     const [ada] = await network.openTabs(1, OPTIONS);
@@ -77,7 +77,7 @@ describe('stageFork', () => {
 });
 
 describe('a backup of a browser', () => {
-  test('brings back the data of its moment, in any browser and any number of times', async () => {
+  test('restores the data as of the backup, in any browser and any number of times', async () => {
     const network = start();
     const [ada] = await network.openTabs(1, OPTIONS);
     await ada.cluster.put('seat', 'old');
@@ -94,7 +94,7 @@ describe('a backup of a browser', () => {
     }
   });
 
-  test('is not restored under open tabs, and nothing else is taken for one', () => {
+  test('cannot be restored while tabs are open, or from an object that is not a backup', () => {
     const browser = start().openBrowser();
     const backup = browser.backUp();
     browser.openTab({ name: 'Ada' });

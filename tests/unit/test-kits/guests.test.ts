@@ -48,7 +48,7 @@ test('ready waits for a guest, whose reads are in the history', async () => {
   );
 });
 
-test('a stale read of a guest is not linearizable', async () => {
+test('a stale read by a guest is not linearizable', async () => {
   // eslint-disable-next-line @typescript-eslint/unbound-method
   const { handle } = GuestSession.prototype;
   vi.spyOn(GuestSession.prototype, 'handle').mockImplementation(function (
@@ -74,7 +74,7 @@ test('a stale read of a guest is not linearizable', async () => {
   await expect(network.verify()).rejects.toThrow(/is not linearizable.\n.*no valid order exists.*\n +guest/);
 });
 
-test('an isolated guest waits, and its view continues after the healing', async () => {
+test('an isolated guest waits, and its view resumes once the network heals', async () => {
   const { network, cluster, tab, guest } = await withGuest(1);
   const view = guest.live({ prefix: 'open/' });
   await network.isolate(tab);
@@ -98,7 +98,7 @@ test('a guest moves to the member that it can reach', async () => {
   }
 });
 
-test('a delay of the type guest applies to each direction, and a lossy link loses nothing', async () => {
+test('a delay on guest messages applies in both directions, and guest reads survive a lossy link', async () => {
   const { network, tab, guest } = await withGuest(1);
   const start = network.now;
   const delay = await network.delay(400, { messages: ['guest'] });
@@ -114,7 +114,7 @@ test('a delay of the type guest applies to each direction, and a lossy link lose
   await network.verify();
 });
 
-test('the kit says what cannot happen to a guest, and does not wait for a revoked one', async () => {
+test('the kit rejects faults that cannot apply to a guest, and does not wait for a revoked guest', async () => {
   const { network, cluster, invitation, tab, guest } = await withGuest(1);
   await expect(network.crashWorker(tab)).rejects.toThrow('crashWorker: guest is a guest, and has no worker.');
   await expect(network.reorder({ messages: ['guest'] })).rejects.toThrow('arrive once, and in order');
@@ -126,7 +126,7 @@ test('the kit says what cannot happen to a guest, and does not wait for a revoke
   await expect(withActions(guest, RULES).run('add')).rejects.toThrow('The page of guest has ended.');
 });
 
-test('explore ends the pages of guests, whose app calls openGuest', async () => {
+test('explore also ends guest pages whose app calls openGuest', async () => {
   const ids: string[] = [];
   const { faults } = await explore(
     async (network) => {

@@ -7,7 +7,7 @@ test.each([
   [1, ['D']],
   [2, ['D']],
   [3, ['D', 'E', 'F']],
-])('tabs are ready once their %i keepers have the votes', async (count, voters) => {
+])('tabs are ready once their %i keepers are voters', async (count, voters) => {
   const network = createTestNetwork();
   onTestFinished(() => network.close());
   const people = await network.openTabs(3, OPTIONS);

@@ -172,7 +172,7 @@ test('an app with actions has nothing to check until it calls one', async () => 
 });
 
 test.each(['a', 'b'] as const)(
-  'the only call counts if tab %s has yet to receive its answer',
+  'a history’s only call counts even if tab %s has not received the response yet',
   async (name) => {
     const { network, [name]: tab } = await three();
     const written = tab.cluster.put('key', 'value');
@@ -182,7 +182,7 @@ test.each(['a', 'b'] as const)(
   },
 );
 
-test('the only call does not count if its tab has crashed before the answer', async () => {
+test('a history’s only call does not count if its tab crashed before the response', async () => {
   const { network, b } = await three();
   b.cluster.put('key', 'value').catch(() => undefined);
   await network.sleep(1);

@@ -20,7 +20,7 @@ async function three(options?: NetworkOptions) {
 const errorOf = (call: Promise<unknown>) => call.catch((error: unknown) => error);
 
 describe('faults', () => {
-  test('the majority of a partition writes, the old leader cannot, and it catches up after the heal', async () => {
+  test('in a partition the majority can write, while the old leader cannot and catches up after healing', async () => {
     const { network, a, b, c } = await three();
     expect(await network.leader()).toBe(a);
     await network.partition([a]);
@@ -111,7 +111,7 @@ describe('faults', () => {
     expect(await timeUntilGone('crash')).toBeGreaterThan(5000);
   });
 
-  test('a frozen leader is replaced, and follows after it is resumed', async () => {
+  test('a frozen leader is replaced, and becomes a follower when it resumes', async () => {
     const { network, a, b } = await three();
     await a.freeze();
     await b.cluster.put('key', 'value');
@@ -120,7 +120,7 @@ describe('faults', () => {
     expect((await a.cluster.get('key'))?.value).toBe('value');
   });
 
-  test('a heal ends the rounds of a nemesis before its duration', async () => {
+  test('heal() stops a nemesis before its duration has elapsed', async () => {
     const { network, a } = await three();
     const rounds: number[] = [];
     await network.nemesis(
@@ -135,7 +135,7 @@ describe('faults', () => {
     expect(rounds).toEqual([0, 1, 2]);
   });
 
-  test('the nemesis repeats its work for the duration, injects each kind, and heals', async () => {
+  test('the nemesis repeats the workload for its duration, injects each kind of fault, and heals', async () => {
     const { network, a, b, c } = await three();
     const faults = await network.nemesis(
       async (round) => {
@@ -190,7 +190,7 @@ describe('verify', () => {
 });
 
 describe('time', () => {
-  test('one seed repeats a run, and another seed differs', async () => {
+  test('the same seed reproduces a run, and another seed gives a different one', async () => {
     const play = async (seed: number) => {
       const { network, b } = await three({ seed });
       await network.nemesis((round) => errorOf(b.cluster.put('key', `${round}`)), { durationMs: 5000 });
@@ -201,7 +201,7 @@ describe('time', () => {
     expect(await play(6)).not.toEqual(first);
   });
 
-  test('time rests in an idle network, and any call wakes it up', async () => {
+  test('virtual time pauses in an idle network, and any call resumes it', async () => {
     const { network, a, b } = await three();
     const rest = async () => {
       for (let before = -1; before !== network.now; await new Promise((resolve) => setTimeout(resolve, 20)))
@@ -228,7 +228,7 @@ describe('time', () => {
     await expect(network.leader([c])).rejects.toThrow(/within 60 s.\n {2}tab 3: .+/);
   });
 
-  test('fake timers do not stop the time', async () => {
+  test('fake timers do not stop virtual time', async () => {
     // Jest also fakes the last one by default.
     vi.useFakeTimers({
       toFake: ['setTimeout', 'setInterval', 'setImmediate', 'Date', 'performance', 'queueMicrotask'],
@@ -260,7 +260,7 @@ describe('tabs', () => {
     await expect(openCluster(APP)).rejects.toThrow('tabraft/testing');
   });
 
-  test('the cluster of a page that has ended rejects new calls, and a closed tab says so', async () => {
+  test('a cluster rejects new calls after its page ends, and a closed tab reports that it is closed', async () => {
     const { c } = await three();
     const former = c.cluster;
     await c.reload();

@@ -28,7 +28,7 @@ function rig() {
   return { outbox, batches, posted, port: port1 };
 }
 
-it('the reports of one task go to the test together, and a flush waits for its confirmation', async () => {
+it('reports from one task are sent to the test in one batch, and a flush waits for the ack', async () => {
   const { outbox, batches } = rig();
   outbox.add(WRITE);
   outbox.add(READ);
@@ -47,27 +47,30 @@ it.each([
   ['a write', CALLS, 'confirm'],
   ['a lock request', { type: 'lock' }, 'confirm'],
   ['a write after the end of the test', CALLS, 'reject'],
-] as const)('%s waits for its report, and later messages wait behind it', async (_, message, end) => {
-  const { outbox, batches, posted, port } = rig();
-  outbox.add(WRITE);
-  outbox.add(READ);
-  for (const each of ['earlier', message, 'later']) port.postMessage(each);
-  await idle();
-  expect(posted).toEqual(['earlier']);
-  batches[0]?.[end]();
-  await idle();
-  port.postMessage(CALLS);
-  expect(posted).toEqual(['earlier', message, 'later', CALLS]);
-});
+] as const)(
+  '%s is held until it has been reported to the test, and later messages queue behind it',
+  async (_, message, end) => {
+    const { outbox, batches, posted, port } = rig();
+    outbox.add(WRITE);
+    outbox.add(READ);
+    for (const each of ['earlier', message, 'later']) port.postMessage(each);
+    await idle();
+    expect(posted).toEqual(['earlier']);
+    batches[0]?.[end]();
+    await idle();
+    port.postMessage(CALLS);
+    expect(posted).toEqual(['earlier', message, 'later', CALLS]);
+  },
+);
 
-it('a read does not wait for its report', () => {
+it('a read is sent without waiting until it has been reported', () => {
   const { outbox, posted, port } = rig();
   outbox.add(READ);
   port.postMessage(CALLS);
   expect(posted).toEqual([CALLS]);
 });
 
-it('a message does not overtake the second of two writes that wait', async () => {
+it('a message does not overtake the second of two queued writes', async () => {
   const { outbox, batches, posted, port } = rig();
   for (const byte of [1, 2]) {
     outbox.add(WRITE);

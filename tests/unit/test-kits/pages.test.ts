@@ -69,7 +69,7 @@ test('a channel’s values are held and delayed, but never duplicated', async ()
   await network.verify();
 });
 
-test('a fault of actions holds a call back, and counts for the verdict only once it has hit', async () => {
+test('a fault on action messages holds back a call, and passes verification only once it has hit one', async () => {
   const { network, b, run } = await openTwo();
   const fault = await network.drop({ messages: ['action'] });
   await b.cluster.put('plain', 1);
@@ -83,7 +83,7 @@ test('a fault of actions holds a call back, and counts for the verdict only once
   await network.verify();
 });
 
-test('the verdict accepts timers that come from a backup', async () => {
+test('verification accepts timers restored from a backup', async () => {
   const { network, a, run } = await openTwo();
   await run('plan', 'add', 3000);
   const tab = network.openTab();
@@ -114,7 +114,7 @@ test('a repeating timer does not keep time running forever', async () => {
   expect(await whenStopped(network, 700_000)).toBeLessThan(700_000);
 });
 
-test('a device sleeps, and its date is set', async () => {
+test('a test can put a device to sleep and set its clock', async () => {
   const { network, a, b, heard, chat } = await openTwo();
   b.browser.setDate(new Date('2040-01-01'));
   await b.browser.sleep();

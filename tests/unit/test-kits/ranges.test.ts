@@ -28,11 +28,11 @@ test.each([
   ['changed', set('a/1', 'y', applied(2))],
   ['vanished', set('a/1', null, applied(2))],
   ['vanished with its prefix', [{ op: 'DELETE_PREFIX', key: 'a' }, applied(2)] as Write],
-])('the verdict rejects a transaction that was applied although a key of its range %s', (_, write) => {
+])('verification rejects a transaction that was applied although a key in its range %s', (_, write) => {
   expect(problemAfter(write)).toContain('the keys from "a/" had changed');
 });
 
-test('the verdict accepts a range beside other keys, undone writes and unknown ones', () => {
+test('verification accepts a range condition despite writes outside it, undone or of unknown outcome', () => {
   expect(problemAfter(set('b', 'x', applied(2)))).toBeNull();
   expect(problemAfter(set('a/2', 'x', applied(2)), set('a/2', null, applied(3)))).toBeNull();
   expect(problemAfter(set('a/2', 'x', { outcome: 'unknown' }))).toBeNull();

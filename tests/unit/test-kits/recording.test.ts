@@ -15,7 +15,7 @@ async function three() {
 
 const IGNORE = (): void => undefined;
 
-test('the record has each write and linearizable read with its tab and its response', async () => {
+test('the recording contains each write and linearizable read, with its tab and response', async () => {
   const { a, b, calls } = await three();
   const first = await a.cluster.put('k', 'v');
   const second = await b.cluster.transact({ if: [{ key: 'k', value: 'other' }], then: [{ delete: 'k' }] });
@@ -29,7 +29,7 @@ test('the record has each write and linearizable read with its tab and its respo
   for (const { calledAt, ending } of calls()) expect(ending?.at.atMs).toBeGreaterThan(calledAt.atMs);
 });
 
-test('the record tells an unknown write from a failed one, and a read that rejects has failed', async () => {
+test('the recording distinguishes unknown from failed writes, and marks a rejected read as failed', async () => {
   const { network, a, calls } = await three();
   await network.isolate(a);
   await a.cluster.put('k', 'appended').catch(IGNORE);
@@ -38,7 +38,7 @@ test('the record tells an unknown write from a failed one, and a read that rejec
   expect(calls().map(({ ending }) => ending?.answer.outcome)).toEqual(['unknown', 'failed', 'failed']);
 });
 
-test('the record has the mode and token of each lock, and a release only for a holder that still had it', async () => {
+test('the recording has each lock’s mode and token, and a release only if the lock was still held', async () => {
   const { network, a, b, calls } = await three();
   const shared = await a.cluster.locks.request('job', { mode: 'shared' }, ({ token }) => token);
   let robbed = 0;
@@ -62,7 +62,7 @@ test('the record has the mode and token of each lock, and a release only for a h
   ]);
 });
 
-test('the record marks a steal that its page had to send again', async () => {
+test('the recording marks a lock steal that its page had to resend', async () => {
   const { network, c, calls } = await three();
   await network.isolate(c);
   const stealing = c.cluster.locks.request('job', { steal: true }, IGNORE);
@@ -91,7 +91,7 @@ test('a node reports only the first message that a fault hits', async () => {
   expect(onHit).toHaveBeenCalledOnce();
 });
 
-test('the time of a closed network stands still', async () => {
+test('virtual time stops once the network is closed', async () => {
   const { network } = await three();
   const onWake = vi.fn();
   void network.sleep(100).then(onWake);
@@ -101,7 +101,7 @@ test('the time of a closed network stands still', async () => {
   expect(onWake).not.toHaveBeenCalled();
 });
 
-test('an update in a test tab gets its turn beside the writes of its own tab', async () => {
+test('an update in a test tab is not starved by other writes from the same tab', async () => {
   const { network, b } = await three();
   const puts = Array.from({ length: 100 }, (_, at) =>
     network.sleep(at * 5).then(() => b.cluster.put('k', 'v')),

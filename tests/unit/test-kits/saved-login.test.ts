@@ -17,7 +17,7 @@ const stateWith = (keys: string[], databases: string[], files: string[]) => ({
   ],
 });
 
-test('a saved login keeps the app’s storage, and loses the library’s', async () => {
+test('a saved login includes the app’s storage, but not the library’s', async () => {
   const keys = Object.entries(STORAGE_KEYS)
     .filter(([name, { store }]) => store === 'localStorage' && !name.startsWith('lab'))
     .map(([, { key }]) => (key as (...parts: string[]) => string)('a', 'b'));

@@ -19,15 +19,18 @@ async function timeOf(network: TestNetwork, call: Promise<unknown>): Promise<num
 }
 
 describe('when all round trips suddenly rise', () => {
-  test.each([1600, 2400, 4000, 6000])('to %i ms, a write takes at most six of them', async (roundTripMs) => {
-    for (const seed of [1, 2, 3]) {
-      const { network, follower } = await three(seed);
-      await network.delay(roundTripMs / 2);
-      await network.sleep(3000);
-      const tookMs = await timeOf(network, follower.cluster.put('key', 'value', PATIENT));
-      expect(tookMs, `seed ${seed}`).toBeLessThanOrEqual(6 * roundTripMs);
-    }
-  });
+  test.each([1600, 2400, 4000, 6000])(
+    'to %i ms, a write takes at most six round trips',
+    async (roundTripMs) => {
+      for (const seed of [1, 2, 3]) {
+        const { network, follower } = await three(seed);
+        await network.delay(roundTripMs / 2);
+        await network.sleep(3000);
+        const tookMs = await timeOf(network, follower.cluster.put('key', 'value', PATIENT));
+        expect(tookMs, `seed ${seed}`).toBeLessThanOrEqual(6 * roundTripMs);
+      }
+    },
+  );
 });
 
 describe.each(['one tab', 'all tabs'])('with a slow link at %s', (where) => {
@@ -41,7 +44,7 @@ describe.each(['one tab', 'all tabs'])('with a slow link at %s', (where) => {
   }
 
   test.each([2600, 6000])(
-    'of %i ms, the first presence and lock take three round trips',
+    'and a %i ms round trip, the first presence update and lock take at most three round trips',
     async (roundTripMs) => {
       const { network, other } = await slow(roundTripMs);
       const { cluster } = other;
@@ -58,7 +61,7 @@ describe.each(['one tab', 'all tabs'])('with a slow link at %s', (where) => {
     },
   );
 
-  test('beyond the limit, both fail with the cause, and writes go on', async () => {
+  test('and a round trip over the limit, presence and locks fail with too-slow, but writes succeed', async () => {
     const { network, leader, other, heal } = await slow(9000);
     const { cluster } = other;
     const tooSlow = {
@@ -77,7 +80,7 @@ describe.each(['one tab', 'all tabs'])('with a slow link at %s', (where) => {
   });
 });
 
-test('a slow minority leaves the leases of the others at ten seconds', async () => {
+test('a slow minority does not extend the other tabs’ ten-second leases', async () => {
   const { network, leader, follower, other } = await three(1);
   await Promise.all([network.delay(4500, { from: other }), network.delay(4500, { to: other })]);
   await network.sleep(30_000);

@@ -73,9 +73,10 @@ const ending = (step: Step, outcome: 'failed' | 'unknown'): Step => ({ ...step, 
 const ALL: KeyRange = { from: '', to: null, limit: 100, isReversed: false };
 
 describe('a write', () => {
-  it('that has succeeded is seen', () => expectOnly([put('k', 'a', 5)], get('k', 'a'), get('k', null)));
+  it('that has succeeded must be visible to reads', () =>
+    expectOnly([put('k', 'a', 5)], get('k', 'a'), get('k', null)));
 
-  it('that has failed is not seen', () =>
+  it('that has failed must not be visible to reads', () =>
     expectOnly([ending(put('k', 'a', 5), 'failed')], get('k', null), get('k', 'a')));
 
   it.each([
@@ -119,7 +120,7 @@ describe('a write', () => {
     expectOnly(before, write(6, false, fails), write(6, true, fails));
   });
 
-  it('whose condition fails makes its other changes', () => {
+  it('whose condition fails applies its ELSE branch', () => {
     const branches = write(
       5,
       false,
@@ -214,7 +215,7 @@ describe('the revision of a read', () => {
   });
 });
 
-it('a commit of actions counts as a call of the app even if the executor never learns its outcome', () => {
+it('an action commit counts as an app call even if the executor never learns its outcome', () => {
   const election = put(EXECUTOR_KEY, 'page', 5);
   const commit = write(6, true, { op: 'ASSERT_REVISION', key: EXECUTOR_KEY, revision: 5 });
   expect(logOf([election, { call: commit.call }]).hasAppCall).toBe(true);
@@ -242,7 +243,7 @@ describe('a lock', () => {
     ['an exclusive and a shared holder', acquire(5), acquire(6, 'shared'), 'not linearizable'],
     ['two shared holders', acquire(5, 'shared'), acquire(6, 'shared'), 'linearizable'],
     ['a holder and a thief', acquire(5), acquire(6, 'exclusive', true), 'linearizable'],
-  ])('with %s at once gets its verdict', (_, first, second, verdict) => {
+  ])('with %s at the same time gets the expected verdict', (_, first, second, verdict) => {
     expect(verdictWith(first, second)).toBe(verdict);
   });
 
@@ -257,7 +258,7 @@ describe('a lock', () => {
       { ...thief, answer: { outcome: 'granted', token: 4, mayStealAgain: true } },
       'linearizable',
     ],
-  ])('with two holders and a steal that %s gets its verdict', (_, steal, verdict) => {
+  ])('with two holders and a steal that %s gets the expected verdict', (_, steal, verdict) => {
     const log = logOf([steal, { ...acquire(5), isReleased: false }, acquire(6)]);
     log.add('tab 2', 2, { id: 1, cluster: 'c', atMs: 5000, type: 'held' });
     log.onCreated('c', []);
@@ -267,7 +268,7 @@ describe('a lock', () => {
   it('that its holder never released may be lost', () =>
     expectOnly([{ ...acquire(5), isReleased: false }], acquire(6), acquire(5)));
 
-  it('fences a write with the token of an earlier holder', () => {
+  it('rejects a write with an earlier holder’s fencing token', () => {
     const fenced = { op: 'ASSERT_LOCK', key: 'job', token: 5 } as const;
     expectOnly([acquire(5), acquire(6)], write(7, false, fenced), write(7, true, fenced));
   });
@@ -280,14 +281,14 @@ describe('the initial state', () => {
     { ...item('owned', 'c', 4), isEphemeral: true },
   ];
 
-  it('has its values and revisions', () => {
+  it('determines the starting values and revisions', () => {
     const rest = [item('late', 'b', 9), item('owned', 'c', 4)];
     expectOnly([], read(ALL, item('early', 'a', 4), ...rest), read(ALL, item('early', 'a', 9), ...rest), {
       initial,
     });
   });
 
-  it('has its versions', () => {
+  it('determines the starting versions', () => {
     const hasVersion = (version: number): Step =>
       write(10, true, { op: 'ASSERT_VERSION', key: 'late', version });
     expectOnly([], hasVersion(3), hasVersion(1), { initial });
@@ -296,7 +297,7 @@ describe('the initial state', () => {
   it('may lose only its ephemeral keys', () =>
     expectOnly([], get('owned', null), get('early', null), { initial }));
 
-  it('is the first that a node has reported', () => {
+  it('is taken from the first report by a node', () => {
     const log = new CallLog();
     log.onCreated('c', initial);
     log.onCreated('c', []);
@@ -314,19 +315,19 @@ describe('clocks that differ by up to 5 ms', () => {
   const written: Step = { ...put('k', 'a', 5), during: [0, 100], page: 1 };
   const missed = (atMs: number, page: number): Step => ({ ...get('k', null), during: [atMs, 200], page });
 
-  it('leave the order of two pages open within twice that time', () =>
+  it('allow either order for calls from two pages within 10 ms of each other', () =>
     expectOnly([written], missed(109, 2), missed(111, 2), { errorMs: 5 }));
 
   it('keep the order within one page', () =>
     expectOnly([written], missed(101, 2), missed(101, 1), { errorMs: 5 }));
 });
 
-it('calls at the same time keep the order of their reports', () => {
+it('calls with the same timestamp keep the order in which they were reported', () => {
   const at = (step: Step): Step => ({ ...step, during: [7, 7] });
   expectOnly([at(put('k', 'a', 5))], at(get('k', 'a')), at(get('k', null)));
 });
 
-it('a history numbers its events, counts nanoseconds from its start, and gives each call in flight a process', () => {
+it('a history has numbered events, relative times in nanoseconds, and a process per concurrent call', () => {
   const of = (step: Step, ...during: [number, number]): Step => ({ ...step, during, page: 1 });
   const [history] = check([
     of(get('k', null), 50, 53),
@@ -358,14 +359,17 @@ it('a cluster has no history until a call has succeeded', () => {
 it.each([
   ['unknown', ['old', 'new']],
   ['failed', ['new']],
-] as const)('a call that ends as %s in another cluster than it began belongs to %j', (outcome, clusters) => {
-  const log = new CallLog();
-  log.add('tab', 1, { id: 1, cluster: 'old', atMs: 0, type: 'call', call: put('k', 'a', 5).call });
-  log.add('tab', 1, { id: 1, cluster: 'new', atMs: 1, type: 'answer', answer: { outcome } });
-  expect([...log.byCluster().keys()]).toEqual(clusters);
-});
+] as const)(
+  'a call that starts in one cluster and ends as %s in another is assigned to %j',
+  (outcome, clusters) => {
+    const log = new CallLog();
+    log.add('tab', 1, { id: 1, cluster: 'old', atMs: 0, type: 'call', call: put('k', 'a', 5).call });
+    log.add('tab', 1, { id: 1, cluster: 'new', atMs: 1, type: 'answer', answer: { outcome } });
+    expect([...log.byCluster().keys()]).toEqual(clusters);
+  },
+);
 
-it('only a linearizable history has no problem, also if the checker runs out of time', () => {
+it('a problem is reported if a history is not linearizable or the checker reaches no verdict', () => {
   const [good] = check([put('k', 'a', 5), get('k', 'a')]);
   const [bad] = check([put('k', 'a', 5), get('k', null)]);
   if (!good?.result || bad === undefined) throw new Error('no history');

@@ -35,7 +35,7 @@ test('timers, dates and performance.now follow virtual time until the network cl
   await new Promise((resolve) => kept(resolve, 1));
 });
 
-test('the timers of an app stop and end with its page, and those of the test go on', async () => {
+test('an app’s timers freeze and end with its page, while the test’s timers keep running', async () => {
   const network = start();
   const [a, b] = await network.openTabs(2, APP);
   const ticks = { a: 0, b: 0, test: 0 };
@@ -65,7 +65,7 @@ test('an app reads the date of its own device', async () => {
   expect(new Date().getUTCFullYear()).toBe(2001);
 });
 
-test('a run that its page does not survive is settled by the run of the next page', async () => {
+test('a run() interrupted by a reload resolves with the result of its rerun in the new page', async () => {
   const network = createTestNetwork();
   onTestFinished(() => network.close());
   const tab = network.openTab();
@@ -83,7 +83,7 @@ test('a run that its page does not survive is settled by the run of the next pag
   await expect(tab.run(() => Promise.reject(new Error('Broken.')))).rejects.toThrow('Broken.');
 });
 
-test('explore reports the error of a timer, and restores the globals, also after a bad option', async () => {
+test('explore reports a timer’s error, and restores the globals even after an invalid option', async () => {
   const original = setTimeout;
   const scenario = () => {
     setTimeout(() => {

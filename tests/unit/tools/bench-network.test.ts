@@ -4,7 +4,7 @@ import { ElectionCounter } from '../../../tools/bench/app/elections.ts';
 import type { Testbed } from '../../../tools/bench/testbed.ts';
 import { badNetwork } from '../../../tools/bench/network.ts';
 
-it('a follower loses its leader once, however long it has none', () => {
+it('a follower’s leader loss is counted once, however long it has no leader', () => {
   const counter = new ElectionCounter();
   const lostAfter = (term: number, leader: string | null, role: 'follower' | 'leader'): number => {
     counter.logger({ type: 'election', term, leader, role, level: 'info', message: '' });

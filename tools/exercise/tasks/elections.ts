@@ -64,7 +64,7 @@ const isUpToDate: Task<[LogEnd, LogEnd], boolean> = {
     },
   ],
   scenarios: ['stale-candidate'],
-  claims: { file: 'section-5.4', titles: /the last term decides first/ },
+  claims: { file: 'section-5.4', titles: /by last term first/ },
 };
 
 /** A is the candidate. Each other server has not responded, has granted its vote, or has refused it. */
@@ -100,7 +100,7 @@ const isElected: Task<[MemberId[], Vote[]], boolean> = {
   scenarios: ['competing-candidates', 'stale-candidate'],
   claims: {
     file: 'section-5.2',
-    titles: /more than half of the voters|only the votes of voters|a rejection does not/,
+    titles: /wins only with a majority|only the votes of voters|a rejection does not/,
   },
 };
 

@@ -59,7 +59,7 @@ const isReadConfirmed: Task<[MemberId[], MemberId[]], boolean> = {
     },
   ],
   scenarios: ['deposed-leader'],
-  claims: { file: 'dissertation-6', titles: /a majority must answer a round/ },
+  claims: { file: 'dissertation-6', titles: /a majority must answer a heartbeat round/ },
 };
 
 export const READS: readonly Task[] = [mayServeReads, isReadConfirmed];

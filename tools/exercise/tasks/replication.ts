@@ -66,7 +66,7 @@ const nextIndexAfterRejection: Task<[number, number, number], number> = {
   liveness: 'the leader must move back until it finds the entry at which the two logs match',
   searches: [{ members: '2', operations: ['write', 'write', 'write'], slow: 2, only: /^(A command|.>.)/ }],
   scenarios: ['conflicting-tails'],
-  claims: { file: 'section-5.3', titles: /all six followers|never goes back below the match index/ },
+  claims: { file: 'section-5.3', titles: /all six followers|never lowers the next index/ },
 };
 
 export const REPLICATION: readonly Task[] = [durableBefore, nextIndexAfterRejection];

@@ -33,7 +33,7 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
 // What it measures in tabs is in tests/e2e.
 describe('npm run bench', () => {
-  it('--help tells how the command is used', LIMIT, async () => {
+  it('--help prints the usage', LIMIT, async () => {
     const { status, out } = await bench('--help');
     expect(out).toMatch(/^Usage: npm run bench[^]*commit {2}[^]*soak {2}[^]*--compare FILE[^]*Exit status:/);
     expect(status).toBe(0);
@@ -92,11 +92,11 @@ describe('npm run bench', () => {
   });
 });
 
-describe('a figure', () => {
+describe('benchmark figures', () => {
   const measured = { figure: 'p50', unit: 'ms', values: [5, 3, 4, 9] };
   const baseline = { what: 'bare', values: [2, 4, 3] };
 
-  it('a figure is the median, with the extremes', () => {
+  it('a figure reports the median, minimum and maximum', () => {
     expect(rowOf('commit', measured)).toEqual({
       benchmark: 'commit',
       figure: 'p50',
@@ -108,7 +108,7 @@ describe('a figure', () => {
     });
   });
 
-  it('a figure is judged by its ratio to the baseline, or by itself', () => {
+  it('a figure is judged by its ratio to the baseline or by its absolute value', () => {
     const limit = 1.4;
     expect(rowOf('commit', { ...measured, baseline, target: { bound: 'at most', limit } })).toMatchObject({
       ratio: 1.5,
@@ -158,7 +158,7 @@ describe('a figure', () => {
     expect(line).toMatch(/^commit: p50 +4.5 ms +3 – 9 +3 ms +2 – 4 +1.50 × +1.25 – 2.00$/);
   });
 
-  it('a figure is compared with the one that an older file has under its former name', () => {
+  it('a renamed figure is matched by its former name in an older results file', () => {
     const former = { ...rowOf('commit', { ...measured, values: [9] }), measured: '2026-11-25' };
     const current = rowOf('commit', { ...measured, figure: 'lab in the foreground: p50' });
     expect(tableOf([current], { machine: 'this', isQuick: false, rows: [former] })[1]).toMatch(/ 0.50 ×$/);
@@ -202,7 +202,7 @@ describe('--against', () => {
   });
 });
 
-it('the state machine is measured with and without ranges, beside a Map', async () => {
+it('the state machine is measured with and without range queries, against a Map baseline', async () => {
   const rows = await keys.run({
     isQuick: true,
     runs: 1,
@@ -221,8 +221,8 @@ it('the state machine is measured with and without ranges, beside a Map', async 
   for (const { value } of rows) expect(value).toBeGreaterThan(0);
 });
 
-describe('the packages of the peers', () => {
-  it('a package that is absent or has another version is named, with the command that installs it', () => {
+describe('the packages used for comparison', () => {
+  it('a missing package or wrong version is reported with the install command', () => {
     const install = (name: string, installed: string): void => {
       const folder = join(directory, 'node_modules', name);
       mkdirSync(folder, { recursive: true });
@@ -243,7 +243,7 @@ describe('the packages of the peers', () => {
   });
 });
 
-describe('what is saved', () => {
+describe('saved results', () => {
   const resultsOf = (machine: string, ...rows: Row[]): Results => ({
     machine,
     isQuick: false,
@@ -267,7 +267,7 @@ describe('what is saved', () => {
     writeFileSync(join(directory, 'README.md'), '<!-- figures: -->\n<!-- end of figures -->');
   });
 
-  it('saving keeps what was not measured again, with the machine that measured it', async () => {
+  it('saving keeps results that were not measured again, along with their machine details', async () => {
     await save(directory, resultsOf('this', row('read', 1), row('members', 2)), BENCHMARKS);
     await save(directory, resultsOf('another', row('commit', 3), row('read', 4)), BENCHMARKS);
     const saved = await readSaved(directory);
@@ -278,7 +278,7 @@ describe('what is saved', () => {
     ]);
   });
 
-  it('each section of the results states its run, or that it has none', async () => {
+  it('each results section shows its release, date and machine, or says that it has no results', async () => {
     await save(directory, resultsOf('this', row('members', 3)), BENCHMARKS);
     const text = savedResultsOf(await readSaved(directory), BENCHMARKS).join('\n');
     expect(text).toContain('Release 0.2.0, measured on 2026-11-25 (this).');
@@ -286,7 +286,7 @@ describe('what is saved', () => {
     expect(text).toContain('No saved results. To measure them: npm run bench -- watch');
   });
 
-  it('the page shows only headlines with their baselines, and keeps its prose', async () => {
+  it('the page shows only headline figures with their baselines, and keeps its prose', async () => {
     await save(directory, resultsOf('another', row('idle', 5)), BENCHMARKS);
     await save(
       directory,
@@ -310,7 +310,7 @@ describe('what is saved', () => {
     expect(page('README.md')).toContain('The library adds 207 KB gzipped.');
   });
 
-  it('the users’ page has each peer in its column, and marks the best of a row', async () => {
+  it('the user-facing page has a column for each compared library and marks each row’s best value', async () => {
     const samples = (product: string, ...values: number[]): Samples<'time'> => {
       const all = new Samples<'time'>(product);
       for (const value of values) all.add('time', value);
@@ -336,7 +336,7 @@ describe('what is saved', () => {
     expect(page(PAGE)).toContain('| First visit, guest | 4 ms | 8 ms | **2 ms** |');
   });
 
-  it('saving leaves a file of results alone that it cannot read', async () => {
+  it('saving does not overwrite an unreadable results file', async () => {
     writeFileSync(join(directory, RESULTS), '{"rows": [');
     await expect(save(directory, resultsOf('this', row('read', 1)), BENCHMARKS)).rejects.toThrow(SyntaxError);
     expect(page(RESULTS)).toBe('{"rows": [');

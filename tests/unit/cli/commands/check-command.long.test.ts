@@ -43,18 +43,22 @@ function hopeless(): string {
 }
 
 describe('npm run check', () => {
-  it('a good history is called linearizable, with status 0', LIMIT, async () => {
+  it('a valid history is reported as linearizable, with status 0', LIMIT, async () => {
     const { status, out } = await check(GOOD);
     expect(out).toMatch(/^tests\/fixtures\/histories\/good\.jsonl: linearizable \(6 operations, \d+ ms\)\n$/);
     expect(status).toBe(0);
   });
 
-  it('a bad history is explained, with status 1, also beside a good one', LIMIT, async () => {
-    const { status, out } = await check(GOOD, BAD);
-    expect(out).toContain('bad.jsonl: not linearizable (4 operations');
-    expect(out).toContain('c3: get, read "1"');
-    expect(status).toBe(1);
-  });
+  it(
+    'an invalid history is explained with status 1, even when checked alongside a valid one',
+    LIMIT,
+    async () => {
+      const { status, out } = await check(GOOD, BAD);
+      expect(out).toContain('bad.jsonl: not linearizable (4 operations');
+      expect(out).toContain('c3: get, read "1"');
+      expect(status).toBe(1);
+    },
+  );
 
   it('a history of locks and transactions is explained', LIMIT, async () => {
     const { status, out } = await check('tests/fixtures/histories/lock.jsonl');
@@ -64,33 +68,37 @@ describe('npm run check', () => {
     expect(status).toBe(1);
   });
 
-  it('a history that takes too long is unknown, with status 3', LIMIT, async () => {
+  it('a check that times out reports unknown, with status 3', LIMIT, async () => {
     const { status, out } = await check('--time-limit', '200ms', hopeless());
     expect(out).toContain('hopeless.jsonl: unknown (31 operations');
     expect(out).toContain('the search ran out of time');
     expect(status).toBe(3);
   });
 
-  it('a history is read however it was saved', LIMIT, async () => {
-    const array = JSON.stringify(
-      textOfGood
-        .trimEnd()
-        .split('\n')
-        .map((line) => JSON.parse(line) as unknown),
-      null,
-      2,
-    );
-    const files = SAVED_AS.flatMap((how, at) => [
-      file(`${at}.jsonl`, saved(textOfGood, how)),
-      file(`${at}.json`, saved(array, how)),
-    ]);
-    const { status, out, err } = await check(...files);
-    expect(err).toBe('');
-    expect(out.match(/: linearizable \(6 operations/g)).toHaveLength(files.length);
-    expect(status).toBe(0);
-  });
+  it(
+    'a history is read in any supported encoding and line ending, as JSON or JSON lines',
+    LIMIT,
+    async () => {
+      const array = JSON.stringify(
+        textOfGood
+          .trimEnd()
+          .split('\n')
+          .map((line) => JSON.parse(line) as unknown),
+        null,
+        2,
+      );
+      const files = SAVED_AS.flatMap((how, at) => [
+        file(`${at}.jsonl`, saved(textOfGood, how)),
+        file(`${at}.json`, saved(array, how)),
+      ]);
+      const { status, out, err } = await check(...files);
+      expect(err).toBe('');
+      expect(out.match(/: linearizable \(6 operations/g)).toHaveLength(files.length);
+      expect(status).toBe(0);
+    },
+  );
 
-  it('histories of Jepsen and Knossos are judged register by register', LIMIT, async () => {
+  it('Jepsen and Knossos histories are checked per register', LIMIT, async () => {
     const { status, out } = await check(
       ...['register', 'independent'].map((name) => `tests/fixtures/histories/${name}.edn`),
     );
@@ -105,7 +113,7 @@ describe('npm run check', () => {
     expect(status).toBe(1);
   });
 
-  it('invalid bytes are named by their place, with status 2', LIMIT, async () => {
+  it('invalid bytes are reported with their position, with status 2', LIMIT, async () => {
     const [first, second, third = '', ...others] = textOfGood.split('\n');
     const damaged = third.replace('"key":"x"', '"key":"ü"');
     const text = [first, second, damaged, ...others].join('\n');
@@ -117,7 +125,7 @@ describe('npm run check', () => {
     });
   });
 
-  it('a bad history beside an unknown one gives status 1', LIMIT, async () => {
+  it('an invalid history alongside an undecided one gives status 1', LIMIT, async () => {
     expect((await check('--time-limit', '200ms', hopeless(), BAD)).status).toBe(1);
   });
 
@@ -134,7 +142,7 @@ describe('npm run check', () => {
     expect((await runCommand('check', ['-'], textOfGood)).out).toContain('-: linearizable');
   });
 
-  it('a damaged line is named by file, number and reason, with status 2', LIMIT, async () => {
+  it('a corrupt line is reported with its file, line number and reason, with status 2', LIMIT, async () => {
     const broken = file('broken.jsonl', `${textOfGood}{"index":\n`);
     expect(await check(broken)).toMatchObject({
       status: 2,
@@ -142,7 +150,7 @@ describe('npm run check', () => {
     });
   });
 
-  it('a missing file is named, with status 2', LIMIT, async () => {
+  it('a missing file is reported, with status 2', LIMIT, async () => {
     const { status, err } = await check(join(directory, 'missing.jsonl'));
     expect(err).toContain('cannot be read');
     expect(status).toBe(2);
@@ -182,7 +190,7 @@ describe('npm run check', () => {
     expect((await check('--initial', '[0', zero)).err).toContain('--initial: expected one value');
   });
 
-  it('an operation that the model lacks is named by file and line, with status 2', LIMIT, async () => {
+  it('an unsupported operation is reported with its file and line, with status 2', LIMIT, async () => {
     expect(await check('--model', 'register', GOOD)).toMatchObject({
       status: 2,
       err: `${GOOD}:5: the model register has no cas\n`,

@@ -5,7 +5,7 @@ const LIMIT = { timeout: COMMAND_LIMIT_MS };
 
 // What it does to a cluster is in tests/e2e.
 describe('npm run client', () => {
-  it('--help tells how the command is used', LIMIT, async () => {
+  it('--help prints the usage', LIMIT, async () => {
     const { status, out } = await runCommand('client', ['--help']);
     expect(out).toMatch(/^Usage: npm run client.*--url URL[^]*nemesis:[^]*Exit status:/);
     expect(status).toBe(0);

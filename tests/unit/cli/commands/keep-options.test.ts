@@ -15,16 +15,16 @@ test('a backup’s name says which room it restores, and backups are outside the
   });
 });
 
-test('the room of a renamed backup is left to its content', () => {
+test('no room is inferred from the file name of a renamed backup', () => {
   expect(parse('--restore mine.jsonl')?.task).toMatchObject({ room: null, site: null });
 });
 
-test('a backup of any name can be restored at a site', () => {
+test('a backup with any file name can be restored to a given site', () => {
   const task = { kind: 'restore', room: null, site: 'https://app.test/list' };
   expect(parse('--restore mine.jsonl --site https://app.test/list')?.task).toMatchObject(task);
 });
 
-test('a command takes the settings of the last start, unless it names others', () => {
+test('a command reuses the settings from the last start unless its flags override them', () => {
   const flags =
     '--origin=https://app.test/list --origin http://localhost:1 --max-rooms 2 --backups b --backup-every 6h';
   const former = parse(flags)?.settingsAfter(null) ?? null;

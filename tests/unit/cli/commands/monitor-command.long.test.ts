@@ -51,7 +51,7 @@ describe('npm run monitor', () => {
     expect(status).toBe(0);
   });
 
-  it('the report counts one thing in the singular', LIMIT, async () => {
+  it('the report uses the singular for a count of one', LIMIT, async () => {
     writeTraces(events.slice(0, 1));
     const { err } = await monitor();
     expect(err).toContain('1 event from 1 node, 0 log messages, in 1 file\n');
@@ -89,7 +89,7 @@ describe('npm run monitor', () => {
     );
   });
 
-  it('traces and logs are read however they were saved', LIMIT, async () => {
+  it('traces and logs are read in any supported encoding and line ending', LIMIT, async () => {
     writeTraces(events);
     const log = '2026-11-28T01:00:00.000Z info one\nmore\n2026-11-28T01:00:01.000Z info two\n';
     writeFileSync(join(directory, 'A.log'), log);
@@ -106,7 +106,7 @@ describe('npm run monitor', () => {
     expect(plain.out).toContain('more');
   });
 
-  it('a device that slept is reported, and its events stand where they happened', LIMIT, async () => {
+  it('a device’s sleep is reported, and its events are placed at the correct time', LIMIT, async () => {
     const sleeps = [{ at: 3000, ms: 60_000 }];
     const slept = sleepyTrace([{ name: 'A' }, { name: 'B', sleeps }, { name: 'C' }], 65_900);
     writeTraces(slept.events);
@@ -134,7 +134,7 @@ describe('npm run monitor', () => {
     expect(status).toBe(0);
   });
 
-  it('an event in several files is taken once, and the output is a whole trace', LIMIT, async () => {
+  it('an event in several files is deduplicated, and the output is a complete trace', LIMIT, async () => {
     writeTraces(events);
     writeFileSync(join(directory, 'all.trace.jsonl'), linesOf(events.slice(50, 120)));
     const output = join(directory, 'merged.jsonl');
@@ -151,19 +151,23 @@ describe('npm run monitor', () => {
     expect(status).toBe(0);
   });
 
-  it('a damaged line is named by file and number, and a missing event by its number', LIMIT, async () => {
-    writeTraces(events.filter(({ node, seq }) => node !== id('A') || seq !== RUN_LENGTH + 4));
-    const file = join(directory, 'B.trace.jsonl');
-    const lines = readFileSync(file, 'utf8').split('\n');
-    writeFileSync(file, [...lines.slice(0, 3), '{"half', ...lines.slice(3)].join('\n'));
-    const { status, err } = await monitor();
-    expect(err).toContain(`DAMAGED: ${file}:4: it is not JSON`);
-    expect(err).toContain('MISSING: event 1:4 of A');
-    expect(err).toMatch(/MISSING marks .*DAMAGED marks .*An event number/s);
-    expect(status).toBe(0);
-  });
+  it(
+    'a corrupt line is reported by file and line, and a missing event by sequence number',
+    LIMIT,
+    async () => {
+      writeTraces(events.filter(({ node, seq }) => node !== id('A') || seq !== RUN_LENGTH + 4));
+      const file = join(directory, 'B.trace.jsonl');
+      const lines = readFileSync(file, 'utf8').split('\n');
+      writeFileSync(file, [...lines.slice(0, 3), '{"half', ...lines.slice(3)].join('\n'));
+      const { status, err } = await monitor();
+      expect(err).toContain(`DAMAGED: ${file}:4: it is not JSON`);
+      expect(err).toContain('MISSING: event 1:4 of A');
+      expect(err).toMatch(/MISSING marks .*DAMAGED marks .*An event number/s);
+      expect(status).toBe(0);
+    },
+  );
 
-  it('log messages stand at their time, each with all its lines', LIMIT, async () => {
+  it('log messages are ordered by time, and multi-line messages stay intact', LIMIT, async () => {
     const last = events.at(-1);
     if (last === undefined) throw new Error('there are events');
     writeTraces(events);
@@ -218,7 +222,7 @@ describe('npm run monitor', () => {
     expect(status).toBe(0);
   });
 
-  it('an export joins the traces of nodes, and skipped files are named', LIMIT, async () => {
+  it('an export is merged with node traces, and skipped files are listed', LIMIT, async () => {
     writeTraces(events.slice(0, 100));
     writeFileSync(join(directory, 'trace-2027-01-01T101500.000Z.jsonl'), linesOf(events.slice(100, 150)));
     writeFileSync(join(directory, 'trace-2027-01-01T101500.000Z.text'), 'A becomes the leader\n');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { NodeLogs } from '../../../../src/cli/commands/output.ts';
 
-it('what nodes of an earlier cluster left is removed, and nothing that is somebody else’s', () => {
+it('an earlier cluster’s node logs are removed, and unrelated files are kept', () => {
   const directory = mkdtempSync(join(tmpdir(), 'tabraft-logs-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
   const leave = (name: string, text: string): void => writeFileSync(join(directory, name), text);

@@ -21,7 +21,7 @@ function file(name: string, text: string, how: (typeof SAVED_AS)[number] = 'UTF-
 }
 
 describe('npm run replay', () => {
-  it('replays a recording however it was saved', LIMIT, async () => {
+  it('replays a recording saved as UTF-16 or with other line endings', LIMIT, async () => {
     const files = [
       file('a', recording, 'UTF-16 with a byte-order mark and CRLF'),
       file('b', recording, 'UTF-8 with lone CR'),
@@ -32,7 +32,7 @@ describe('npm run replay', () => {
     expect(status).toBe(0);
   });
 
-  it('names line, column and cause of what is not JSON', LIMIT, async () => {
+  it('reports the line, column and cause of invalid JSON', LIMIT, async () => {
     const lines = recording.split('\n');
     const damaged = file('damaged', [lines[0], '{"type":"state",}', ...lines.slice(2)].join('\n'));
     const { status, err } = await runCommand('replay', [damaged]);

@@ -21,7 +21,7 @@ describe('the performance page', () => {
     expect(readme).not.toContain('(not measured)');
   });
 
-  it('has all headlines, measured with this release on one machine', async () => {
+  it('has all headline figures, measured with this release on one machine', async () => {
     const rows = (await readSaved(root)).filter(({ benchmark }) => HEADLINE_BENCHMARKS.includes(benchmark));
     expect(new Set(rows.map(({ release }) => release))).toEqual(new Set([version]));
     expect(new Set(rows.map(({ machine }) => machine)).size).toBe(1);

@@ -9,7 +9,7 @@ import {
   reportFailure,
 } from '../../../../src/cli/commands/sim-report.ts';
 
-it('the violation, faults, events, command and link of a report belong to one run', async () => {
+it('a report’s violation, faults, events, command and link all come from the same run', async () => {
   const goOn = (): Promise<boolean> => Promise.resolve(true);
   const options = {
     nodes: 5,

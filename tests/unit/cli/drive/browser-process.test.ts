@@ -31,12 +31,12 @@ exec sleep 300
 }
 
 // Windows has no root and no shell scripts.
-describe.skipIf(process.platform === 'win32')('the browser of `client`', () => {
+describe.skipIf(process.platform === 'win32')('the browser launched by `client`', () => {
   test('keeps its sandbox for an ordinary user', async () => {
     expect(await startAs(1000)).toEqual({ starts: ['with'], sandboxNotice: null });
   });
 
-  test('has no sandbox for root, and says so', async () => {
+  test('runs without a sandbox as root, with a notice', async () => {
     const { starts, sandboxNotice } = await startAs(0);
     expect(starts).toEqual(['without']);
     expect(sandboxNotice).toContain('without its sandbox, because it was started as root');

@@ -9,7 +9,7 @@ import { AS_TREE, killTree } from '../../../../src/cli/drive/process-tree.ts';
 const GRANDCHILD = `console.log('runs'); setTimeout(() => console.log('has survived'), 60_000);`;
 const CHILD = `child_process.spawn(process.execPath, ['-e', ${JSON.stringify(GRANDCHILD)}], { stdio: 'inherit' });`;
 
-test('a child ends together with its own children', async () => {
+test('killing a child process also kills its children', async () => {
   const child = spawn(process.execPath, ['-e', CHILD], AS_TREE);
   let printed = '';
   child.stdout.on('data', (chunk: Buffer) => (printed += chunk.toString()));
@@ -22,7 +22,7 @@ test('a child ends together with its own children', async () => {
 });
 
 test.skipIf(process.platform === 'win32')(
-  'Windows gets taskkill, and the child ends even if that fails',
+  'taskkill is used on Windows, and the child is killed even if taskkill fails',
   async () => {
     const folder = await mkdtemp(join(tmpdir(), 'tabraft-'));
     onTestFinished(() => rm(folder, { recursive: true }));

@@ -43,7 +43,7 @@ describe.each<[string, (text: string) => string | Buffer]>([
     (text) => `\n${JSON.stringify(JSON.parse(`[${text.trim().replaceAll('\n', ',')}]`), null, 2)}`,
   ],
 ])('a renamed backup %s', (_, save) => {
-  test('replaces the room in its header, once', async () => {
+  test('replaces the room named in its header, only once', async () => {
     const { restore, rooms } = keptRoom();
     const backup = save(backupOf({ roomId: LINK.id }));
     const { room } = await restore(backup, { site: null });
@@ -56,7 +56,7 @@ describe.each<[string, (text: string) => string | Buffer]>([
     ['is in the backup folder', backupOf({}), backupOf({})],
     ['has the same guests', backupOf({}, 'Pie', 'key'), backupOf({}, 'Tea', 'key')],
     ['predates an updated link', backupOf({}, 'Pie', '{"a":1,"stamp":7}'), backupOf({}, 'Tea', '{"a":1}')],
-  ])('of 0.6.0 that %s needs --room', async (_name, stored, given) => {
+  ])('from 0.6.0 that %s needs --room', async (_name, stored, given) => {
     const { restore, rooms, backups } = keptRoom();
     await backups.add(stored);
     await expect(restore(save(given))).rejects.toThrow(FORK);
@@ -65,11 +65,11 @@ describe.each<[string, (text: string) => string | Buffer]>([
   });
 });
 
-test('a backup of 0.6.0 needs --room if its name contains the id of a kept room', async () => {
+test('a 0.6.0 backup needs --room if its file name contains a kept room’s id', async () => {
   await expect(keptRoom().restore(backupOf({}), {}, `Copy of ${LINK.id} (1).jsonl`)).rejects.toThrow(FORK);
 });
 
-test('a backup from before startAnew() does not fork the kept successor', async () => {
+test('a backup from before startAnew() does not fork the successor room on the keeper', async () => {
   const { restore, backups } = keptRoom();
   await backups.add(backupOf({ roomId: LINK.id }, 'Pie', 'key'));
   await expect(restore(backupOf({ roomId: 'aaaaaaaa' }, 'Tea', 'key'))).rejects.toThrow(FORK);

@@ -56,7 +56,7 @@ test.each(['running', 'stopped'])('a %s keeper releases a room despite a corrupt
   }),
 );
 
-test('a release keeps a corrupt replica that has the room’s only vote', () =>
+test('releasing a room keeps a corrupt replica that is the room’s only voter', () =>
   simulate(1, async (tabs) => {
     const { browser, release } = await damageKeeper(tabs, 'a');
     const damaged = browser.storage.members;
@@ -64,7 +64,7 @@ test('a release keeps a corrupt replica that has the room’s only vote', () =>
     expect(browser.storage.members).toEqual(expect.arrayContaining(damaged));
   }));
 
-test('a release keeps a skipped replica that turns out to have writes that the room lacks', () =>
+test('releasing a room keeps a skipped replica that has writes missing from the room', () =>
   simulate(1, async (tabs) => {
     const { browser, process, release } = await damageKeeper(tabs, 'KLa');
     const damaged = browser.storage.members;

@@ -15,7 +15,7 @@ test.each([
   ['restore-erases-unsaved-replica', 'restore', 'alone', 'a full backup folder', 'the old replica was lost'],
   ['local-backup-counts-as-complete', 'backup-now', 'without its majority', 'a crash', 'is incomplete'],
 ] as const)(
-  'only with the mutant %s does an interrupted %s lose data',
+  'the mutant %s makes an interrupted %s lose data, and the real code does not',
   async (name, command, setup, fault, violation) => {
     await interruptCommand(command, setup, [fault]);
     onTestFinished(KEEPER_MUTANTS[name]());
@@ -26,14 +26,18 @@ test.each([
 test.each([
   ['release-closes-page-first', 'release'],
   ['new-link-closes-page-first', 'move'],
-] as const)('only with the mutant %s does a %s on a broken site stop the room', async (name, operation) => {
-  const run = () => failOperation(operation, 'alone', ['a broken deploy'], (step) => step === 'load a page');
-  await run();
-  onTestFinished(KEEPER_MUTANTS[name]());
-  await expect(run()).rejects.toThrow('the member cannot write');
-});
+] as const)(
+  'the mutant %s makes a %s on a broken site stop the room, and the real code does not',
+  async (name, operation) => {
+    const run = () =>
+      failOperation(operation, 'alone', ['a broken deploy'], (step) => step === 'load a page');
+    await run();
+    onTestFinished(KEEPER_MUTANTS[name]());
+    await expect(run()).rejects.toThrow('the member cannot write');
+  },
+);
 
-test('a release removes the replicas of a running keeper without loading the site again', async () => {
+test('releasing a room removes a running keeper’s replicas without reloading the site', async () => {
   const { steps } = await failOperation('release', 'with a second tab and room', [], (step) =>
     /^(load a page|delete a replica)$/.test(step),
   );

@@ -27,7 +27,7 @@ vi.mock('node:fs/promises', async (original) => {
   return { ...real, open, rename };
 });
 
-test('a command changes a file that is mounted in place, and refuses one that cannot be written', async () => {
+test('a command edits a mounted file in place and rejects a read-only one', async () => {
   const machine = new FakeMachine(`# Friday\r\n${LINK.url}\r\n# The end`);
   machine.stored.add(SECRET);
   machine.hosted.add(SECRET);

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { askHolder, lockProfile } from '../../../../src/cli/keeper-commands/profile-lock.ts';
 import { keepersFolder } from '../../../support/kept-room.ts';
 
-test('the holder of a profile keeps others out, and answers until it ends', async () => {
+test('the profile lock is exclusive, and its holder answers requests until it closes', async () => {
   const folder = keepersFolder();
   const first = await lockProfile(folder, (request) => Promise.resolve(`first ${request}`));
   await expect(lockProfile(folder, () => Promise.resolve('second'))).rejects.toThrow('profile is in use');
@@ -14,20 +14,20 @@ test('the holder of a profile keeps others out, and answers until it ends', asyn
   expect(await askHolder(folder, 'asked', 10_000)).toBeNull();
 });
 
-test('two commands that start together never both get the profile', async () => {
+test('two concurrent commands never both acquire the profile lock', async () => {
   const folder = keepersFolder();
   const starts = await Promise.allSettled([1, 2].map(() => lockProfile(folder, () => Promise.resolve(''))));
   for (const start of starts) if (start.status === 'fulfilled') start.value.close();
   expect(starts.map(({ status }) => status)).toContain('rejected');
 });
 
-test('the health check of 0.5.0, which sends nothing, gets an answer', async () => {
+test('a 0.5.0 health check, which sends no data, gets a response', async () => {
   const holder = await lockProfile(keepersFolder(), (request) => Promise.resolve(`asked for "${request}"`));
   expect(await text(connect(holder.address() as string))).toBe('asked for ""');
   holder.close();
 });
 
-test('a holder that does not answer fails the question', async () => {
+test('a request fails if the lock holder does not respond', async () => {
   const folder = keepersFolder();
   const holder = await lockProfile(folder, () => new Promise(() => undefined));
   await expect(askHolder(folder, 'asked', 1)).rejects.toThrow('is not responding');

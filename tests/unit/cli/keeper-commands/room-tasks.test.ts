@@ -41,7 +41,7 @@ function restoreOf(machine: FakeMachine, more: object = {}): RoomTask {
   return { kind: 'restore', file, room: LINK.id, site: null, ...more };
 }
 
-describe('a keeper that runs', () => {
+describe('a running keeper', () => {
   test.each([
     ['add', () => ({ kind: 'add', link: ` ${NEW_URL}\r\n` }) as const, 3],
     ['backup-now', () => ({ kind: 'backup-now', room: LINK.id }) as const, 2],
@@ -58,7 +58,7 @@ describe('a keeper that runs', () => {
     expect(machine.log.filter((line) => line.startsWith(OTHER_ID))).toEqual([]);
   });
 
-  test('follows the file, but closes no room for a typo, or while the file is missing', async () => {
+  test('applies edits to the links file, but closes no room because of a typo or a missing file', async () => {
     const { machine, keeper } = await running();
     const before = machine.links;
     appendFileSync(machine.linksFile, NEW_URL);
@@ -92,7 +92,7 @@ describe('a keeper that runs', () => {
     expect([machine.links, machine.pages.length, machine.log]).toEqual([before, 2, []]);
   });
 
-  test('adds no room while the file is missing, because a new file would close the others', async () => {
+  test('adds no room while the links file is missing, because a new file would close the other rooms', async () => {
     const { machine, keeper } = await running();
     rmSync(machine.linksFile);
     expect(await ask(keeper, { kind: 'add', link: NEW_URL })).toEqual({
@@ -101,7 +101,7 @@ describe('a keeper that runs', () => {
     expect(machine.pages).toHaveLength(2);
   });
 
-  test('gives its places to the rooms that it has kept before a restart', async () => {
+  test('prefers the rooms it kept before a restart when the room limit is reached', async () => {
     const machine = machineWithRooms();
     const before = machine.start();
     for (const room of [LINK.id, OTHER_ID]) await runTask(before, { kind: 'backup-now', room });
@@ -113,7 +113,7 @@ describe('a keeper that runs', () => {
     await eventually(async () => expect(await statesOf(keeper)).toEqual(['bad-link', 'ready', 'ready']));
   });
 
-  test('neither opens nor closes a room for the file while a command has that room', async () => {
+  test('does not sync a room with the links file while a command has locked that room', async () => {
     const { machine, keeper } = await running();
     await keeper.exclusively(LINK.id, async () => {
       await keeper.close(LINK.id);
@@ -125,7 +125,7 @@ describe('a keeper that runs', () => {
     expect(machine.pages).toEqual([OTHER_SECRET]);
   });
 
-  test('gives its last place to one of two links that come together', async () => {
+  test('accepts only one of two concurrent links when one room slot is left', async () => {
     const machine = new FakeMachine('');
     machine.limits = { origins: [], maxRooms: 1 };
     const keeper = machine.run();
@@ -136,7 +136,7 @@ describe('a keeper that runs', () => {
     expect(secretsIn(machine.links)).toHaveLength(1);
   });
 
-  test('refuses a command for another file, and a release without a member, and closes no page for that', async () => {
+  test('rejects a command for another links file, or a release with no other member, and closes no page', async () => {
     const { machine, keeper } = await running();
     expect(await ask(keeper, RELEASE, '/other.txt')).toEqual({
       error: expect.stringContaining(machine.linksFile) as string,
@@ -147,7 +147,7 @@ describe('a keeper that runs', () => {
     expect(machine.log).toEqual([]);
   });
 
-  test('is healthy beside a room that waits for its host, unless that room has had data', async () => {
+  test('stays healthy while one room waits for its host, unless that room previously had data', async () => {
     const { machine, keeper } = await running();
     await ask(keeper, { kind: 'add', link: NEW_URL });
     await eventually(async () => expect(await statesOf(keeper)).toEqual(['ready', 'ready', 'joining']));
@@ -158,7 +158,7 @@ describe('a keeper that runs', () => {
     await eventually(async () => expect(isHealthy(await keeper.health())).toBe(false));
   });
 
-  test('writes a last backup of each room that has data, and reports one that fails', async () => {
+  test('writes a final backup of each room that has data, and reports a failed backup', async () => {
     const { machine, keeper } = await running();
     await ask(keeper, { kind: 'add', link: NEW_URL });
     await keeper.stop();
@@ -172,7 +172,7 @@ describe('a keeper that runs', () => {
 });
 
 describe('a restore', () => {
-  test('saves the copy that it replaces, changes only its lines, and cannot run twice', async () => {
+  test('backs up the replica it replaces, edits only that room’s lines, and cannot run twice', async () => {
     const machine = machineWithRooms(`# Friday\r\n${LINK.url}\r\n${LINK.url}\r\n${OTHER_URL}`);
     const keeper = machine.start();
     const { room } = await runTask(keeper, restoreOf(machine));
@@ -211,7 +211,7 @@ describe('a restore', () => {
     await expect(runTask(keeper, task)).rejects.toThrow('was restored as');
   });
 
-  test('blames --site only if its page opens no room', async () => {
+  test('reports --site as the cause only if that page opens no room', async () => {
     const machine = new FakeMachine('');
     const keeper = machine.start();
     const task = restoreOf(machine, { site: 'https://app.test/list?token=1' });
@@ -223,7 +223,7 @@ describe('a restore', () => {
     );
   });
 
-  test('that fails leaves the links and the room alone, and quotes no link', async () => {
+  test('that fails leaves the links and the room unchanged, and prints no link', async () => {
     const { machine, keeper } = await running();
     const before = machine.links;
     machine.failing.add('restore');
@@ -233,7 +233,7 @@ describe('a restore', () => {
     expect([machine.links, machine.log, await keeper.deps.journal.rooms()]).toEqual([before, [], []]);
   });
 
-  test('pushes no backup out, whether it fails or not', async () => {
+  test('prunes no existing backup, whether it fails or succeeds', async () => {
     const machine = machineWithRooms();
     machine.backupCount = 1;
     const keeper = machine.start();
@@ -247,7 +247,7 @@ describe('a restore', () => {
     expect(machine.backups).toEqual([...before, expect.stringContaining(LINK.id)]);
   });
 
-  test('that fails after its backup of the old room lets pruning resume', async () => {
+  test('re-enables pruning if it fails after backing up the old room', async () => {
     const machine = machineWithRooms();
     machine.backupCount = 1;
     const { keeper } = await running(machine);
@@ -260,7 +260,7 @@ describe('a restore', () => {
     expect(machine.backups.filter((name) => name.includes(LINK.id))).toHaveLength(1);
   });
 
-  test('goes on if the replaced copy cannot be backed up, and says so', async () => {
+  test('continues with a warning if the old replica cannot be backed up', async () => {
     const machine = machineWithRooms();
     machine.failing.add('export');
     const { message } = await runTask(machine.start(), restoreOf(machine));
@@ -289,7 +289,7 @@ describe('a restore', () => {
     expect([...machine.stored].sort()).toEqual(secretsIn(machine.links).sort());
   });
 
-  test('that is undone spares the successor to which another room has moved', async () => {
+  test('that is rolled back does not delete another room’s successor', async () => {
     const machine = machineWithRooms();
     const keeper = machine.start();
     await keeper.deps.journal.write(LINK.id, { step: 'found', url: LINK.url, stored: [...machine.stored] });
@@ -298,7 +298,7 @@ describe('a restore', () => {
     expect(machine.stored.size).toBe(2);
   });
 
-  test('refuses the backup of another room that is kept', async () => {
+  test('rejects a backup of a different kept room', async () => {
     const machine = machineWithRooms();
     const file = join(machine.folder, `${OTHER_ID}-20260504T180002114Z.jsonl`);
     writeFileSync(file, BACKUP);
@@ -307,7 +307,7 @@ describe('a restore', () => {
     );
   });
 
-  test('is forgotten without the room that it has replaced, if that one is kept again', async () => {
+  test('followed by --forget keeps the replaced room if that room was added again', async () => {
     const machine = machineWithRooms();
     const keeper = machine.start();
     const { room } = await runTask(keeper, restoreOf(machine));
@@ -317,7 +317,7 @@ describe('a restore', () => {
     expect(machine.backups.join()).toContain(LINK.id);
   });
 
-  test('is forgotten together with the rooms that it has replaced', async () => {
+  test('followed by --forget also deletes the replaced rooms', async () => {
     const machine = machineWithRooms();
     const keeper = machine.start();
     const first = await runTask(keeper, restoreOf(machine));
@@ -328,7 +328,7 @@ describe('a restore', () => {
     expect([machine.links, machine.backups]).toEqual([`# Friday\r\n${OTHER_URL}`, []]);
   });
 
-  test('works with an app of 0.5.0, whose old copy goes after a deploy', async () => {
+  test('works with a 0.5.0 app, whose old replica is deleted after a deploy', async () => {
     const machine = machineWithRooms();
     machine.failing.add('storedRooms').add('erase');
     const { message } = await runTask(machine.start(), restoreOf(machine));
@@ -343,11 +343,11 @@ describe('a restore', () => {
   });
 });
 
-describe('a release', () => {
+describe('releasing a room', () => {
   test.each([
     ['The page cannot be loaded.', (machine: FakeMachine) => (machine.isSiteDown = true)],
     ['export has failed', (machine: FakeMachine) => machine.failing.add('export')],
-  ])('that fails with "%s" leaves the serving page open', async (cause, spoil) => {
+  ])('leaves the serving page open if it fails with "%s"', async (cause, spoil) => {
     const { machine, keeper } = await running();
     const room = keeper.roomOf(LINK.id);
     spoil(machine);
@@ -358,13 +358,13 @@ describe('a release', () => {
     expect(machine.pages).toContain(SECRET);
   });
 
-  test('succeeds if only the serving page has a link to another member', async () => {
+  test('succeeds even if only the serving page is connected to another member', async () => {
     const { machine, keeper } = await running();
     machine.leavingDiagnosis = { links: [{ name: 'K', state: 'connected', channel: 'local' }] };
     expect(await runTask(keeper, RELEASE)).toMatchObject({ state: 'released' });
   });
 
-  test('leaves with its second page only after the serving page has left and closed', async () => {
+  test('makes the second page leave only after the serving page has left and closed', async () => {
     const { machine, keeper } = await running();
     const wasServing: boolean[] = [];
     machine.onLeave = () => wasServing.push(machine.pages.includes(SECRET));
@@ -372,7 +372,7 @@ describe('a release', () => {
     expect(wasServing).toEqual([true, false]);
   });
 
-  test('that cannot be finished yet lets the keeper serve the room meanwhile', async () => {
+  test('lets the keeper continue serving the room until the release can finish', async () => {
     const machine = machineWithRooms();
     await machine.start().deps.journal.write(LINK.id, { step: 'leave', url: LINK.url });
     machine.failing.add('export');
@@ -387,7 +387,7 @@ describe('a release', () => {
     ['cannot be loaded', { phase: 'starting', node: null }],
     ['is corrupt', { phase: 'joining', node: { lastIndex: 0 }, storage: { unreadableReplicas: 1 } }],
     ['runs in another page', { phase: 'joining', node: { lastIndex: 0 }, links: [{ channel: 'local' }] }],
-  ])('that resumes does not mistake a replica that %s for a deleted one', async (_, diagnosis) => {
+  ])('does not, on resuming, treat a replica that %s as deleted', async (_, diagnosis) => {
     const machine = machineWithRooms();
     const keeper = machine.start();
     await keeper.deps.journal.write(LINK.id, { step: 'leave', url: LINK.url });
@@ -396,7 +396,7 @@ describe('a release', () => {
     expect(machine.stored.has(SECRET)).toBe(true);
   });
 
-  test('writes a backup, and its room can be forgotten afterwards', async () => {
+  test('writes a backup, and allows --forget afterwards', async () => {
     const machine = machineWithRooms();
     const keeper = machine.start();
     await runTask(keeper, RELEASE);
@@ -416,7 +416,7 @@ describe('a release', () => {
     ],
     ['leave has failed', (machine: FakeMachine) => machine.failing.add('leave')],
     ['cannot be loaded', (machine: FakeMachine) => (machine.isSiteDown = true)],
-  ])('that fails with "%s" changes nothing', async (cause, spoil) => {
+  ])('changes nothing if it fails with "%s"', async (cause, spoil) => {
     const machine = machineWithRooms();
     const before = machine.links;
     const keeper = machine.start();
@@ -445,7 +445,7 @@ describe('a rollback that the keeper has not noticed yet', () => {
     expect([saved(), [...machine.stored]]).toEqual([[], [OTHER_SECRET]]);
   });
 
-  test('and cannot save stops a release, and is reported by a restore', async () => {
+  test('blocks a release and is reported by a restore if it cannot be saved', async () => {
     const machine = machineWithRooms();
     const keeper = machine.start();
     machine.failing.add('rollbacks');
@@ -455,7 +455,7 @@ describe('a rollback that the keeper has not noticed yet', () => {
   });
 });
 
-test('a command leaves the bytes of comments in an older encoding alone', async () => {
+test('a command preserves comments in a legacy encoding byte for byte', async () => {
   const machine = new FakeMachine('');
   const comment = Buffer.from(`# Büro \x80, paused: ${OTHER_URL}\n`, 'latin1');
   writeFileSync(machine.linksFile, comment);
@@ -463,7 +463,7 @@ test('a command leaves the bytes of comments in an older encoding alone', async 
   expect(readFileSync(machine.linksFile)).toEqual(Buffer.concat([comment, Buffer.from(`${LINK.url}\n`)]));
 });
 
-test('a step that is repeated leaves the file as it is', async () => {
+test('repeating a step leaves the file unchanged', async () => {
   const machine = machineWithRooms();
   const { file } = machine.start().deps;
   await file.retire(LINK.id, { note: 'Gone' });
@@ -478,7 +478,7 @@ test('a file in UTF-16 keeps its links if a comment is damaged', async () => {
   expect(await machine.start().deps.file.lines()).toMatchObject([{ id: LINK.id }]);
 });
 
-test('a second --forget says that the copy is gone, once the site is back', async () => {
+test('a repeated --forget deletes the replica once the site is reachable again', async () => {
   const machine = machineWithRooms();
   machine.isSiteDown = true;
   const keeper = machine.start();
@@ -488,7 +488,7 @@ test('a second --forget says that the copy is gone, once the site is back', asyn
   expect(machine.stored.has(SECRET)).toBe(false);
 });
 
-test('a room that is forgotten while its site is down is deleted later, unless it is added again', async () => {
+test('--forget during a site outage deletes the room later, unless it is added again', async () => {
   const machine = machineWithRooms();
   machine.isSiteDown = true;
   const keeper = machine.start();
@@ -508,7 +508,7 @@ describe.each([
   ['forget', () => FORGET, true],
   ['restore', restoreOf, true],
 ])('a %s that is killed', (name, taskOf, staysHosted) => {
-  test('has happened wholly or not at all after the next start, at every step', async () => {
+  test('at any step is either complete or fully undone after the next start', async () => {
     const outcomes = new Set<boolean>();
     for (let step = 1; step < 100; step += 1) {
       const machine = machineWithRooms();

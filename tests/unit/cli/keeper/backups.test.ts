@@ -18,7 +18,7 @@ async function afterThreeBackups() {
   return { folder, at, names: () => readdirSync(folder).sort() };
 }
 
-test('the last backups of each room stay, and a half-written one goes', async () => {
+test('each room’s newest backups are kept, and a partly written backup is deleted', async () => {
   const { folder, at, names } = await afterThreeBackups();
   for (const name of ['aaaaaaaa.part', 'notes.txt']) writeFileSync(join(folder, name), '');
   await at(1000, 'bbbbbbbb').add(backupOf('other'));
@@ -37,7 +37,7 @@ test('a backup is due after the interval, or if the clock was set back', async (
   ]);
 });
 
-test('empty, truncated and unwritable backups push no good ones out', async () => {
+test('empty, truncated and unwritable backups never cause good backups to be pruned', async () => {
   const { folder, at, names } = await afterThreeBackups();
   for (const second of [4, 5, 6]) await at(1000 * second).add(backupOf(ACTIONS_VERSION_KEY));
   for (const text of ['', backupOf('dish').slice(0, -3)])
@@ -47,7 +47,7 @@ test('empty, truncated and unwritable backups push no good ones out', async () =
   expect(names()).toEqual([nameAt(2), nameAt(3), nameAt(5, '-empty'), nameAt(6, '-empty'), nameAt(8)]);
 });
 
-test('the backup of a stop replaces only that of the stop before, and makes none less due', async () => {
+test('a shutdown backup replaces only the previous shutdown backup and delays no regular backup', async () => {
   const { folder, at, names } = await afterThreeBackups();
   for (const second of [5, 6]) {
     const backups = at(1000 * second);

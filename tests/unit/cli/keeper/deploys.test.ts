@@ -46,7 +46,7 @@ test.each<[string, CodeFile['kind'], string, number]>([
   ['a template', 'document', "<script type='text/template'>VERSION</script>", 0],
   ['a comment', 'document', '<!-- <script>VERSION</script> -->', 0],
   ['text and tokens', 'document', '<p>VERSION</p><script nonce=nRANDOM></script><script>RANDOM</script>', 0],
-])('a change of %s in a %s (%j) gives %i new pieces of code', async (_name, kind, template, count) => {
+])('changing %s in a %s (%j) is detected as %i code changes', async (_name, kind, template, count) => {
   const render = (version: string, random: number) =>
     template.replace('VERSION', version).replaceAll('RANDOM', String(random));
   const code = [fileOf(kind, render('old', 0))];
@@ -55,7 +55,7 @@ test.each<[string, CodeFile['kind'], string, number]>([
   expect(results.slice(1)).toEqual([count, count, count]);
 });
 
-test('a check between two deploys cannot tell, and a rollback shows at once', async () => {
+test('the first check after each deploy is inconclusive, but a rollback is detected immediately', async () => {
   const code = [fileOf('script', 'old')];
   expect(await resultsOf(code, (check) => served(check < 3 ? '2' : '3'))).toEqual([null, 1, null, 1]);
   expect(await resultsOf(code, (check) => served(check < 3 ? '2' : 'old'))).toEqual([null, 1, 0, 0]);
@@ -71,7 +71,7 @@ test.each<[CodeFile['kind'], number, unknown]>([
   );
 });
 
-test('a script that fails does not hide a deploy', async () => {
+test('a script that fails to load does not hide a deploy', async () => {
   const results = await resultsOf([fileOf('document', ''), fileOf('script', 'old')], (_check, url) =>
     url.includes('document') ? served('<script>new</script>') : served('', 500),
   );

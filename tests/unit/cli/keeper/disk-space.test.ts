@@ -14,7 +14,7 @@ test.each([
   expect(diskSpaceOf(free, total)).toBe(space);
 });
 
-test('the space of a folder is what its user may still write', () => {
+test('a folder’s free space is the space available to the current user', () => {
   const { bavail, blocks, bsize } = statfsSync(tmpdir());
   expect(diskSpaceAt(tmpdir())).toBe(diskSpaceOf(bavail * bsize, blocks * bsize));
 });

@@ -26,7 +26,7 @@ async function start(slots = new TrialSlots()) {
   return { page, pass, show, check: deps.deploys.findNewCode };
 }
 
-test('one request of a newer guest starts a trial within four seconds', async () => {
+test('one request from a newer guest starts a deploy trial within four seconds', async () => {
   const { page, pass, show, check } = await start();
   expect(check).not.toHaveBeenCalled();
   check.mockResolvedValueOnce(null).mockResolvedValue(['new']);
@@ -37,7 +37,7 @@ test('one request of a newer guest starts a trial within four seconds', async ()
   expect(page.load).toHaveBeenLastCalledWith(LINK, 'trial');
 });
 
-test('a newer member causes one round of checks', async () => {
+test('a member on a newer version triggers one round of deploy checks', async () => {
   const { pass, show, check } = await start(new TrialSlots(0));
   show({ highestVersion: 2 });
   await pass(60_000);

@@ -17,7 +17,7 @@ test.each(['docs/tutorial.md', 'docs/keepers.md', 'src/cli/keeper/browser/instal
   },
 );
 
-test('the message about the sandbox names the manual’s packages', () => {
+test('the sandbox error lists the same packages as the manual', () => {
   const [, packages] = /Debian: install (.*?)\./.exec(NO_SANDBOX) ?? [];
   expect(textOf('docs/keepers.md')).toContain(`nodejs npm ${packages}\n`);
 });

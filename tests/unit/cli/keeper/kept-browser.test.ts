@@ -41,7 +41,7 @@ function rig(pid = NO_PID) {
   return { kept, chromium, browser, contexts, onCommand, profile, folder: join(profile, 'browser') };
 }
 
-test('the browser keeps the features of Playwright, and evicts no site', async () => {
+test('the browser starts with Playwright’s feature flags plus flags that prevent storage eviction', async () => {
   const { kept, chromium, browser } = rig();
   await kept.newPage(SITE);
   const args = chromium.launchPersistentContext.mock.calls[0]?.[1].args;
@@ -54,7 +54,7 @@ test('the browser keeps the features of Playwright, and evicts no site', async (
   expect(browser.close).toHaveBeenCalledOnce();
 });
 
-test('a site that comes later gets durable storage in the same browser', async () => {
+test('a site added later gets durable storage in the same browser', async () => {
   const { kept, contexts, onCommand } = rig();
   await kept.newPage(SITE);
   await kept.newPage('https://later.test');
@@ -63,7 +63,7 @@ test('a site that comes later gets durable storage in the same browser', async (
   expect(contexts).toHaveLength(1);
 });
 
-test('a browser that ends while it starts is replaced, and so is the next one', async () => {
+test('a browser that exits during startup is replaced, and so is the next one', async () => {
   const { kept, chromium, contexts, onCommand } = rig();
   onCommand.mockImplementation((method) => {
     if (method === 'SystemInfo.getProcessInfo' && contexts.length === 1) contexts[0]?.emit('close');
@@ -76,15 +76,18 @@ test('a browser that ends while it starts is replaced, and so is the next one', 
   expect(chromium.launch).toHaveBeenCalledOnce();
 });
 
-test.each([false, true])('closing deletes the history (the browser ended first: %s)', async (hasEnded) => {
-  const { kept, contexts, folder } = rig();
-  await kept.newPage(SITE);
-  mkdirSync(join(folder, 'Default'), { recursive: true });
-  for (const name of ['History', 'IndexedDB']) writeFileSync(join(folder, 'Default', name), '');
-  if (hasEnded) contexts[0]?.emit('close');
-  await kept.close();
-  expect(readdirSync(join(folder, 'Default'))).toEqual(['IndexedDB']);
-});
+test.each([false, true])(
+  'closing deletes the browsing history (browser already exited: %s)',
+  async (hasEnded) => {
+    const { kept, contexts, folder } = rig();
+    await kept.newPage(SITE);
+    mkdirSync(join(folder, 'Default'), { recursive: true });
+    for (const name of ['History', 'IndexedDB']) writeFileSync(join(folder, 'Default', name), '');
+    if (hasEnded) contexts[0]?.emit('close');
+    await kept.close();
+    expect(readdirSync(join(folder, 'Default'))).toEqual(['IndexedDB']);
+  },
+);
 
 /** A process that stands for a browser, and runs until it is ended. */
 function startProcess(...args: string[]) {
@@ -117,7 +120,7 @@ test('a browser whose sandbox cannot start does not run without it', async () =>
   expect(contexts).toEqual([]);
 });
 
-describe.skipIf(process.platform !== 'linux')('the browser of an earlier command', () => {
+describe.skipIf(process.platform !== 'linux')('a browser left over from an earlier command', () => {
   function leaveLock(profile: string, folder: string): string {
     const socket = join(profile, 'singleton');
     mkdirSync(folder);
@@ -126,14 +129,14 @@ describe.skipIf(process.platform !== 'linux')('the browser of an earlier command
     return socket;
   }
 
-  test('leaves a lock with another host’s name, which is removed', async () => {
+  test('has its lock removed if the lock names another host', async () => {
     const { kept, profile, folder } = rig();
     leaveLock(profile, folder);
     await kept.newPage(SITE);
     expect(readdirSync(folder)).toEqual([]);
   });
 
-  test('keeps its lock while it lives, and no second one starts', async () => {
+  test('keeps its lock while it is running, and no second browser starts', async () => {
     const { kept, contexts, profile, folder } = rig();
     const holder = createServer().listen(leaveLock(profile, folder));
     await once(holder, 'listening');

@@ -76,7 +76,7 @@ test.each<[string, number, PageState]>([
   expect(lines.slice(-2)).toEqual([expect.stringMatching(`^failed: .*${cause}`), 'ready']);
 });
 
-test('a lasting failure is printed once, with the app’s error and without links', async () => {
+test('a persistent failure is printed once, with the app’s error and without links', async () => {
   const { page, lines, pass } = start();
   page.poll.mockResolvedValue({ kind: 'no-room' });
   page.lastError = `${LINK.url} ${SECRET}\u001b#g=${OTHER_SECRET}`;
@@ -84,7 +84,7 @@ test('a lasting failure is printed once, with the app’s error and without link
   expect(lines).toEqual(['starting', expect.stringMatching(/last error: https:\/\/app.test … #g=…$/)]);
 });
 
-test('a page that loses its room is not ready, also after an earlier failure', async () => {
+test('a page that loses its room is not ready, even after an earlier failure', async () => {
   const { page, lines, pass } = start();
   page.load.mockRejectedValueOnce(new Error(`page.goto: refused at ${LINK.url}\nCall log`));
   await pass(1000);
@@ -93,7 +93,7 @@ test('a page that loses its room is not ready, also after an earlier failure', a
   expect(lines).toEqual(['starting', 'failed: refused at https://app.test', 'ready', 'starting']);
 });
 
-test('retries slow down to one in 30 s, and are quick again once a page has lasted', async () => {
+test('retries back off to one every 30 s, and the backoff resets once a page is stable', async () => {
   const { page, pass } = start();
   page.load.mockRejectedValue(new Error('down'));
   await pass(31_500 + 60_000);
@@ -105,7 +105,7 @@ test('retries slow down to one in 30 s, and are quick again once a page has last
   expect(page.load).toHaveBeenCalledTimes(11);
 });
 
-test('no new page opens while the old one still holds the member', async () => {
+test('no new page opens while the old page is still running the member', async () => {
   const { page, pass } = start();
   page.poll.mockRejectedValueOnce(new Error('hangs'));
   page.close.mockReturnValue(new Promise(() => undefined));
@@ -124,7 +124,7 @@ test('a backup waits until the room is ready', async () => {
   expect(deps.backups.add.mock.calls).toEqual([['the backup']]);
 });
 
-test('a failed backup is unhealthy until the next attempt, and the page stays', async () => {
+test('a failed backup makes the room unhealthy until the next attempt, but the page stays open', async () => {
   const { deps, page, lines, pass } = start();
   deps.backups.isDue.mockResolvedValue(true);
   deps.backups.add.mockRejectedValueOnce(new Error('ENOSPC: no space left on device'));
@@ -135,7 +135,7 @@ test('a failed backup is unhealthy until the next attempt, and the page stays', 
   expect(page.close).not.toHaveBeenCalled();
 });
 
-test('a crash during a backup is a failure of the page', async () => {
+test('a crash during a backup is reported as a page failure', async () => {
   const { deps, page, lines, pass } = start();
   deps.backups.isDue.mockResolvedValue(true);
   page.export.mockRejectedValueOnce(new Error('crashed')).mockRejectedValueOnce(new Error('crashed'));
@@ -144,7 +144,7 @@ test('a crash during a backup is a failure of the page', async () => {
   expect(lines).toEqual(['starting', 'failed: crashed', 'ready']);
 });
 
-test('a full disk is named in place of the failure that it causes', async () => {
+test('a page failure on a full disk is reported as disk-full', async () => {
   const { deps, page, lines, pass } = start();
   deps.diskSpace.mockReturnValueOnce('full');
   page.poll.mockRejectedValueOnce(new Error('crashed'));
@@ -241,7 +241,7 @@ test('a printed error has no link and no control character', async () => {
   expect(errors).toEqual(['https://app.test … [2J %23g%3D…']);
 });
 
-test('a backup of a room that is still opening reports that, and not a failed rollback', async () => {
+test('backing up a room that is still opening reports that state, not a rollback failure', async () => {
   const { room, page, pass } = start();
   page.poll.mockResolvedValue({ kind: 'opening' });
   page.rollbacks.mockRejectedValue(new Error('The page has no room.'));

@@ -5,7 +5,7 @@ import { LINK, OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
 const OTHER_URL = LINK.url.replace(SECRET, OTHER_SECRET);
 const THIRD_URL = LINK.url.replace(SECRET, 'thirdthirdthirdthird_A');
 
-test('a file may have comments, also with links, and empty lines', () => {
+test('a links file may contain empty lines and comments, including comments with links', () => {
   const text = `#${OTHER_URL}\r\n \r\n  ${LINK.url}\t# Friday (${THIRD_URL})\r\n# Room 1 was released: ${OTHER_URL}`;
   expect(parseLinks(text)).toEqual([{ ...LINK, line: 3 }]);
 });
@@ -31,7 +31,7 @@ test.each([
   ]);
 });
 
-test('limits refuse other sites and further rooms, but no room that is open', () => {
+test('limits reject other sites and additional rooms, but never a room that is already open', () => {
   const stranger = LINK.url.replace('https://app.test', 'https://app.test@other.test');
   const lines = parseLinks([stranger, THIRD_URL, OTHER_URL].join('\n'));
   const limits = { origins: ['https://app.test'], maxRooms: 1 };

@@ -24,42 +24,42 @@ async function lineFor(
   return lines.at(-1);
 }
 
-test('the keeper reports a lost copy with the newest backup', async () => {
+test('the keeper reports a lost replica and names the newest backup', async () => {
   expect(await lineFor({ ...EMPTY, ...LOST })).toMatch(
     /^lost: .* The newest backup is b\.jsonl\..*--restore/,
   );
 });
 
 test.each([null, new Error('EACCES')])(
-  'the keeper reports a lost copy without a backup: %s',
+  'the keeper reports a lost replica that has no backup: %s',
   async (none) => {
     expect(await lineFor({ ...EMPTY, ...LOST }, none)).toMatch(/^lost: .* No backup was found\./);
   },
 );
 
-test('the keeper names a loss that other members have made up for', async () => {
+test('the keeper reports a lost replica even after recovering it from other members', async () => {
   expect(await lineFor(LOST)).toMatch(/^ready: The browser lost its copy/);
   expect(await lineFor({ ...EMPTY, ...LOST, node: { lastIndex: 3 } })).toBe('joining: Waiting.');
 });
 
-test('the keeper advises no restore of a room that was started anew', async () => {
+test('the keeper does not suggest --restore for a room that has a successor', async () => {
   expect(await lineFor({ ...EMPTY, ...LOST, hasSuccessor: true })).toMatch(
     /^joining(?!.*--restore).*are using another side. Pass a member’s link/,
   );
 });
 
-test('an empty profile names the backup that is left', async () => {
+test('the keeper points to the remaining backup if its profile is empty', async () => {
   expect(await lineFor(EMPTY)).toBe('joining: Waiting. The newest backup is b.jsonl.');
   expect(await lineFor({ ...EMPTY, outage: { cause: 'keeper-away' } })).toMatch(/lost its copy.*b\.jsonl/);
 });
 
-test('the keeper reports no loss of a new room, a room that it is joining again, or a healthy one', async () => {
+test('the keeper reports no data loss for a new, rejoining or healthy room', async () => {
   expect(await lineFor(EMPTY, null)).toBe('joining: Waiting.');
   expect(await lineFor({ ...EMPTY, message: null })).toBe('joining');
   expect(await lineFor({})).toBe('ready');
 });
 
-test('the newest backup is one of this room', async () => {
+test('the search for the newest backup ignores other rooms', async () => {
   const folder = keepersFolder();
   const backups = new RoomBackups({ folder, everyMs: 1000, count: 5 }, '3fa9c1d2');
   expect(await backups.newest()).toBeNull();

@@ -14,7 +14,7 @@ function pageWithRoom() {
   return { agent, room, seam, find };
 }
 
-test('held actions commit only after their release', async () => {
+test('held actions commit only after they are released', async () => {
   const { agent, room, seam } = pageWithRoom();
   const { commit } = seam;
   agent.hold(room);
@@ -26,7 +26,7 @@ test('held actions commit only after their release', async () => {
   expect(commit.mock.calls).toEqual([[['takeover'], 'first']]);
 });
 
-test('a page without actions learns from the room’s data whether the room has some', async () => {
+test('a page without actions reads the room’s data to find out whether the room uses actions', async () => {
   const { seam, find } = pageWithRoom();
   expect(await find('joining')).toBe('unknown');
   seam.read.mockRejectedValueOnce(new Error('timed out'));
@@ -37,7 +37,7 @@ test('a page without actions learns from the room’s data whether the room has 
   expect(seam.read.mock.calls).toMatchObject(reads.map((consistency) => [['version'], { consistency }]));
 });
 
-test('a page whose actions know a version reads nothing', async () => {
+test('a page skips the read if it already knows the room’s actions version', async () => {
   const { seam, find } = pageWithRoom();
   expect(await find('ready', { highestVersion: 0 })).toBe('some');
   expect(seam.read).not.toHaveBeenCalled();

@@ -32,7 +32,7 @@ function pageWith(changes: object = {}) {
   };
 }
 
-test('a page becomes the keeper of its link’s room only', async () => {
+test('a page acts as keeper only for the room in its link', async () => {
   const { agent, room, open } = pageWith();
   expect(await agent.poll(0)).toEqual({ kind: 'no-room' });
   expect([await open(null), await open(OTHER_SECRET)]).toEqual(['ordinary', 'ordinary']);
@@ -58,7 +58,7 @@ test.each([
   expect(ways.asKeeper).not.toHaveBeenCalled();
 });
 
-test('only a library that has not called the hook is stopped as an older one', async () => {
+test('a library is stopped as outdated only if it has not called the keeper hook', async () => {
   const { scope, open } = pageWith();
   stopOlderLibrary(scope);
   expect(new scope.BroadcastChannel('of the app')).toBeInstanceOf(EventTarget);
@@ -67,7 +67,7 @@ test('only a library that has not called the hook is stopped as an older one', a
   expect(new scope.BroadcastChannel('tabraft/1/pages')).toBeInstanceOf(EventTarget);
 });
 
-test('the request of a newer client ends a waiting poll', async () => {
+test('a request from a newer client ends a pending poll', async () => {
   const { agent, open, watchCallers } = pageWith();
   await open(SECRET);
   await agent.poll(0);

@@ -13,7 +13,7 @@ const rollbackAt = (savedAt: number, digest = 'abcdef01') => ({
 const backupsIn = (folder: string) =>
   new RoomBackups({ folder, everyMs: 1000, count: 1 }, LINK.id, () => 500);
 
-test('each rollback is written once, privately, and never counts as a backup', async () => {
+test('each rollback is written once, to a private file, and never counts as a backup', async () => {
   const folder = keepersFolder();
   const rollbacks = [rollbackAt(400), rollbackAt(400, '00000002')];
   const files: string[] = [];
@@ -28,7 +28,7 @@ test('each rollback is written once, privately, and never counts as a backup', a
   if (process.platform !== 'win32') expect(files.map((file) => statSync(file).mode & 0o077)).toEqual([0, 0]);
 });
 
-test('the last ten rollbacks stay, even after the clock was set back, and displace no backup', async () => {
+test('the last ten rollbacks are kept, even if the clock is set back, and displace no backup', async () => {
   const folder = keepersFolder();
   const backups = backupsIn(folder);
   await backups.add(BACKUP);

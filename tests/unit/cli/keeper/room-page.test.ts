@@ -64,7 +64,7 @@ test.each([
   expect(dispose).toHaveBeenCalledOnce();
 });
 
-test('a poll says that the browser has ended, although Playwright has already dropped the page', async () => {
+test('a poll reports that the browser exited, even if Playwright has already dropped the page', async () => {
   const { page, tab } = await loadPage();
   Object.assign(tab, {
     evaluate: () => Promise.reject(new Error('Target page, context or browser has been closed')),

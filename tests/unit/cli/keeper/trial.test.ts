@@ -66,7 +66,7 @@ test.each<[string, PageState]>([
   expect(page.close).not.toHaveBeenCalled();
 });
 
-test('a deploy that hangs just after it has its actions fails, and its errors are marked', async () => {
+test('a deploy that hangs just after loading its actions fails, and its errors are labelled', async () => {
   const { page, lines, errors, pass, deploy } = await start();
   const next = deploy(['new'], withActions(2));
   await pass(11_500);
@@ -78,7 +78,7 @@ test('a deploy that hangs just after it has its actions fails, and its errors ar
   expect(page.close).not.toHaveBeenCalled();
 });
 
-test('a new page has ten timeouts to get its copy, and one more for its actions', async () => {
+test('a new page gets ten timeout periods to sync its replica and one more to load its actions', async () => {
   const { page, pass, deploy } = await start();
   const next = deploy(['new'], openRoom({ phase: 'joining' }));
   await pass(55_000);
@@ -89,14 +89,14 @@ test('a new page has ten timeouts to get its copy, and one more for its actions'
   expect(page.close).toHaveBeenCalledOnce();
 });
 
-test('a new page that never gets its copy fails', async () => {
+test('a new page fails if its replica never syncs', async () => {
   const { lines, pass, deploy } = await start();
   deploy(['new'], openRoom({ phase: 'joining' }));
   await pass(66_000);
   expect(lines.at(-1)).toMatch(/^bad-deploy/);
 });
 
-test('a deploy replaces a page that is offline and has no quorum, although it has neither', async () => {
+test('a deploy needs no connection or quorum to replace a page that also has neither', async () => {
   const cutOff = withActions(1, 1, { phase: 'no-quorum', signaling: 'lost' });
   const { page, pass, deploy } = await start(cutOff);
   deploy(['new'], cutOff);
@@ -104,7 +104,7 @@ test('a deploy replaces a page that is offline and has no quorum, although it ha
   expect(page.close).toHaveBeenCalledOnce();
 });
 
-test('a bad deploy is tried less and less often, is printed once, and another one is tried at once', async () => {
+test('a bad deploy is retried with backoff and logged once, and a new deploy is tried immediately', async () => {
   const { page, lines, pass, deploy } = await start();
   const bad = deploy(['bad'], { kind: 'failed', reason: 'Broken.' });
   await pass(60_000 * (1 + 2 + 4 + 8 + 15));
@@ -117,7 +117,7 @@ test('a bad deploy is tried less and less often, is printed once, and another on
   expect(lines.slice(3)).toEqual([expect.stringMatching(/^bad-deploy: .*Broken.$/), 'ready']);
 });
 
-test('only a rollback clears a bad deploy, and the same deploy is then tried again', async () => {
+test('only a rollback clears the bad-deploy state, after which the same deploy can be tried again', async () => {
   const { deps, lines, pass, deploy } = await start();
   deploy(['bad'], NO_ACTIONS).lastError = 'typo is not defined';
   await pass(16_000);
@@ -132,7 +132,7 @@ test('only a rollback clears a bad deploy, and the same deploy is then tried aga
   expect(again.load).toHaveBeenCalledOnce();
 });
 
-test('a first page without the room’s actions stays, is not ready, and gives way to a good deploy', async () => {
+test('a first page that lacks the room’s actions stays open but not ready until a good deploy', async () => {
   const { page, lines, pass, deploy } = await start(NO_ACTIONS);
   deploy([], NO_ACTIONS);
   page.lastError = 'typo is not defined';
@@ -146,7 +146,7 @@ test('a first page without the room’s actions stays, is not ready, and gives w
   expect(lines.at(-1)).toBe('ready');
 });
 
-test('an outdated page tries a new one at once, and then every five minutes', async () => {
+test('an outdated page triggers a trial immediately and then every five minutes', async () => {
   const { page, lines, pass, deploy } = await start();
   const next = deploy([], withActions(1, 2));
   page.poll.mockResolvedValue(withActions(1, 2));
@@ -158,7 +158,7 @@ test('an outdated page tries a new one at once, and then every five minutes', as
   expect(lines.slice(3)).toEqual(['ready']);
 });
 
-test('a page that a bad deploy has made outdated names both', async () => {
+test('a page outdated by a bad deploy reports both the required version and the failed deploy', async () => {
   const { page, lines, pass, deploy } = await start();
   deploy(['bad'], { kind: 'failed', reason: 'Broken.' });
   await pass(11_000);
@@ -167,7 +167,7 @@ test('a page that a bad deploy has made outdated names both', async () => {
   expect(lines.at(-1)).toMatch(/^outdated: .*requires 2.*deploy failed.*Broken.$/);
 });
 
-test('only two rooms have a second page at a time', async () => {
+test('at most two rooms have a trial page open at a time', async () => {
   const slots = new TrialSlots();
   slots.take();
   const first = await start(withActions(1), slots);
@@ -294,7 +294,7 @@ test('a keeper without a replica moves to another origin without a quorum', asyn
   expect(next.close).not.toHaveBeenCalled();
 });
 
-test('a page that fails is replaced by one with the new link, if that has the same origin', async () => {
+test('a failed page is reopened with the new link if that link has the same origin', async () => {
   const { room, page, pass } = await start();
   const url = LINK.url.replace('#', 'moved#');
   page.poll.mockRejectedValue(new Error('The page has crashed.'));

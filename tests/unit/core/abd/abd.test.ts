@@ -31,7 +31,7 @@ function filledCluster(members: string): RegisterCluster {
 }
 
 describe('reads and writes', () => {
-  it('a write first asks a majority, and stores its value under a later tag than any it finds', () => {
+  it('a write first queries a majority, then stores its value with a higher tag than any it found', () => {
     const cluster = three();
     for (const [name, value] of [
       ['A', '1'],
@@ -91,7 +91,7 @@ describe('reads and writes', () => {
     expect(cluster.outcome(read)).toBe('ok 1');
   });
 
-  it('a read stores a value that only a minority holds on a majority before it returns it', () => {
+  it('a read writes a minority’s value back to a majority before returning it', () => {
     const cluster = three();
     cluster.isLost = ({ type, from, to }) => type === 'registerStore' && from !== to;
     cluster.write('A', 'half');
@@ -108,7 +108,7 @@ describe('reads and writes', () => {
     expect(cluster.holds('B')).toBe('half@1');
   });
 
-  it('a read of a value that a majority holds writes nothing', () => {
+  it('a read skips the write-back if a majority already has the value', () => {
     const cluster = three();
     cluster.write('A', '1');
     cluster.settle();
@@ -140,7 +140,7 @@ describe('reads and writes', () => {
     expect(new Set(['A', 'B', 'C'].map((name) => cluster.holds(name)))).toEqual(new Set(['b@1']));
   });
 
-  it('a replica neither acknowledges nor reports a value before that is durable', () => {
+  it('a replica neither acknowledges nor reports a value until it is durable', () => {
     const cluster = three();
     const write = cluster.write('A', '1');
     // Queries and their responses, then the stores; nothing is written to any disk.
@@ -164,7 +164,7 @@ describe('reads and writes', () => {
     expect(cluster.outcome(read)).toBe('under way');
   });
 
-  it('a write that timed out has failed if no replica was asked to store it; otherwise its outcome is unknown', () => {
+  it('a timed-out write is failed if no replica was asked to store it, and unknown otherwise', () => {
     const cluster = three();
     cluster.cut('BC');
     const early = cluster.write('A', 'early');
@@ -184,7 +184,7 @@ describe('reads and writes', () => {
     ]);
   });
 
-  it('operations in progress are limited in number, and forgotten when they end', () => {
+  it('in-flight operations are limited in number and freed when they finish', () => {
     const cluster = new RegisterCluster('A', {}, 2);
     const requests = [cluster.read('A'), cluster.read('A'), cluster.read('A')];
     expect(cluster.outcome(requests[2] ?? 0)).toBe('failed overloaded');
@@ -224,11 +224,11 @@ describe('epochs', () => {
     return cluster;
   }
 
-  it('the first epoch takes over no registers', () => {
+  it('the first epoch needs no register transfer', () => {
     expect(three().ready.sort()).toEqual(['A1', 'B1', 'C1']);
   });
 
-  it('a new replica takes over all keys, in pages, before it is ready', () => {
+  it('a new replica fetches all keys, page by page, before it is ready', () => {
     const cluster = moved('CDE');
     expect(cluster.ready.filter((who) => who.endsWith('2')).sort()).toEqual(['C2', 'D2', 'E2']);
     for (let key = 0; key < 20; key += 1) expect(cluster.holds('E', `key ${key}`)).toBe(`value ${key}@1`);
@@ -252,7 +252,7 @@ describe('epochs', () => {
     expect(cluster.ready).toContain('D2');
   });
 
-  it('a replica hands over only once its seal is durable', () => {
+  it('a replica hands over its registers only after it has durably sealed the epoch', () => {
     const cluster = new RegisterCluster('ABCD');
     cluster.epoch(1, 'ABC');
     cluster.settle();
@@ -264,7 +264,7 @@ describe('epochs', () => {
     expect(cluster.network).toMatchObject([{ type: 'registerTransferResponse', from: id('A') }]);
   });
 
-  it('one of two replicas takes over everything without the other, which is gone', () => {
+  it('one of two replicas takes over all registers even if the other is unreachable', () => {
     const cluster = new RegisterCluster('AB');
     cluster.epoch(1, 'AB');
     cluster.settle();
@@ -336,7 +336,7 @@ describe('epochs', () => {
     expect(cluster.outcome(read)).toBe('ok value 1');
   });
 
-  it('a later transfer also has the keys that are new since the one before', () => {
+  it('a later transfer includes keys added since the previous transfer', () => {
     const cluster = moved('ABC', 'ABCD');
     const write = cluster.write('A', 'new', 'a new key');
     cluster.settle();
@@ -346,7 +346,7 @@ describe('epochs', () => {
     expect(cluster.holds('D', 'a new key')).toBe('new@1');
   });
 
-  it('a last page that was meant for an earlier run of the replica does not complete the transfer', () => {
+  it('a final page requested before the replica restarted does not complete the transfer', () => {
     const cluster = filledCluster('ABCD');
     const late: RegisterCluster['network'] = [];
     cluster.isLost = (message) => {
@@ -403,7 +403,7 @@ describe('the replica set in the log', () => {
     member: member ?? never(),
   });
 
-  it('an epoch follows only once a majority of the previous one’s replicas is ready', () => {
+  it('a new epoch starts only after a majority of the previous epoch’s replicas is ready', () => {
     const first = propose(1, A, B, C);
     expect(applied(first, propose(2, B, C, D)).epoch.number).toBe(1);
     expect(applied(first, ready(1, A), propose(2, B, C, D)).epoch.number).toBe(1);
@@ -423,7 +423,7 @@ describe('the replica set in the log', () => {
     expect(machine.epoch).toEqual({ number: 1, replicas: all(A, B, C), ready: all(A), previous: null });
   });
 
-  it('a leader proposes the voters once the epoch is open, and nothing if the voters are the same', () => {
+  it('a leader proposes the voters as replicas once the epoch is open, unless they are unchanged', () => {
     const open = applied(propose(1, A, B, C), ready(1, A), ready(1, B)).epoch;
     expect(nextEpoch(new EpochMachine().epoch, all(A))).toEqual(propose(1, A));
     expect(nextEpoch(open, all(C, B, A))).toBeNull();

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { NodeCluster } from '../../../support/node-cluster.ts';
 
-it('the registers go on at the last of three nodes after the cluster has removed the others', async () => {
+it('registers keep working on the last of three nodes after the other two are removed', async () => {
   const cluster = await NodeCluster.start();
   const put = (value: string): Promise<unknown> =>
     cluster.call('A', 'abd.put', ['key', value, { timeoutMs: 10_000 }]);

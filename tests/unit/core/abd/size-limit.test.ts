@@ -15,7 +15,7 @@ it.each([
   ['a longer value', 'k', '1234567', 72],
   ['a new register', 'new', 'v', 138],
   ['the mark of a register that never existed', 'new', null, 137],
-])('%s needs room', (_, key, value, bytes) => {
+])('%s counts towards the size limit', (_, key, value, bytes) => {
   const held = key === HELD.key ? HELD : undefined;
   const reasons = [bytes, bytes - 1].map((limit) =>
     roomOf(limit).whyNone({ kind: 'write', key, value }, held),
@@ -23,7 +23,7 @@ it.each([
   expect(reasons).toEqual([null, expect.stringContaining(`limit of ${bytes - 1} bytes`)]);
 });
 
-it('a short disk takes only what lets no register grow', () => {
+it('a nearly full disk accepts only operations that do not grow a register', () => {
   const room = roomOf(1000);
   room.isDiskShort = true;
   const reasons = [null, '12345', '123456'].map((value) =>

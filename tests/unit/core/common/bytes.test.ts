@@ -17,8 +17,8 @@ const written = (write: (writer: Writer) => void): Uint8Array => {
   return writer.finish();
 };
 
-describe('texts', () => {
-  it('texts of any length and any characters are read as they were written', () => {
+describe('string encoding', () => {
+  it('strings of any length and with any characters round-trip', () => {
     const text = fc.oneof(
       fc.string({ unit: 'grapheme', maxLength: 600 }),
       fc.string({ unit: 'binary-ascii', maxLength: 600 }),
@@ -32,7 +32,7 @@ describe('texts', () => {
     );
   });
 
-  it('texts are as long as their UTF-8', () => {
+  it('string length is measured in UTF-8 bytes', () => {
     const text = fc.string({ unit: 'grapheme', maxLength: 9000 });
     fc.assert(
       fc.property(text, (one) => {
@@ -42,7 +42,7 @@ describe('texts', () => {
     expect(utf8Bytes('€🙂'.repeat(10_000))).toBe(70_000);
   });
 
-  it('texts are written as UTF-8 after their length, like another encoder’s, even with half characters', () => {
+  it('strings are length-prefixed UTF-8 and match a reference encoder, even with lone surrogates', () => {
     const text = fc.oneof(
       fc.string({ unit: 'binary', maxLength: 1000 }),
       fc
@@ -60,7 +60,7 @@ describe('texts', () => {
     );
   });
 
-  it('texts are rejected if they are not UTF-8, too long, or incomplete', () => {
+  it('strings are rejected if they are invalid UTF-8, too long or truncated', () => {
     const bytes = written((writer) => writer.bytes(Uint8Array.of(0x61, 0xff)));
     expect(() => new Reader(bytes).text(ANY_LENGTH)).toThrow(DecodeError);
     const long = written((writer) => writer.text('abc'));
@@ -69,8 +69,8 @@ describe('texts', () => {
   });
 });
 
-describe('words', () => {
-  it('words are read with their sign', () => {
+describe('32-bit words', () => {
+  it('round-trip with their sign', () => {
     fc.assert(
       fc.property(fc.integer(), (word) => {
         expect(new Reader(written((writer) => writer.word(word))).word()).toBe(word);
@@ -79,8 +79,8 @@ describe('words', () => {
   });
 });
 
-describe('what is encoded together', () => {
-  it('a result stays unchanged, whatever is encoded later, and however large it is', () => {
+describe('pooled encoding', () => {
+  it('a result is not changed by later encodings of any size', () => {
     const sizes = fc.oneof({ weight: 8, arbitrary: fc.nat(300) }, { weight: 1, arbitrary: fc.nat(100_000) });
     fc.assert(
       fc.property(fc.array(sizes, { maxLength: 400 }), (all) => {
@@ -97,7 +97,7 @@ describe('what is encoded together', () => {
     );
   });
 
-  it('a result equals what was written, at any place in the shared buffer and with any characters', () => {
+  it('a result is correct at any offset in the shared buffer and with any characters', () => {
     for (let at = 0; at < 3000; at += 1) {
       const text = `${'x'.repeat(at % 199)}ü`;
       const reader = new Reader(encodePooled((writer) => writer.text(text)));
@@ -106,7 +106,7 @@ describe('what is encoded together', () => {
     }
   });
 
-  it('a result is complete even if writing the one before it failed', () => {
+  it('a result is complete even if the previous encoding failed', () => {
     expect(() => encodePooled((writer) => writer.integer(-1))).toThrow();
     expect(() =>
       encodePooled((writer) => {
@@ -119,7 +119,7 @@ describe('what is encoded together', () => {
 });
 
 it.each([20, 100, 1000])(
-  'a skipped text of %i bytes is checked, also in a later part of a buffer',
+  'a skipped string of %i bytes is validated as UTF-8, even at a nonzero buffer offset',
   (length) => {
     const written = encoded((writer) => writer.text('x'.repeat(length)));
     for (const fromEnd of [1, length / 2, length / 2 + 4, length]) {

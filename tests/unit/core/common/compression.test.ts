@@ -45,14 +45,14 @@ function randomBytes(length: number): Uint8Array {
 }
 
 describe('compress', () => {
-  it.each([8, 60, 500])('makes %i KB of JSON less than half as large, and keeps every byte', (size) => {
+  it.each([8, 60, 500])('losslessly shrinks %i KB of JSON to less than half', (size) => {
     const whole = utf8(json(size * KB));
     const compressed = compress(whole);
     expect(compressed?.length).toBeLessThan(whole.length / 2);
     expect(isSame(read(compressed ?? whole), whole)).toBe(true);
   });
 
-  it('keeps every byte of any text', () => {
+  it('round-trips any text', () => {
     const text = fc.array(fc.string({ unit: 'grapheme', minLength: 1, maxLength: 40 }), { minLength: 1 });
     fc.assert(
       fc.property(text, fc.integer({ min: 1, max: 2000 }), (words, times) => {
@@ -69,17 +69,17 @@ describe('compress', () => {
     ['random bytes', randomBytes(60 * KB)],
     ['Base64', utf8(Buffer.from(randomBytes(45 * KB)).toString('base64'))],
     ['what is compressed already', deflateRawSync(utf8(json(300 * KB)))],
-  ])('leaves %s as they are', (_, whole) => {
+  ])('does not compress %s', (_, whole) => {
     expect(compress(whole)).toBeNull();
   });
 
-  it('keeps what does not shrink between texts that do', () => {
+  it('preserves incompressible data between compressible strings', () => {
     const texts = utf8(json(200 * KB));
     const whole = concatenate([texts, randomBytes(90 * KB), texts]);
     expect(isSame(read(compress(whole) ?? whole), whole)).toBe(true);
   });
 
-  it('writes standard DEFLATE after two lengths, so that any library can take its place', () => {
+  it('writes two lengths followed by standard DEFLATE, so any library can replace it', () => {
     const whole = utf8(json(60 * KB));
     const reader = new Reader(compress(whole) ?? whole);
     expect(reader.integer()).toBe(whole.length);
@@ -94,7 +94,7 @@ describe('forged data', () => {
       writer.bytes(deflated);
     });
 
-  it('that becomes a thousand times as large is rejected before it does', () => {
+  it('that would expand a thousandfold is rejected before the memory is allocated', () => {
     const megabyte = deflateRawSync(new Uint8Array(1_000_000), { finishFlush: constants.Z_FULL_FLUSH });
     const deflated = concatenate(new Array<Uint8Array>(80).fill(megabyte));
     const { arrayBuffers } = process.memoryUsage();
@@ -113,7 +113,7 @@ describe('forged data', () => {
     expect(() => read(forged(length, deflated))).toThrow(reason);
   });
 
-  it('of any kind gives an error or as many bytes as it says', () => {
+  it('either throws or decompresses to its declared length', () => {
     const whole = utf8(json(5 * KB));
     const compressed = compress(whole) ?? whole;
     fc.assert(
@@ -137,7 +137,7 @@ describe('a compressed command', () => {
   const envelope = encodeEnvelope({ kind: 'plain', command: set });
   const compressed = compressEnvelope(envelope, COMPRESSION_VERSION);
 
-  it('is a fifth as long, and does the same', () => {
+  it('is a fifth of the size and has the same effect', () => {
     expect(compressed.length).toBeLessThan(envelope.length / 5);
     const values = new KeyValueMachine();
     const machine = new SessionMachine(values);
@@ -148,7 +148,7 @@ describe('a compressed command', () => {
     expect(values.get('a')).toBe(value);
   });
 
-  it('counts with its whole length', () => {
+  it('is counted at its uncompressed length', () => {
     expect(uncompressedLength(compressed)).toBe(envelope.length);
     expect(uncompressedLength(envelope)).toBe(envelope.length);
     // Nobody can decode these.
@@ -169,7 +169,7 @@ describe('a compressed command', () => {
     });
   });
 
-  it('is made, read and let into the log only from its cluster version on', () => {
+  it('is created, decoded and appended only if the cluster version supports it', () => {
     const before = COMPRESSION_VERSION - 1;
     expect(compressEnvelope(envelope, before)).toBe(envelope);
     expect(whyUnreadable(compressed, before)).toMatch(/older version/);
@@ -180,7 +180,7 @@ describe('a compressed command', () => {
     expect(() => decodeEnvelope(compressed, FIRST_CLUSTER_VERSION)).toThrow(DecodeError);
   });
 
-  it('contains no other compressed one', () => {
+  it('cannot contain another compressed command', () => {
     const twice = compress(concatenate([compressed, new Uint8Array(100_000)]));
     expect(() => decodeEnvelope(concatenate([Uint8Array.of(4), twice ?? compressed]))).toThrow(DecodeError);
   });

@@ -17,7 +17,7 @@ const KEYS = fc.oneof(
   fc.constantFrom(Number.MAX_SAFE_INTEGER, 2 ** 40, 2 ** 31, 2 ** 31 - 1),
 );
 
-describe('a map from integers', () => {
+describe('an integer-keyed map', () => {
   test('the map behaves like a Map', () => {
     fc.assert(
       fc.property(fc.array(step(KEYS), { maxLength: 400 }), (steps) => {
@@ -42,7 +42,7 @@ describe('a map from integers', () => {
     );
   });
 
-  test('the map keeps its entries while thousands come and go', () => {
+  test('the map keeps its entries through thousands of insertions and deletions', () => {
     const map = new IntegerMap<number>([[5, 50]]);
     for (const [first, count] of [
       [1000, 10_000],
@@ -70,7 +70,7 @@ describe('a map from integers', () => {
     expect(fill.mock.contexts).toEqual([expect.objectContaining({ length: 1024 })]);
   });
 
-  test('the map finds the wanted entries in the order of their keys, even if others are deleted meanwhile', () => {
+  test('the map finds matching entries in key order, even if others are deleted meanwhile', () => {
     const map = new IntegerMap(Array.from({ length: 100 }, (_, key) => [99 - key, 2 * (99 - key)]));
     const seen: number[] = [];
     for (const [key] of map.where((value, own) => value >= 100 && own % 10 === 0)) {

@@ -30,13 +30,13 @@ function restored(chunks: readonly Uint8Array[], clusterVersion: number): KeyVal
   return machine;
 }
 
-describe('the chunks of a snapshot', () => {
+describe('snapshot chunks', () => {
   it.each([
     ['small values', 6000, 20, 32_768],
     ['small values in small pieces', 600, 20, 200],
     ['large values', 200, 6000, 32_768],
   ])(
-    'with %s have about the wanted size, and a deleted key changes few of them',
+    'with %s are close to the target size, and deleting a key changes few of them',
     (_, count, valueBytes, chunkBytes) => {
       const machine = machineOf(count, () => valueBytes);
       const items = chunksOf(machine, chunkBytes).slice(1, -1);
@@ -70,7 +70,7 @@ describe('the chunks of a snapshot', () => {
     ['without revisions', Infinity, FIRST_CLUSTER_VERSION],
     ['with keys from before the revisions', 300, CLUSTER_VERSION],
     ['with revisions', 0, CLUSTER_VERSION],
-  ])('%s give the same keys, whatever their size', (_, raisedAt, clusterVersion) => {
+  ])('%s restore the same keys at any chunk size', (_, raisedAt, clusterVersion) => {
     const machine = machineOf(700, (at) => (at % 100 === 0 ? 3000 : 5), raisedAt);
     const whole = concatenate(chunksOf(machine, 1e9, clusterVersion));
     for (const chunkBytes of [100, 5000, 1e9]) {
@@ -86,15 +86,15 @@ describe('the chunks of a snapshot', () => {
   });
 });
 
-describe('arriving items', () => {
-  it('are at most thirty million', () => {
+describe('items restored from a snapshot', () => {
+  it('are limited to thirty million', () => {
     const read = (count: number) => () =>
       new ArrivingItems(true).read(new Reader(encoded((writer) => writer.integer(count))));
     expect(read(30_000_000)).not.toThrow();
     expect(read(30_000_001)).toThrow('the limit is 30000000');
   });
 
-  it('keep the chunk of a record that fills much of it, and copy a smaller record', () => {
+  it('reference their chunk if they fill much of it, and are copied otherwise', () => {
     const chunks = chunksOf(
       machineOf(2, (at) => (at === 0 ? 9000 : 2000)),
       1e9,
@@ -106,7 +106,7 @@ describe('arriving items', () => {
 });
 
 describe('restoring from chunks', () => {
-  it('tries a long start only each time that the bytes have doubled, and reads items as they come', () => {
+  it('retries a long header only when the buffered bytes have doubled, then streams the items', () => {
     const attempts: number[] = [];
     const reads: number[] = [];
     const restoring = new ChunkedRestoring((reader) => {
@@ -126,7 +126,7 @@ describe('restoring from chunks', () => {
     ]);
   });
 
-  it('rejects a snapshot without its start', () => {
+  it('rejects a snapshot without a header', () => {
     expect(() => restored([], CLUSTER_VERSION)).toThrow('lacks its start');
   });
 });

@@ -69,7 +69,7 @@ const lock = (
 });
 
 describe('revisions', () => {
-  it('say when a key was created and changed last, and how often', () => {
+  it('record when a key was created, when it last changed, and how often it changed', () => {
     const store = new Store();
     const created = store.set('a', '1');
     const changed = store.set('a', '2');
@@ -79,7 +79,7 @@ describe('revisions', () => {
     expect(store.machine.item('a')).toMatchObject({ created: again, modified: again, version: 1 });
   });
 
-  it('are compared by transactions, after the effect of what stands before', () => {
+  it('can be asserted in a transaction, and reflect its earlier instructions', () => {
     const store = new Store();
     const revision = store.set('a', '1');
     expect(
@@ -106,7 +106,7 @@ describe('revisions', () => {
     expect(both).toMatchObject({ applied: true });
   });
 
-  it('are those of the first attempt in the response to a repeated command, also after a restart', () => {
+  it('in the response to a retried command match the first attempt, even after a restart', () => {
     const set = encodeTransaction([{ op: 'SET', key: 'a', val: '1' }]);
     const responsesOf = (clusterVersion: number): unknown[] => {
       const machine = new SessionMachine(new KeyValueMachine());
@@ -133,7 +133,7 @@ describe('revisions', () => {
     ]);
   });
 
-  it('are the same for all nodes once the cluster version has risen', () => {
+  it('are the same on all nodes after a cluster version upgrade', () => {
     const old = new KeyValueMachine();
     const restored = new KeyValueMachine();
     old.transact([{ op: 'SET', key: 'a', val: '1' }], entryAt(3, 1));
@@ -146,7 +146,7 @@ describe('revisions', () => {
   });
 });
 
-describe('a transaction with an alternative', () => {
+describe('a transaction with an else branch', () => {
   const swap = (expected: string): Instruction[] => [
     { op: 'ASSERT', key: 'a', val: expected },
     { op: 'SET', key: 'a', val: 'then' },
@@ -154,7 +154,7 @@ describe('a transaction with an alternative', () => {
     { op: 'SET', key: 'b', val: 'else' },
   ];
 
-  it('makes the changes of one part, and says which', () => {
+  it('applies one branch and reports which', () => {
     const store = new Store();
     store.set('a', '1');
     expect(store.apply(...swap('1'))).toMatchObject({ applied: true });
@@ -163,7 +163,7 @@ describe('a transaction with an alternative', () => {
     expect([store.machine.get('a'), store.machine.get('b')]).toEqual(['then', 'else']);
   });
 
-  it('changes nothing if a condition of the alternative fails as well', () => {
+  it('changes nothing if a condition in the else branch also fails', () => {
     const store = new Store();
     const rejected = store.apply(...swap('1'), { op: 'ASSERT', key: 'c', val: '1' });
     expect(rejected).toMatchObject({ applied: false, key: 'a' });
@@ -171,13 +171,13 @@ describe('a transaction with an alternative', () => {
   });
 });
 
-describe('a range', () => {
+describe('a range query', () => {
   const keyOf = fc.string({
     maxLength: 3,
     unit: fc.constantFrom('a', 'b', '/', '\uffff', '\ud83d', '😀', 'é'),
   });
 
-  it('agrees with a sorted list, from either end, whatever was set and deleted', () => {
+  it('matches a sorted list in both directions after any sets and deletes', () => {
     fc.assert(
       fc.property(
         fc.array(fc.tuple(keyOf, fc.boolean()), { maxLength: 60 }),
@@ -203,7 +203,7 @@ describe('a range', () => {
     );
   });
 
-  it('of a prefix has all keys that start with it, and no other', () => {
+  it('for a prefix returns exactly the keys with that prefix', () => {
     fc.assert(
       fc.property(fc.array(keyOf), keyOf, (keys, prefix) => {
         const { from, to } = boundsOfPrefix(prefix);
@@ -225,7 +225,7 @@ describe('a range', () => {
 });
 
 describe('the history', () => {
-  it('has every change since a revision once, with the value before, also after a restart', () => {
+  it('lists each change since a revision once, with the previous value, even after a restart', () => {
     const store = new Store();
     const first = store.set('a', '1');
     const second = store.set('a', '2');
@@ -244,7 +244,7 @@ describe('the history', () => {
     }
   });
 
-  it('is bounded in number and size, and says what it has forgotten', () => {
+  it('is bounded in count and size, and reports when revisions were discarded', () => {
     const store = new Store();
     const first = store.set('a', '0');
     for (let at = 0; at < 10_000; at += 1) store.set('a', `${at}`);
@@ -258,10 +258,10 @@ describe('the history', () => {
   });
 });
 
-describe('what belongs to a session', () => {
+describe('session-owned state', () => {
   const own = (key: string, owner: number): Instruction => ({ op: 'OWN', key, val: 'here', owner });
 
-  it('is deleted when the session ends, unless somebody else has set it since', () => {
+  it('is deleted when the session ends, unless another client has overwritten it', () => {
     const store = new Store();
     store.apply(own('a', 1), own('b', 1), own('c', 2), own('d', 1));
     store.set('d', 'for good');
@@ -278,7 +278,7 @@ describe('what belongs to a session', () => {
     expect(Object.fromEntries(copy.machine.entries())).toEqual({ b: 'here', d: 'for good' });
   });
 
-  it('is deleted in one order on all nodes, also on one that has learnt of it from a snapshot', () => {
+  it('is deleted in the same order on all nodes, including one restored from a snapshot', () => {
     const store = new Store();
     for (const key of ['a', 'b', 'c']) store.set(key, 'somebody');
     store.apply(own('c', 1), own('a', 1), own('b', 1));
@@ -287,7 +287,7 @@ describe('what belongs to a session', () => {
     expect(copy.bytes()).toEqual(store.bytes());
   });
 
-  it('is rejected once the session has ended, and no alternative takes its place', () => {
+  it('cannot be written after the session has ended, and the else branch does not run', () => {
     const store = new Store();
     store.end(1);
     const alternative = [
@@ -300,7 +300,7 @@ describe('what belongs to a session', () => {
     expect([...store.machine.entries()]).toEqual([]);
   });
 
-  it('is rejected for locks as well once the session has ended', () => {
+  it('cannot include a new lock after the session has ended', () => {
     const store = new Store();
     store.end(1);
     expect(store.apply(own('a', 1))).toMatchObject({ applied: false, measure: 'session', actual: 1 });
@@ -308,7 +308,7 @@ describe('what belongs to a session', () => {
     expect(store.machine.get('a')).toBeNull();
   });
 
-  it('ends at once when its owner says so', () => {
+  it('is released immediately by DISOWN', () => {
     const store = new Store();
     store.apply(own('a', 1), own('b', 2), lock('job', 1));
     store.apply({ op: 'DISOWN', key: '', owner: 1 });
@@ -321,7 +321,7 @@ describe('a lock', () => {
   const holders = (store: Store, name = 'job'): [number, number | null][] =>
     store.machine.locks.queueOf(name).map(({ owner, token }) => [owner, token]);
 
-  it('goes to whoever asked first, with a token that rises', () => {
+  it('is granted in request order, with increasing fencing tokens', () => {
     const store = new Store();
     store.apply(lock('job', 1));
     const first = store.revision;
@@ -339,7 +339,7 @@ describe('a lock', () => {
     expect(store.revision).toBeGreaterThan(first);
   });
 
-  it('is shared by all shared requests that no exclusive one stands between', () => {
+  it('is granted to consecutive shared requests together, up to the next exclusive request', () => {
     const store = new Store();
     const shared = { mode: 'shared' } as const;
     store.apply(lock('job', 1, shared));
@@ -361,14 +361,14 @@ describe('a lock', () => {
     expect(holders(store)).toEqual([[3, store.revision]]);
   });
 
-  it('is not waited for by a request that wants it only if it is available', () => {
+  it('does not queue an ifAvailable request', () => {
     const store = new Store();
     store.apply(lock('job', 1, { ifAvailable: true }));
     store.apply(lock('job', 2, { ifAvailable: true }));
     expect(holders(store).map(([owner]) => owner)).toEqual([1]);
   });
 
-  it('is stolen from its holder, ahead of all that wait', () => {
+  it('can be stolen from its holder, ahead of all waiters', () => {
     const store = new Store();
     store.apply(lock('job', 1));
     const token = store.revision;
@@ -384,7 +384,7 @@ describe('a lock', () => {
     });
   });
 
-  it('lets a transaction through only with the token of who holds it', () => {
+  it('allows a fenced transaction only with the current holder’s token', () => {
     const store = new Store();
     store.apply(lock('job', 1));
     const token = store.revision;
@@ -396,7 +396,7 @@ describe('a lock', () => {
     expect(write()).toEqual({ applied: false, key: 'job', measure: 'lock', actual: store.revision - 1 });
   });
 
-  it('is never held by two, and its tokens rise, whatever happens', () => {
+  it('never has conflicting holders, and its tokens always increase', () => {
     const step = fc.record({
       what: fc.constantFrom('lock', 'unlock', 'end'),
       owner: fc.integer({ min: 1, max: 3 }),
@@ -432,7 +432,7 @@ describe('a lock', () => {
   });
 });
 
-it('what a transaction can consist of is read as it was written', () => {
+it('every kind of transaction instruction round-trips', () => {
   const all: Instruction[] = [
     { op: 'ASSERT', key: 'a', val: null },
     { op: 'SET', key: 'a', val: '' },

@@ -24,8 +24,8 @@ function snapshotOf(machine: KeyValueMachine): Uint8Array {
   return concatenate([...machine.capture(new Writer(), CLUSTER_VERSION, 64 * 1024)]);
 }
 
-describe('the values of a transaction', () => {
-  it('reach the table as views of the command, so that they are not encoded again', () => {
+describe('a transaction’s values', () => {
+  it('are passed to the table as views of the command’s bytes, to avoid re-encoding', () => {
     const stored = vi.spyOn(ItemTable.prototype, 'set');
     onTestFinished(() => stored.mockRestore());
     const command = encodeTransaction([
@@ -50,7 +50,7 @@ describe('the values of a transaction', () => {
     expect(snapshotOf(machine)).toEqual(snapshot);
   });
 
-  it('are strings for its later conditions', () => {
+  it('are compared as strings by its later conditions', () => {
     const machine = new KeyValueMachine();
     const write = set('a', '{"x":"ü","y":2}');
     const isSame: Instruction = { op: 'ASSERT_JSON', key: 'a', val: '{"y":2,"x":"ü"}' };

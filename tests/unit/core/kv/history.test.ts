@@ -37,7 +37,7 @@ it('a history holds exactly the last 4,096 changes, and finds each revision', ()
 });
 
 it.each(['key', 'value', 'previous'] as const)(
-  'a history holds exactly 262,144 characters of each %s',
+  'a history retains exactly 262,144 characters, counting each %s',
   (field) => {
     const change = (revision: number, length: number) => ({
       revision,
@@ -64,7 +64,7 @@ it.each(['ü', '€', '😀'])('a history counts %s in UTF-16 units, as earlier 
   expect([history.from(1), history.from(2)?.length]).toEqual([null, 2]);
 });
 
-it('a change that is larger than the whole history ends it', () => {
+it('a change that exceeds the history’s capacity clears the history', () => {
   const history = historyOf([{ revision: 1, key: 'k', value: 'v', previous: null }]);
   history.add(2, '', utf8('x'.repeat(262_144)), null);
   expect(history.from(2)).toHaveLength(1);
@@ -96,14 +96,14 @@ it('a snapshot with a value that is not UTF-8 is rejected', () => {
   );
 });
 
-it('a new history knows everything from the first revision on, until it is started later', () => {
+it('a new history covers all revisions until startAt() moves its start forward', () => {
   const history = historyOf([{ revision: 1, key: 'k', value: 'v', previous: null }]);
   expect([history.from(0), history.from(1)?.length]).toEqual([null, 1]);
   history.startAt(7);
   expect([history.from(7), history.from(8), bytesOf(history)]).toEqual([null, [], Uint8Array.of(7, 0)]);
 });
 
-it('a snapshot whose changes are out of order, or too many, is rejected', () => {
+it('a snapshot with out-of-order changes or too many changes is rejected', () => {
   const change = { key: 'k', value: null, previous: null };
   const unordered = historyOf([5, 4].map((revision) => ({ ...change, revision })));
   expect(() => copyOf(unordered)).toThrow('out of order');

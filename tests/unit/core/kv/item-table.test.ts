@@ -36,7 +36,7 @@ function tableOf(bytes: Uint8Array, hasRevisions = true): ItemTable {
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
-describe('the table of items', () => {
+describe('the item table', () => {
   /** Sets or deletes neighbouring keys, except each `spared`th. 500 characters lie at the limit of small records. */
   const step = fc.record({
     from: fc.nat(600),
@@ -47,7 +47,7 @@ describe('the table of items', () => {
     isViewed: fc.boolean(),
   });
 
-  it('behaves like a Map, and each view keeps what the table had then', () => {
+  it('behaves like a Map, and each view keeps the contents from when it was created', () => {
     fc.assert(
       fc.property(fc.array(step, { minLength: 4, maxLength: 16 }), (steps) => {
         const table = new ItemTable();
@@ -79,7 +79,7 @@ describe('the table of items', () => {
     );
   });
 
-  it('copies only the block that is written after a view', () => {
+  it('copies only the modified block when it is written to after creating a view', () => {
     const table = new ItemTable();
     for (let at = 0; at < 2000; at += 1) table.set(`key ${at}`, itemOf('old'));
     const before = table.view().blocks;
@@ -88,7 +88,7 @@ describe('the table of items', () => {
     expect(table.view().blocks.filter((block) => !before.includes(block))).toHaveLength(1);
   });
 
-  it('does not grow with keys that come and go', () => {
+  it('does not grow when keys are repeatedly added and deleted', () => {
     const table = new ItemTable();
     for (let at = 0; at < 20_000; at += 1) {
       table.set(`job ${at}`, itemOf('waits'));
@@ -107,7 +107,7 @@ describe('the table of items', () => {
     expect(buffers.size).toBe(1);
   });
 
-  it('gives equal revisions to items of the first cluster version, whether they were written or restored', () => {
+  it('gives written and restored items the same revisions at the first cluster version', () => {
     const model = new Map([['a', itemOf('1', 3)]]).set('b', itemOf('2'.repeat(900), 4));
     const written = new ItemTable();
     for (const [key, item] of model) written.set(key, item);
@@ -130,7 +130,7 @@ describe('the table of items', () => {
       expect(() => tableOf(sound.with(at, 0xff))).toThrow(new DecodeError('a text is not UTF-8'));
   });
 
-  it('keeps a chunk of a snapshot in memory only for a value that fills much of it', () => {
+  it('retains a snapshot chunk in memory only if one value fills much of it', () => {
     const bytes = bytesOf(new Map([['a', itemOf('x'.repeat(60_000))]]).set('b', itemOf('x'.repeat(2000))));
     const [block] = tableOf(bytes).view().blocks;
     expect([0, 1].map((slot) => block?.record(slot).buffer === bytes.buffer)).toEqual([true, false]);
@@ -139,7 +139,7 @@ describe('the table of items', () => {
 
 describe.each([100, 3000, 5000, 7500, 20_000])('chunks of 16 KB with values of %i bytes', (length) => {
   it.each(['', '/body'])(
-    'stay the same behind a deleted key, if keys end with their number and "%s"',
+    'mostly stay unchanged when the first key is deleted, if keys end with a number and "%s"',
     (end) => {
       const table = new ItemTable();
       for (let at = 0; at < 2e6 / length; at += 1)
@@ -152,7 +152,7 @@ describe.each([100, 3000, 5000, 7500, 20_000])('chunks of 16 KB with values of %
   );
 });
 
-it('the keys of a folder are found without a look at each key of a deeper one', () => {
+it('listing a folder’s keys does not scan every key in its subfolders', () => {
   const table = new ItemTable();
   const deeper = Array.from({ length: 50 }, (_, at) => `a/deep/${at}`);
   for (const key of ['a', 'a/1', ...deeper, 'a/deep0', 'a0']) table.set(key, itemOf(''));

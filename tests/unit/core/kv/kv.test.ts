@@ -45,7 +45,7 @@ describe('a transaction', () => {
     expect([machine.get('a'), machine.get('b'), machine.get('never')]).toEqual(['5', null, null]);
   });
 
-  it('of no instructions is applied', () => {
+  it('with no instructions is applied', () => {
     expect(decodeResult(new KeyValueMachine().apply(encodeTransaction([]), AT))).toEqual({ applied: true });
   });
 
@@ -62,7 +62,7 @@ describe('a transaction', () => {
     expect(result).toEqual({ applied: false, key: 'b', expected: '2', actual: null });
   });
 
-  it('asserts against the effect of its own earlier instructions, not of its later ones', () => {
+  it('evaluates each ASSERT after its earlier instructions and before its later ones', () => {
     const machine = machineWith('SET a=1');
     expect(apply(machine, 'SET a=2, ASSERT a=2, SET a=3')).toEqual({ applied: true });
     expect(apply(machine, 'SET a, ASSERT a, SET a=4')).toEqual({ applied: true });
@@ -70,7 +70,7 @@ describe('a transaction', () => {
     expect(contents(machine)).toEqual({ a: '4' });
   });
 
-  it('asserts with null that a key does not exist, which differs from an empty text', () => {
+  it('uses null to assert that a key is absent, which differs from an empty string', () => {
     const machine = machineWith('SET empty=');
     expect(apply(machine, 'ASSERT missing')).toEqual({ applied: true });
     expect(apply(machine, 'ASSERT empty=')).toEqual({ applied: true });
@@ -103,7 +103,7 @@ describe('a command that cannot be decoded', () => {
     }
   };
 
-  it('is found by a check that reads no texts', () => {
+  it('is detected by a check that decodes no strings', () => {
     const whole = encodeTransaction(instructions('SET a=9, ASSERT b, SET c, SET d=4'));
     fc.assert(
       fc.property(fc.nat(whole.length - 1), fc.nat(255), (place, byte) => {
@@ -164,7 +164,7 @@ function modelStep(
   return copy;
 }
 
-describe('the machine and a model of it', () => {
+describe('the state machine and a reference model', () => {
   it('agree after any transactions', () => {
     fc.assert(
       fc.property(fc.array(fc.array(instruction, { maxLength: 5 }), { maxLength: 20 }), (transactions) => {
@@ -186,7 +186,7 @@ describe('the machine and a model of it', () => {
   });
 });
 
-describe('the form of transactions and results', () => {
+describe('transaction and result encoding', () => {
   const text = fc.string({ unit: 'grapheme', maxLength: 10 });
   const anyInstruction: fc.Arbitrary<ValueInstruction> = fc.record({
     op: fc.constantFrom('ASSERT', 'SET'),
@@ -204,7 +204,7 @@ describe('the form of transactions and results', () => {
     }),
   );
 
-  it('a transaction is read as it was written', () => {
+  it('a transaction round-trips', () => {
     fc.assert(
       fc.property(fc.array(anyInstruction), (transaction) => {
         expect(decodeTransaction(encodeTransaction(transaction))).toEqual(transaction);
@@ -212,7 +212,7 @@ describe('the form of transactions and results', () => {
     );
   });
 
-  it('a result is read as it was written, and rejected if bytes are missing or follow its end', () => {
+  it('a result round-trips, and is rejected if it is truncated or has trailing bytes', () => {
     fc.assert(
       fc.property(anyResult, fc.nat(), (result, place) => {
         const encoded = encodeResult(result);

@@ -57,7 +57,7 @@ const step = fc.record({
   pick: fc.nat(),
 });
 
-it('the table agrees with a plain list, also after a snapshot has replaced another state', () => {
+it('the lock table matches a plain list, even after a snapshot replaces its state', () => {
   const property = fc.property(fc.array(step, { minLength: 25 }), (steps) => {
     const model = new Model();
     let table = new LockTable();
@@ -110,7 +110,7 @@ it('the table agrees with a plain list, also after a snapshot has replaced anoth
   fc.assert(property, { numRuns: 40, endOnFailure: true });
 });
 
-it('the table is full with 65,536 requests, also after a restore', () => {
+it('the lock table is full at 65,536 requests, even after a restore', () => {
   const table = new LockTable();
   for (let id = 1; id < 65_536; id += 1) table.request(`lock ${id}`, PLAIN, id);
   expect(table.isFull).toBe(false);
@@ -130,7 +130,7 @@ it.each([
   expect(() => new LockTable().restore(new Reader(padded))).toThrow(reason);
 });
 
-it('an owner keeps a name until it has given up all that it has of it', () => {
+it('the owner index keeps a name until it has been removed as often as it was added', () => {
   const index = new OwnerIndex();
   for (const name of ['a', 'a', 'b', 'b']) index.add(1, name);
   index.remove(2, 'a');

@@ -35,7 +35,7 @@ it('a search among many keys reads hardly any of them', () => {
   expect(reads / 50_000).toBeLessThan(1.5);
 });
 
-it('many keys are in order, and are found, whatever comes and goes', () => {
+it('many keys stay sorted and searchable through insertions and deletions', () => {
   const all = Array.from({ length: KEYS }, (_, at) => at);
   const orders = {
     rising: all,

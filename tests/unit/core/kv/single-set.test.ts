@@ -5,7 +5,7 @@ import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { decodeResult } from '../../../../src/core/kv/transaction.ts';
 import { entryAt } from '../../../support/entry-context.ts';
 
-it('a single SET gives the table the bytes of its command, so that the value is not encoded again', () => {
+it('a single SET passes the command’s bytes to the table without re-encoding the value', () => {
   const set = vi.spyOn(ItemTable.prototype, 'set');
   onTestFinished(() => set.mockRestore());
   new KeyValueMachine().apply(encodeTransaction([{ op: 'SET', key: 'key', val: 'grün' }]), entryAt(1));
@@ -23,7 +23,7 @@ it.each([
   expect([result, machine.size]).toEqual([{ applied: false, malformed: expect.any(String) as string }, 0]);
 });
 
-it('an idle listener hears of no change, and gets both values once it listens', () => {
+it('an idle listener is not notified, and gets the old and new values once it is active', () => {
   const machine = new KeyValueMachine();
   const listener = { isIdle: true, onSet: vi.fn(), onRestored: vi.fn() };
   machine.listener = listener;

@@ -63,7 +63,7 @@ const sentBy = (cluster: CoreCluster, name: string, type: string): number =>
     .length;
 
 describe('a batch', () => {
-  it.each(['A', 'B'])('at %s gets an entry and a reply for each command', (at) => {
+  it.each(['A', 'B'])('submitted at %s gets an entry and a reply for each command', (at) => {
     const cluster = led();
     send(cluster, at);
     cluster.settle();
@@ -76,7 +76,7 @@ describe('a batch', () => {
     );
   });
 
-  it('has its result only once its last entry is committed', () => {
+  it('returns its result only after its last entry is committed', () => {
     const cluster = led({ maxAppendBytes: 1 });
     cluster.isLost = (message) => message.type === 'appendRequest' && message.prevIndex === 5;
     send(cluster, 'A');
@@ -87,7 +87,7 @@ describe('a batch', () => {
     expect([repliesAt(cluster, 'A'), cluster.raft('A').waiters.size]).toEqual([[6, [4, 5, 6]], 0]);
   });
 
-  it('is committed by its follower after an offer', () => {
+  it('is committed by the forwarding follower after a commit offer', () => {
     const cluster = led({ offersCommit: true });
     cluster.isLost = ({ type }) => type === 'appendResponse';
     send(cluster, 'B');
@@ -95,7 +95,7 @@ describe('a batch', () => {
     expect([commandsAt(cluster, 'A'), repliesAt(cluster, 'B')]).toEqual([[], [6, [4, 5, 6]]]);
   });
 
-  it('whose end a new leader replaces never fails for certain', () => {
+  it('is reported as unknown, not failed, if a new leader overwrites its last entries', () => {
     const cluster = led({ maxAppendBytes: 1 });
     cluster.isLost = (message) =>
       message.type === 'appendResponse' || (message.type === 'appendRequest' && message.prevIndex > 3);
@@ -114,7 +114,7 @@ describe('a batch', () => {
     expect(repliesAt(cluster, 'A')).toMatchObject({ outcome: 'unknown' });
   });
 
-  it('whose first entry a new leader replaces by a command is lost, and gets no foreign reply', () => {
+  it('is reported as lost, without another command’s reply, if a new leader overwrites its first entry', () => {
     const cluster = led();
     cluster.isolate('A');
     cluster.request('A', { kind: 'command', command: bytes(7), repeatable: false });
@@ -133,7 +133,7 @@ describe('a batch', () => {
     expect(cluster.node('A').replies.get(1)).toMatchObject({ outcome: 'failed', code: 'lost-leadership' });
   });
 
-  it('is not forwarded to a leader of an earlier release', () => {
+  it('is not forwarded to a leader running an earlier release', () => {
     const cluster = led({}, 'BC');
     expect(['A', 'B'].map((name) => takesBatches(cluster.raft(name)))).toEqual([true, false]);
     send(cluster, 'B');
@@ -162,7 +162,7 @@ describe('a batch', () => {
     expect(takesBatches(raft)).toBe(false);
   });
 
-  it('is not formed without a leader, or while disk space is short', () => {
+  it('is not formed without a leader or while disk space is low', () => {
     const cluster = led();
     cluster.restart('C');
     cluster.input('B', { type: 'disk', isShort: true });
@@ -179,7 +179,7 @@ describe('a batch', () => {
     ]);
   });
 
-  it('of one unreadable command gets a code that its sender knows, if that is of an earlier release', () => {
+  it('of one unreadable command gets an error code that a sender on an earlier release understands', () => {
     const cluster = led({}, 'AC');
     send(cluster, 'B', { kind: 'command', command: bytes(99), repeatable: true });
     cluster.settle();
@@ -192,14 +192,14 @@ describe('a batch', () => {
     expect(repliesAt(cluster, 'A')).toMatchObject({ outcome: 'failed', code: 'too-large' });
   });
 
-  it('crosses the wire', () => {
+  it('survives encoding and decoding', () => {
     const ends = { from: id('B'), to: id('A'), term: 1 };
     const message = { type: 'forwardRequest', ...ends, request: 1, attempt: 1, operation: BATCH } as const;
     expect(decodeMessage(encodeMessage(message))).toEqual(message);
   });
 });
 
-describe('a request whose client retries it', () => {
+describe('a request that its client retries', () => {
   it('is reported as lost once, is not sent again, and still gets a late reply', () => {
     const cluster = led();
     send(cluster, 'B');
@@ -213,7 +213,7 @@ describe('a request whose client retries it', () => {
     expect(repliesAt(cluster, 'B')).toEqual([6, [4, 5, 6]]);
   });
 
-  it('is not rejected as overloaded, because its lost copies stay open', () => {
+  it('is not rejected as overloaded while earlier attempts are still pending', () => {
     const cluster = led({ maxPendingRequests: 1 });
     send(cluster, 'B', BATCH, 1);
     send(cluster, 'B');
@@ -222,16 +222,16 @@ describe('a request whose client retries it', () => {
   });
 });
 
-describe('the replies of a batch', () => {
+describe('batch replies', () => {
   const same = bytes(7);
 
-  it('are written once for each run of equal bytes', () => {
+  it('are encoded once for each run of identical replies', () => {
     const replies = [same, bytes(7), bytes(7, 2), same];
     expect([...joinReplies(replies)]).toEqual([2, 1, 7, 1, 2, 7, 2, 1, 1, 7]);
     expect(splitReplies(joinReplies(replies), 4)).toEqual(replies);
   });
 
-  it.each([2, 3, 5])('of four commands are rejected for %i', (count) => {
+  it.each([2, 3, 5])('for four commands fail to decode as %i replies', (count) => {
     expect(() => splitReplies(joinReplies([same, same, bytes(1), bytes(2)]), count)).toThrow(DecodeError);
     expect(() => splitReplies(joinReplies([same, same, same, same]), count)).toThrow(DecodeError);
   });

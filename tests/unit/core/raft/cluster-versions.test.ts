@@ -65,7 +65,7 @@ function intercept(cluster: CoreCluster, name: string): RaftMessage[] {
 }
 
 describe('the leader upgrades the cluster version', () => {
-  it('once every member has said that it reads more', () => {
+  it('once every member has reported support for a newer version', () => {
     const cluster = clusterOf('ABC');
     greet(cluster, 'B');
     cluster.tick(5);
@@ -75,14 +75,14 @@ describe('the leader upgrades the cluster version', () => {
     expect(clusterVersions(cluster)).toBe('A2 B2 C2');
   });
 
-  it('not while a member reads less', () => {
+  it('only if no member is limited to an older version', () => {
     const cluster = clusterOf('ABc');
     greet(cluster, 'Bc');
     cluster.tick(100);
     expect(clusterVersions(cluster)).toBe('A1 B1 c1');
   });
 
-  it('without a member that is gone, once that would have lost its place', () => {
+  it('without an unreachable member once the voter replacement timeout has passed', () => {
     const cluster = clusterOf('ABc', { replaceVoterTicks: 30 });
     greet(cluster, 'Bc');
     cluster.isolate('c');
@@ -92,13 +92,13 @@ describe('the leader upgrades the cluster version', () => {
     expect(clusterVersions(cluster)).toBe('A2 B2 c1');
   });
 
-  it('at once where it is alone', () => {
+  it('immediately if it is the only member', () => {
     const cluster = clusterOf('A');
     cluster.tick(2);
     expect(clusterVersions(cluster)).toBe('A2');
   });
 
-  it('by an entry that can still be replaced', () => {
+  it('with a log entry that can still be overwritten', () => {
     const cluster = clusterOf('ABC');
     cluster.isolate('A');
     greet(cluster, 'BC');
@@ -111,7 +111,7 @@ describe('the leader upgrades the cluster version', () => {
   });
 });
 
-it('the driver may sleep over no tick at which the cluster version rises', () => {
+it('the driver never defers the tick that upgrades the cluster version', () => {
   const cluster = new CoreCluster();
   const entries = logOf(configuration('AB', 'c'));
   const hardState = { term: 1, votedFor: null, commitIndex: 0 };
@@ -131,7 +131,7 @@ it('the driver may sleep over no tick at which the cluster version rises', () =>
   expect(clusterVersions(cluster)).toBe('A2 B2 c1');
 });
 
-describe('a server that reads less than the cluster version', () => {
+describe('a server that does not support the cluster version', () => {
   /** A and B have raised the cluster version while c was away. */
   function clusterWithout(): CoreCluster {
     const cluster = clusterOf('ABc', { replaceVoterTicks: 30 });
@@ -153,7 +153,7 @@ describe('a server that reads less than the cluster version', () => {
     expect(applied.at(-1)?.index).toBe(index - 1);
   });
 
-  it('gets nothing but a notice from a leader that knows what it reads, and stops at it', () => {
+  it('gets only a version notice from a leader that knows its version, and then stops', () => {
     const cluster = clusterWithout();
     greet(cluster, 'c');
     const messages = intercept(cluster, 'c');
@@ -177,7 +177,7 @@ describe('a server that reads less than the cluster version', () => {
       expect(() => cluster.input('c', { type: 'message', message })).toThrow(NewerVersionError);
   });
 
-  it('goes on where it was once its page is newer', () => {
+  it('resumes where it stopped once its page is upgraded', () => {
     const cluster = clusterWithout();
     greet(cluster, 'c');
     cluster.isolate('c');
@@ -191,7 +191,7 @@ describe('a server that reads less than the cluster version', () => {
     expect(cluster.raft('c').appliedIndex).toBe(cluster.raft('A').appliedIndex);
   });
 
-  it('is not let in, and is told why', () => {
+  it('is refused admission, with the reason', () => {
     const cluster = clusterOf('A');
     cluster.tick(2);
     cluster.add('x');
@@ -201,7 +201,7 @@ describe('a server that reads less than the cluster version', () => {
     expect(cluster.raft('A').configurations).toHaveLength(1);
   });
 
-  it('waits while nobody knows what it reads', () => {
+  it('cannot join while its supported version is unknown', () => {
     const cluster = clusterOf('A');
     cluster.tick(2);
     cluster.add('X', {}, { level: 2 });
@@ -214,8 +214,8 @@ describe('a server that reads less than the cluster version', () => {
   });
 });
 
-describe('a notice', () => {
-  it('does not trouble a leader that takes a member with the whole log for an older one', () => {
+describe('a cluster version notice', () => {
+  it('does not disrupt a leader that mistakes a caught-up member for an older release', () => {
     const cluster = clusterOf('ABC');
     greet(cluster, 'BC');
     cluster.tick(5);
@@ -227,7 +227,7 @@ describe('a notice', () => {
     expect(cluster.raft('A').role).toBe('leader');
   });
 
-  it('changes nothing where the cluster version is read', () => {
+  it('has no effect on a server that supports the cluster version', () => {
     const cluster = clusterOf('ABC');
     greet(cluster, 'BC');
     cluster.tick(5);
@@ -294,7 +294,7 @@ describe('the state machine', () => {
     expect(() => machine.apply(unknown, 1, 0)).toThrow(NewerVersionError);
   });
 
-  it.each(UNKNOWN)('gets no unknown %s from a leader', (_, unknown) => {
+  it.each(UNKNOWN)('is protected from an unknown %s by the leader’s validation', (_, unknown) => {
     expect(whyUnreadable(unknown, FIRST_CLUSTER_VERSION)).toMatch(/kind/);
     expect(whyUnreadable(set, FIRST_CLUSTER_VERSION)).toBeNull();
   });
@@ -316,18 +316,18 @@ describe('the state machine', () => {
     expect(values.get('a')).toBe('1');
   });
 
-  it('has no time in a snapshot that could pass for a cluster version', () => {
+  it('never writes a snapshot timestamp that could be mistaken for a cluster version', () => {
     const writer = new Writer();
     writer.integer(Number.MAX_SAFE_INTEGER);
     expect(writer.finish()).not.toEqual(encodeVersionOnlySnapshot(2).subarray(0, 8));
   });
 });
 
-describe('a page that is older than what is stored', () => {
+describe('a page that is older than its stored data', () => {
   const newer = { kind: 'newer-version', message: expect.stringMatching(/newer version.*Reload/) as string };
   const upgrade = { index: 1, term: 1, payload: { kind: 'level', level: CLUSTER_VERSION + 1 } } as const;
 
-  it('starts no node, and says so', async () => {
+  it('does not start a node, and reports why', async () => {
     const storage = new MemoryStorage();
     const nothing = { hardState: null, snapshot: null, compactTo: null, truncateFrom: null };
     await storage.write({ ...nothing, entries: [upgrade] });
@@ -345,7 +345,7 @@ describe('a page that is older than what is stored', () => {
     links.close();
   });
 
-  it('does not call an entry of unknown kind damaged', () => {
+  it('does not report an entry of unknown kind as corrupt', () => {
     const bytes = encodeEntries([upgrade]);
     bytes[bytes.length - 2] = 99;
     expect(() => decodeRun({ first: 1, last: 1, bytes })).toThrow(expect.objectContaining(newer));

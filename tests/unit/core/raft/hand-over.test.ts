@@ -35,7 +35,7 @@ it.each([
   { lagging: 'L', changes: [DEMOTE_A] },
   { lagging: 'B', changes: [DEMOTE_A, PROMOTE_L] },
 ])(
-  'a leader gives up its vote if only $lagging lags, which the new majority does not need',
+  'a leader gives up its vote if only $lagging lags and is not needed for the new majority',
   ({ lagging, changes }) => {
     expect(changeWhileLagging('ABC', lagging, ...changes)?.outcome).toBe('ok');
   },
@@ -45,7 +45,7 @@ it('a leader that keeps its vote can change the voters while they lag', () => {
   expect(changeWhileLagging('ABC', 'BC', { kind: 'demote', id: id('C') })?.outcome).toBe('ok');
 });
 
-it('a leader refuses to replace a voter with a learner that has fallen silent', () => {
+it('a leader refuses to replace a voter with an unresponsive learner', () => {
   const cluster = CoreCluster.ledByA('ABC', 'L');
   cluster.isolate('L');
   cluster.tick(30);
@@ -67,7 +67,7 @@ it('outside a room, a leader gives up its vote without waiting for the log', () 
   expect(cluster.node('A').replies.get(request)?.outcome).toBe('ok');
 });
 
-it('a write whose entry was lost passes admission again when its server leads again', () => {
+it('a write whose entry was lost goes through admission again when its server is re-elected', () => {
   const cluster = CoreCluster.ledByA('ABC', '');
   Object.assign(cluster.raft('A').options, { driverAdmitsWrites: true });
   const inputs = vi.spyOn(cluster, 'input');

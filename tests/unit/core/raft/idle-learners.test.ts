@@ -41,7 +41,7 @@ function write(name = 'A'): void {
 
 beforeEach(() => open('DEFGH'));
 
-it('the first write after a pause reaches all learners at once, the next ones come together and to one at a time', () => {
+it('the first write after a pause reaches all learners at once; later ones are batched and staggered', () => {
   write();
   expect(supplied()).toBe('BCDEFGH');
   cluster.tick();
@@ -64,7 +64,7 @@ it('the first write after a pause reaches all learners at once, the next ones co
   expect(cluster.raft('H').commitIndex).toBe(cluster.raft('A').log.lastIndex);
 });
 
-it('learners among many get few heartbeats, and keep their leader', () => {
+it('learners in a large group get fewer heartbeats without losing their leader', () => {
   const { options } = cluster.raft('A');
   const called = (): string[] =>
     sent.splice(0).flatMap(({ type, to }) => (type === 'heartbeat' ? [nameOf(to)] : []));
@@ -89,7 +89,7 @@ it('learners among many get few heartbeats, and keep their leader', () => {
   expect(cluster.raft('D').leader).toBeNull();
 });
 
-it('a few learners get every write at once', () => {
+it('learners in a small group get every write immediately', () => {
   open('DE');
   write();
   write();
@@ -109,7 +109,7 @@ it('a learner whose clients write or read gets every write at once', () => {
   expect(supplied()).toBe('BCDE');
 });
 
-it('many reads cause no more heartbeats to idle learners', () => {
+it('frequent reads cause no extra heartbeats to idle learners', () => {
   for (let reads = 0; reads < 10; reads += 1) {
     cluster.request('A', { kind: 'read' });
     cluster.settle();
@@ -119,7 +119,7 @@ it('many reads cause no more heartbeats to idle learners', () => {
   expect(called.filter((name) => name === 'D').length).toBeLessThanOrEqual(1);
 });
 
-it('only a few newcomers at a time get the log', () => {
+it('only a few new members receive the log at a time', () => {
   open('');
   const newcomers = ['I', 'J', 'K', 'L', 'M'];
   const arrivals = new Set(newcomers.map(id));
@@ -138,7 +138,7 @@ it('only a few newcomers at a time get the log', () => {
   expect(members()).toBe(VOTERS.length + newcomers.length);
 });
 
-it('members that are away keep no newcomer waiting', () => {
+it('unreachable members do not delay new members', () => {
   cluster = new CoreCluster();
   const entries = logOf(configuration('A', 'DEFGH'));
   cluster.add('A', { hardState: { term: 1, votedFor: null, commitIndex: 0 }, entries });

@@ -23,7 +23,7 @@ function heartbeatsOf(cluster: CoreCluster, ticks: number): number[] {
   });
 }
 
-describe('a leader whose followers have everything', () => {
+describe('a leader whose followers are all caught up', () => {
   it('sends half as many heartbeats', () => {
     const cluster = clusterOf('ABC');
     cluster.elect('A');
@@ -38,7 +38,7 @@ describe('a leader whose followers have everything', () => {
     expect(heartbeatsOf(cluster, 12)).toEqual([2, 5, 8, 11]);
   });
 
-  it('keeps its usual interval if that is already as long', () => {
+  it('keeps its usual heartbeat interval if it is already long enough', () => {
     const cluster = clusterOf('ABC', '', { ...SLOW, electionTimeoutTicks: [10, 20] });
     cluster.elect('A');
     cluster.tick(4);
@@ -71,7 +71,7 @@ describe('a leader whose followers have everything', () => {
     expect(heartbeatsOf(cluster, 6)).toEqual([2, 4, 6]);
   });
 
-  it('keeps the usual rate while a learner will be promoted, but not for one that stays a learner', () => {
+  it('keeps the usual rate for a learner awaiting promotion, but not for a permanent learner', () => {
     const short = clusterOf('AB', 'C');
     const full = clusterOf('ABC', 'D');
     short.elect('A');
@@ -82,8 +82,8 @@ describe('a leader whose followers have everything', () => {
   });
 });
 
-describe('ticks that change nothing', () => {
-  it('reach up to the next heartbeat, and up to the next election', () => {
+describe('ticks that can be deferred', () => {
+  it('last until the next heartbeat or election', () => {
     const cluster = clusterOf('ABC');
     cluster.elect('A');
     cluster.tick(4);
@@ -97,7 +97,7 @@ describe('ticks that change nothing', () => {
     expect(uneventfulTicks(leader)).toBe(1);
   });
 
-  it('do not exist while a client waits for a response, or a node for a leader', () => {
+  it('are disabled while a client waits for a response or a node waits for a leader', () => {
     const cluster = clusterOf('ABC');
     expect(uneventfulTicks(cluster.raft('A'))).toBe(0);
     cluster.elect('A');

@@ -15,7 +15,7 @@ it.each([
   'hurry',
   'offer',
   'timeoutTicks',
-] as const)('an image of an earlier release gets the `%s` of a new server', (field) => {
+] as const)('a state image from an earlier release gets the default `%s`', (field) => {
   const cluster = new CoreCluster();
   cluster.add('A');
   const raft = cluster.raft('A');
@@ -24,7 +24,7 @@ it.each([
   expect(raftOf(image, raft.rules)).toEqual(raft);
 });
 
-it('an image keeps the names that recordings use', () => {
+it('a state image keeps the field names that recordings use', () => {
   const cluster = new CoreCluster();
   cluster.add('A', undefined, { chunkBytes: 100, ...MOVING_VOTES, commitsOnResponses: true });
   const raft = cluster.raft('A');

@@ -27,7 +27,7 @@ const chunksRead = (effects: readonly Effect[]): number =>
   effects.filter(({ type }) => type === 'sendPart').length;
 
 describe('a snapshot of more than one chunk', () => {
-  it('a server sends it from its storage chunk by chunk, and holds none of it', () => {
+  it('is sent from storage chunk by chunk and is not kept in memory', () => {
     const cluster = led(clusterOf('ABCDE', { overrides: OPTIONS }));
     const away = [id('D'), id('E')];
     cluster.isLost = ({ from, to }) => away.includes(from) || away.includes(to);
@@ -49,7 +49,7 @@ describe('a snapshot of more than one chunk', () => {
     expect(chunksRead(effects)).toBeGreaterThan(6);
   });
 
-  it('the storage keeps a snapshot that a member is getting, until that has it', () => {
+  it('stays in storage until a member has finished receiving it', () => {
     const cluster = led(clusterOf('ABC', { overrides: OPTIONS }));
     cluster.isLost = ({ from, to }) => [from, to].includes(id('C'));
     write(cluster, 12);
@@ -76,7 +76,7 @@ describe('a snapshot of more than one chunk', () => {
     expect(new Set(kept())).toEqual(new Set([undefined]));
   });
 
-  it('a leader does not hold it for a learner that has gone, and offers it again when that is back', () => {
+  it('is not retained for an unreachable learner, and is offered again when the learner returns', () => {
     const cluster = led(clusterOf('ABC', { learners: 'D', overrides: OPTIONS }));
     const isAway = ({ from, to }: { from: string; to: string }): boolean => [from, to].includes(id('D'));
     cluster.isLost = isAway;
@@ -93,7 +93,7 @@ describe('a snapshot of more than one chunk', () => {
     expect(cluster.raft('D').commitIndex).toBe(cluster.raft('A').commitIndex);
   });
 
-  it('stays in memory if the storage has it whole, as earlier releases wrote it', () => {
+  it('stays in memory if an earlier release stored it in one piece', () => {
     const cluster = led(clusterOf('ABC', { overrides: OPTIONS }));
     write(cluster, 12);
     const { disk } = cluster.node('A');
@@ -103,7 +103,7 @@ describe('a snapshot of more than one chunk', () => {
     expect(raft.snapshot).toEqual(disk.snapshot);
   });
 
-  it('a server that restarts leaves it in its storage, and knows its cluster version', () => {
+  it('stays in storage after a restart, and the server still knows its cluster version', () => {
     const cluster = led(clusterOf('ABC', { overrides: OPTIONS }));
     write(cluster, 12);
     const { disk } = cluster.node('A');
@@ -117,7 +117,7 @@ describe('a snapshot of more than one chunk', () => {
   });
 });
 
-describe('a snapshot that is stored while it is taken', () => {
+describe('a snapshot that is streamed to storage', () => {
   /** Runs a server that is alone, until it has nothing more to do. Returns the effects. */
   function run(raft: Raft, first: readonly Input[]): Effect[] {
     const all: Effect[] = [];
@@ -142,7 +142,7 @@ describe('a snapshot that is stored while it is taken', () => {
   const asked = (effects: readonly Effect[]): number[] =>
     effects.flatMap((effect) => (effect.type === 'snapshot' ? [effect.index] : []));
 
-  it('entries are applied meanwhile, and the write that names it compacts the log', () => {
+  it('does not block applying entries, and compacts the log when its metadata is written', () => {
     const raft = alone();
     expect(asked(run(raft, [{ type: 'tick' }]))).toEqual([7]);
     run(raft, [{ type: 'request', request: 1, operation: command(1) }]);
@@ -157,7 +157,7 @@ describe('a snapshot that is stored while it is taken', () => {
     expect([raft.log.firstIndex, raft.log.lastIndex]).toEqual([8, 8]);
   });
 
-  it('without room for it, the log stays as it is, and the next snapshot is due after as many entries', () => {
+  it('leaves the log unchanged if it fails, and can be requested again', () => {
     const raft = alone();
     run(raft, [{ type: 'tick' }]);
     run(raft, [{ type: 'snapshotFailed', index: 7 }]);

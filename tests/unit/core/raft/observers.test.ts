@@ -39,8 +39,8 @@ const parentOf = (name: string): string | null => {
   return parent === null ? null : nameOf(parent.id);
 };
 
-describe('a server for which the configuration has no room', () => {
-  it('gets committed entries from the first server that has room for it', () => {
+describe('a server beyond the member limit (an observer)', () => {
+  it('gets committed entries from the first server with spare capacity', () => {
     join('X', 'B');
     expect(parentOf('X')).toBe('B');
     cluster.request('A', command(7));
@@ -51,7 +51,7 @@ describe('a server for which the configuration has no room', () => {
     expect(configurationInForce(cluster.raft('A')).configuration.members).toHaveLength(3);
   });
 
-  it('gets no entry that is not committed', () => {
+  it('never receives an uncommitted entry', () => {
     join('X', 'A');
     cluster.isolate('B', 'C');
     cluster.request('A', command(7));
@@ -60,7 +60,7 @@ describe('a server for which the configuration has no room', () => {
     expect(cluster.raft('X').log.lastIndex).toBe(2);
   });
 
-  it('does not adopt its parent’s term if that has no leader', () => {
+  it('does not adopt its parent’s term if that term has no leader', () => {
     join('X', 'B');
     const { term } = cluster.raft('X');
     cluster.isolate('A', 'C');
@@ -82,7 +82,7 @@ describe('a server for which the configuration has no room', () => {
     expect(cluster.raft('X').commitIndex).toBe(cluster.raft('A').commitIndex);
   });
 
-  it('follows another observer where no member has room', () => {
+  it('follows another observer if no member has spare capacity', () => {
     for (const [name, parent] of ['XA', 'YB', 'ZC']) join(name ?? '', parent ?? '');
     join('V', 'ABCX');
     expect(parentOf('V')).toBe('X');
@@ -92,7 +92,7 @@ describe('a server for which the configuration has no room', () => {
     expect(cluster.raft('V').observers.parent?.route).toEqual({ leader: id('A'), ancestors: [id('X')] });
   });
 
-  it('looks for another parent if its own is silent', () => {
+  it('looks for another parent if its parent stops responding', () => {
     join('X', 'BC');
     expect(parentOf('X')).toBe('B');
     cluster.isolate('B');
@@ -110,7 +110,7 @@ describe('a server for which the configuration has no room', () => {
     expect([parentOf('X'), parentOf('Y')]).toEqual([null, null]);
   });
 
-  it('becomes a member once there is room', () => {
+  it('becomes a member once a slot is free', () => {
     join('X', 'AB');
     const change = { kind: 'change', changes: [{ kind: 'remove', id: id('C') }] } as const;
     cluster.request('A', change);
@@ -125,7 +125,7 @@ describe('a server for which the configuration has no room', () => {
     expect(parentOf('Z')).toBe('B');
   });
 
-  it('takes the place of a learner that goes away', () => {
+  it('replaces a learner that leaves', () => {
     cluster = new CoreCluster();
     const clusterVersion = { index: 2, term: 1, payload: { kind: 'level', level: 2 } } as const;
     const entries = [...logOf(configuration('AB', 'C')), clusterVersion];
@@ -142,7 +142,7 @@ describe('a server for which the configuration has no room', () => {
     expect(members.map((member) => nameOf(member.id))).toEqual(['A', 'B', 'X']);
   });
 
-  it('asks servers of earlier releases for nothing that these do not know', () => {
+  it('sends no unsupported requests to servers on earlier releases', () => {
     const seen: RaftMessage[] = [];
     cluster.isLost = (message) => seen.push(message) < 0;
     cluster.add('X', {}, LIMITS);
@@ -154,7 +154,7 @@ describe('a server for which the configuration has no room', () => {
     expect(joinRejection(cluster.raft('X'))).toContain('3 members, which is the most');
   });
 
-  it('does not ask again and again for the same entries if answers come twice', () => {
+  it('does not keep requesting the same entries if responses are duplicated', () => {
     join('X', 'A');
     let count = 0;
     cluster.isLost = (message) => {

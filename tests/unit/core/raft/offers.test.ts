@@ -61,25 +61,32 @@ function write(cluster: CoreCluster, at = 'B'): number {
   return request;
 }
 
-describe('a follower of three voters', () => {
+describe('a follower in a three-voter cluster', () => {
   it.each([
     ['A', 'B'],
     ['B', 'A'],
-  ])('answers its write once %s and then %s store it, before the leader knows', (first, second) => {
-    const cluster = led();
-    const request = write(cluster);
-    persist(cluster, first);
-    expect(cluster.node('B').replies.get(request)).toBeUndefined();
-    persist(cluster, second);
-    expect(cluster.node('B').replies.get(request)).toMatchObject({ outcome: 'ok', index: WRITTEN, term: 2 });
-    expect(['A', 'B', 'C'].map((name) => cluster.raft(name).commitIndex >= WRITTEN)).toEqual([
-      false,
-      true,
-      false,
-    ]);
-  });
+  ])(
+    'acknowledges its client’s write once %s and then %s store it, before the leader commits',
+    (first, second) => {
+      const cluster = led();
+      const request = write(cluster);
+      persist(cluster, first);
+      expect(cluster.node('B').replies.get(request)).toBeUndefined();
+      persist(cluster, second);
+      expect(cluster.node('B').replies.get(request)).toMatchObject({
+        outcome: 'ok',
+        index: WRITTEN,
+        term: 2,
+      });
+      expect(['A', 'B', 'C'].map((name) => cluster.raft(name).commitIndex >= WRITTEN)).toEqual([
+        false,
+        true,
+        false,
+      ]);
+    },
+  );
 
-  it('gets the response of the leader if the offer is lost', () => {
+  it('gets the leader’s response if the commit offer is lost', () => {
     const cluster = led();
     const request = write(cluster);
     cluster.isLost = ({ type }) => type === 'commitOffer';
@@ -87,7 +94,7 @@ describe('a follower of three voters', () => {
     expect(cluster.node('B').replies.get(request)).toMatchObject({ outcome: 'ok', index: WRITTEN });
   });
 
-  it('does not use an offer of an earlier term', () => {
+  it('ignores a commit offer from an earlier term', () => {
     const cluster = led();
     write(cluster);
     persist(cluster, 'A');
@@ -98,7 +105,7 @@ describe('a follower of three voters', () => {
     expect(cluster.raft('B').commitIndex).toBeLessThan(WRITTEN);
   });
 
-  it('does not commit entries of its own that differ from the offered ones', () => {
+  it('does not commit local entries that differ from the offered entries', () => {
     const cluster = new CoreCluster();
     cluster.add('B', {
       hardState: { term: 2, votedFor: null, commitIndex: 1 },
@@ -114,7 +121,7 @@ describe('a follower of three voters', () => {
   });
 });
 
-it.each(['A', 'C'])('a read at %s waits for a write to which the follower has responded', (reader) => {
+it.each(['A', 'C'])('a read at %s waits for a write that the follower has already acknowledged', (reader) => {
   const cluster = led();
   write(cluster);
   persist(cluster, 'A', 'B');
@@ -127,7 +134,7 @@ it.each(['A', 'C'])('a read at %s waits for a write to which the follower has re
   expect(cluster.node(reader).replies.get(read)).toMatchObject({ outcome: 'ok', index: WRITTEN });
 });
 
-describe('a leader makes no offer', () => {
+describe('a leader sends no commit offer', () => {
   it.each([
     ['to one of five voters', ledInApp(configuration('ABCDE')), 'B'],
     ['to a learner', led(configuration('ABC', 'D')), 'D'],
@@ -147,7 +154,7 @@ describe('a leader makes no offer', () => {
     expect([cluster.raft('A').disk.durableIndex, offersOf(cluster)]).toEqual([WRITTEN + 1, []]);
   });
 
-  it('to a follower of the lab that has not written', () => {
+  it('in the lab to a follower that has submitted no write', () => {
     const cluster = led();
     write(cluster);
     persist(cluster, 'A');
@@ -155,13 +162,13 @@ describe('a leader makes no offer', () => {
   });
 });
 
-describe('the offers of a leader', () => {
+describe('a leader’s commit offers', () => {
   const placed = (cluster: CoreCluster): unknown[] =>
     offersOf(cluster).map((offer) =>
       offer.type === 'commitOffer' ? [offer.storedIndex, offer.placements.map(({ index }) => index)] : null,
     );
 
-  it('name each command once, as soon as it is stored', () => {
+  it('list each command once, as soon as it is stored', () => {
     const cluster = led();
     write(cluster);
     write(cluster);
@@ -177,7 +184,7 @@ describe('the offers of a leader', () => {
     expect(cluster.raft('A').leadership?.unoffered.size).toBe(0);
   });
 
-  it('name all commands of a batch, and let the follower answer each', () => {
+  it('list all commands in a batch, so the follower can answer each one', () => {
     const cluster = led();
     cluster.isLost = ({ type }) => type === 'appendResponse';
     const requests = [7, 8].map((byte) => cluster.request('B', command(byte)));
@@ -202,7 +209,7 @@ describe('the offers of a leader', () => {
     expect([cluster.raft('A').commitIndex, placed(cluster)]).toEqual([WRITTEN, []]);
   });
 
-  it('hold back a read up to the highest of them, also if a lower one is sent last', () => {
+  it('make reads wait for the highest offered index, even if a lower one is sent last', () => {
     const cluster = led();
     cluster.isLost = ({ type }) => type === 'appendResponse';
     for (const name of 'BCB') cluster.request(name, command(7));
@@ -234,7 +241,7 @@ describe('a follower that stores two entries', () => {
     return cluster.raft('B').commitIndex;
   }
 
-  it('commits as far as both it and the leader store', () => {
+  it('commits up to the last entry that both it and the leader have stored', () => {
     expect([WRITTEN, WRITTEN + 5].map((storedIndex) => commitAfter({ storedIndex }))).toEqual([
       WRITTEN,
       WRITTEN + 1,
@@ -253,7 +260,7 @@ describe('a follower that stores two entries', () => {
 const offered = (cluster: CoreCluster): string[] =>
   offersOf(cluster).map((offer) => `${nameOf(offer.to)}${'storedIndex' in offer ? offer.storedIndex : ''}`);
 
-describe('the only voter of an app', () => {
+describe('the only voter in an app’s room', () => {
   function alone(more: Partial<RaftOptions> = {}): CoreCluster {
     const cluster = led(configuration('A', 'B'), OFFER_VERSION, { offersCommitted: true, ...more });
     cluster.tick(1, 'A');
@@ -277,7 +284,7 @@ describe('the only voter of an app', () => {
     expect([cluster.raft('B').commitIndex, offered(cluster)]).toEqual([WRITTEN, ['B4']]);
   });
 
-  it('makes three such offers in a tick', () => {
+  it('sends at most three commit offers per tick', () => {
     const cluster = alone();
     writeAndStore(cluster, 5);
     expect(offered(cluster)).toEqual(['B4', 'B5', 'B6']);
@@ -290,7 +297,7 @@ describe('the only voter of an app', () => {
   });
 });
 
-describe('the leader of an app', () => {
+describe('the leader in an app’s room', () => {
   function writeAndStore(cluster: CoreCluster, writers: string): void {
     for (const writer of writers) {
       write(cluster, writer);
@@ -304,18 +311,21 @@ describe('the leader of an app', () => {
     return () => cluster.node(at).replies.get(request);
   }
 
-  it.each(['A', 'B'])('offers a write of %s once to each voter, and to no learner', (writer) => {
-    const cluster = ledInApp(configuration('ABC', 'D'));
-    write(cluster, writer);
-    persist(cluster, 'B', 'C', 'D');
-    expect(offered(cluster)).toEqual([]);
-    persist(cluster, 'A');
-    cluster.tick(1, 'A');
-    expect(offered(cluster)).toEqual(['B4', 'C4']);
-    expect(['A', 'B', 'C', 'D'].map((name) => cluster.raft(name).commitIndex)).toEqual([3, 4, 4, 3]);
-  });
+  it.each(['A', 'B'])(
+    'sends one commit offer for a write from %s to each voter, and none to learners',
+    (writer) => {
+      const cluster = ledInApp(configuration('ABC', 'D'));
+      write(cluster, writer);
+      persist(cluster, 'B', 'C', 'D');
+      expect(offered(cluster)).toEqual([]);
+      persist(cluster, 'A');
+      cluster.tick(1, 'A');
+      expect(offered(cluster)).toEqual(['B4', 'C4']);
+      expect(['A', 'B', 'C', 'D'].map((name) => cluster.raft(name).commitIndex)).toEqual([3, 4, 4, 3]);
+    },
+  );
 
-  it('makes three offers to all in a tick, and offers the rest in the next', () => {
+  it('broadcasts three commit offers per tick and defers the rest to the next tick', () => {
     const cluster = ledInApp();
     writeAndStore(cluster, 'AAAAA');
     expect(offered(cluster)).toEqual(['B4', 'C4', 'B5', 'C5', 'B6', 'C6']);
@@ -338,7 +348,7 @@ describe('the leader of an app', () => {
     expect([cluster.raft('A').commitIndex, offered(cluster)]).toEqual([WRITTEN, []]);
   });
 
-  it('lets a voter finish a read from its own disk, and holds the reads of others', () => {
+  it('lets a voter finish a read from its own disk, and delays other members’ reads', () => {
     const cluster = ledInApp(configuration('ABC', 'D'));
     writeAndStore(cluster, 'A');
     const replies = ['A', 'B', 'C', 'D'].map((name) => read(cluster, name));
@@ -353,7 +363,7 @@ describe('the leader of an app', () => {
     expect(cluster.raft('D').reads.confirmed).toEqual([]);
   });
 
-  it('offers a reader what it has so far offered only to a writer', () => {
+  it('sends a reader the commit offer that only a writer had received', () => {
     const cluster = ledInApp();
     writeAndStore(cluster, 'BBBB');
     persist(cluster, 'C', 'C', 'C', 'C');
@@ -361,7 +371,7 @@ describe('the leader of an app', () => {
     expect(read(cluster, 'C')()).toMatchObject({ outcome: 'ok', index: 7 });
   });
 
-  it('finishes the read of a voter whose disk hangs, once it has committed', () => {
+  it('completes a read for a voter with a stalled disk once the entry is committed', () => {
     const cluster = ledInApp();
     writeAndStore(cluster, 'A');
     const reply = read(cluster, 'C');
@@ -370,7 +380,7 @@ describe('the leader of an app', () => {
     expect(reply()).toMatchObject({ outcome: 'ok', index: WRITTEN });
   });
 
-  it('may be lost with the offered entries, and the reader then asks the next leader', () => {
+  it('can fail with its offered entries, in which case the reader retries at the next leader', () => {
     const cluster = ledInApp();
     cluster.isLost = ({ type }) => type === 'appendRequest';
     for (const byte of [7, 8]) cluster.request('A', command(byte));

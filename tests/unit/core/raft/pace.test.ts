@@ -32,7 +32,7 @@ it.each([
   expect(timeoutsFor(options('A'), roundTripMs)).toEqual(range);
 });
 
-it('a running timeout moves with its range', () => {
+it('a running election timeout shifts when the timeout range changes', () => {
   const raft = raftOf('A');
   const before = raft.election.timeoutTicks;
   handleRoundTrip(raft, 100);
@@ -43,12 +43,15 @@ it.each([
   [5, 2],
   [19, 3],
   [100, 4],
-])('with a shortest timeout of %i ticks, an idle leader sends a heartbeat every %i', (shortest, ticks) => {
-  expect(idleHeartbeatTicks(options('A', { electionTimeoutTicks: [shortest, 200] }))).toBe(ticks);
-});
+])(
+  'with a minimum timeout of %i ticks, an idle leader sends a heartbeat every %i ticks',
+  (shortest, ticks) => {
+    expect(idleHeartbeatTicks(options('A', { electionTimeoutTicks: [shortest, 200] }))).toBe(ticks);
+  },
+);
 
-describe('a learner among many', () => {
-  it('is one of at least three', () => {
+describe('a learner in a large group', () => {
+  it('is assigned a position only if there are at least three learners', () => {
     expect(Array.from('ADGZ', (name) => learnerPosition(CROWD, id(name)))).toEqual([null, 0, 3, null]);
     expect(['DE', 'DEF'].map((learners) => learnerPosition(configuration('A', learners), id('E')))).toEqual([
       null,
@@ -60,7 +63,7 @@ describe('a learner among many', () => {
     [{}, [0, 6, 2], [0, 0, 2, 4, 0]],
     [{ idleHeartbeatTicks: 5 }, [0, 10, 5], [0, 0, 5, 0, 5]],
   ])(
-    'gets fewer heartbeats with %j, each at its own time, unless it runs release 0.0.1',
+    'gets fewer, staggered heartbeats with %j, unless it runs release 0.0.1',
     (overrides, pauses, starts) => {
       const cluster = new CoreCluster();
       const { raft } = cluster.add(
@@ -85,10 +88,10 @@ describe('a learner among many', () => {
   });
 });
 
-it('data in flight gets a tick for each 6400 bytes, and two seconds at most', () => {
+it('the allowance for in-flight data is one tick per 6400 bytes, up to two seconds', () => {
   expect([6399, 6400, 64_000, 1e9].map((bytes) => transitTicks(raftOf('A'), bytes))).toEqual([0, 1, 10, 40]);
 });
 
-it('learners get their votes so that the number of voters stays odd', () => {
+it('learners are promoted so that the number of voters stays odd', () => {
   expect([1, 2, 3, 4, 5].map((voters) => promotedTogether(voters, 5))).toEqual([2, 1, 2, 1, 0]);
 });

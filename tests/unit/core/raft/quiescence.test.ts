@@ -6,14 +6,14 @@ import { idleCluster } from '../../../support/idle-cluster.ts';
 const resting = (cluster: CoreCluster): string | undefined =>
   membersToQuiesce(cluster.raft('A'))?.map(nameOf).join('');
 
-describe('the members that rest', () => {
-  it('are all that respond, and only a leader names them', () => {
+describe('the members that become quiescent', () => {
+  it('include every responsive member, and only a leader selects them', () => {
     const cluster = idleCluster('ABC', 'D');
     expect(resting(cluster)).toBe('ABCD');
     expect(membersToQuiesce(cluster.raft('B'))).toBeNull();
   });
 
-  it('leave a member out only once it has been silent for ten seconds', () => {
+  it('exclude a member only after it has been unresponsive for ten seconds', () => {
     const cluster = idleCluster();
     cluster.isolate('C');
     cluster.tick(190, 'A', 'B');
@@ -40,7 +40,7 @@ describe('the members that rest', () => {
     expect(hasAll()).toEqual([true, true, false]);
   });
 
-  it('wait for nothing', () => {
+  it('must have no pending requests', () => {
     const cluster = idleCluster();
     expect(isSettled(cluster.raft('B'))).toBe(true);
     cluster.isolate('B');
@@ -49,8 +49,8 @@ describe('the members that rest', () => {
   });
 });
 
-describe('a leader that has rested', () => {
-  it('has the log time of its newest entry after a complete round, and adds the time since when it wakes', () => {
+describe('a leader after quiescence', () => {
+  it('resets log time to its newest entry after a full ping round, and adds elapsed time on waking', () => {
     const cluster = idleCluster();
     const { timeMs } = cluster.raft('A').delivered;
     expect(cluster.raft('A').logTimeMs).toBeGreaterThan(timeMs);
@@ -72,14 +72,14 @@ describe('a leader that has rested', () => {
     expect(cluster.raft('A').leadership?.progress.get(id('B'))?.isCaughtUp).toBe(true);
   });
 
-  it('repeats its heartbeats at the busy pace until they are answered', () => {
+  it('repeats its heartbeats at the active rate until they are answered', () => {
     const cluster = idleCluster();
     cluster.input('A', { type: 'rested', ms: 3100, outcome: 'unanswered' });
     const effects = Array.from({ length: 5 }, () => cluster.input('A', { type: 'tick' })).flat();
     expect(effects.filter(({ type }) => type === 'send')).toHaveLength(3 * 2);
   });
 
-  it('counts the rest towards the absence of a learner', () => {
+  it('counts the quiescent time towards a learner’s absence', () => {
     const cluster = idleCluster('ABC', 'D');
     cluster.isolate('D');
     cluster.tick(200, 'A', 'B', 'C');
@@ -90,11 +90,11 @@ describe('a leader that has rested', () => {
   });
 });
 
-describe('a follower that has rested', () => {
+describe('a follower after quiescence', () => {
   it.each([
     ['unanswered', 12],
     ['woken', 0],
-  ] as const)('and was %s has used %i ticks of its election timeout', (outcome, ticks) => {
+  ] as const)('with the outcome %s has used %i ticks of its election timeout', (outcome, ticks) => {
     const cluster = idleCluster();
     cluster.input('B', { type: 'rested', ms: 600, outcome });
     const raft = cluster.raft('B');
@@ -107,19 +107,22 @@ describe('a follower that has rested', () => {
   it.each([
     [4, 1700],
     [1000, 10_000],
-  ])('adds the time since its last response if it is elected %i ticks later', (ticks, addedMs) => {
-    const cluster = idleCluster();
-    const { timeMs } = cluster.raft('B').delivered;
-    cluster.input('B', { type: 'rested', ms: 1500, outcome: 'woken' });
-    cluster.isolate('B');
-    cluster.tick(ticks, 'B');
-    cluster.heal();
-    cluster.input('B', { type: 'campaign' });
-    cluster.settle();
-    expect(cluster.raft('B')).toMatchObject({ role: 'leader', logTimeMs: timeMs + addedMs });
-  });
+  ])(
+    'advances log time by the time since its last response if it is elected %i ticks later',
+    (ticks, addedMs) => {
+      const cluster = idleCluster();
+      const { timeMs } = cluster.raft('B').delivered;
+      cluster.input('B', { type: 'rested', ms: 1500, outcome: 'woken' });
+      cluster.isolate('B');
+      cluster.tick(ticks, 'B');
+      cluster.heal();
+      cluster.input('B', { type: 'campaign' });
+      cluster.settle();
+      expect(cluster.raft('B')).toMatchObject({ role: 'leader', logTimeMs: timeMs + addedMs });
+    },
+  );
 
-  it('draws a new election timeout each time it wakes', () => {
+  it('picks a new random election timeout each time it wakes', () => {
     const cluster = idleCluster();
     const timeouts = Array.from({ length: 10 }, () => {
       cluster.input('B', { type: 'rested', ms: 600, outcome: 'woken' });
@@ -128,7 +131,7 @@ describe('a follower that has rested', () => {
     expect(new Set(timeouts).size).toBeGreaterThan(1);
   });
 
-  it('adds nothing if its log has grown since', () => {
+  it('does not advance log time if its log has grown since it woke', () => {
     const cluster = idleCluster();
     cluster.input('B', { type: 'rested', ms: 1500, outcome: 'woken' });
     cluster.request('A', command(2));

@@ -17,7 +17,7 @@ const memberNames = (cluster: CoreCluster, name: string): string =>
     .join('');
 
 describe('elections', () => {
-  it('elects one leader after a timeout alone', () => {
+  it('an election timeout is enough to elect one leader', () => {
     const cluster = CoreCluster.of('ABC');
     cluster.tick(60);
     expect(leaders(cluster)).toHaveLength(1);
@@ -34,7 +34,7 @@ describe('elections', () => {
     expect(cluster.raft('B').term).toBe(term);
   });
 
-  it('an isolated follower raises no term, and returns without an election', () => {
+  it('an isolated follower does not increase its term, and rejoins without an election', () => {
     const cluster = CoreCluster.of('ABC');
     cluster.elect('A');
     const { term } = cluster.raft('A');
@@ -47,7 +47,7 @@ describe('elections', () => {
     expect(cluster.raft('C').term).toBe(term);
   });
 
-  it('the only voter leads within one tick of its start', () => {
+  it('a sole voter becomes leader within one tick of starting', () => {
     const cluster = CoreCluster.of('A');
     cluster.tick();
     expect(leaders(cluster)).toEqual(['A']);
@@ -65,7 +65,7 @@ describe('elections', () => {
 });
 
 describe('replication', () => {
-  it('commits and applies a command on all three', () => {
+  it('commits and applies a command on all three servers', () => {
     const cluster = CoreCluster.of('ABC');
     cluster.elect('A');
     const request = cluster.request('A', command(7));
@@ -100,7 +100,7 @@ describe('replication', () => {
     expect(logs[2]).toEqual(logs[0]);
   });
 
-  it('Figure 7: a new leader brings all kinds of different logs in line', () => {
+  it('Figure 7: a new leader repairs every kind of divergent log', () => {
     const terms = {
       L: [1, 1, 4, 4, 5, 5, 6, 6, 6],
       a: [1, 1, 4, 4, 5, 5, 6, 6],
@@ -154,7 +154,7 @@ describe('replication', () => {
     expect(cluster.node('A').replies.get(request)?.outcome).toBe('ok');
   });
 
-  it('a write that completes late proves nothing about entries that were truncated and written again', () => {
+  it('a late disk write does not mark truncated and rewritten entries as durable', () => {
     const cluster = CoreCluster.of('AB');
     cluster.autoPersist = false;
     const raft = cluster.raft('A');
@@ -199,7 +199,7 @@ describe('client operations', () => {
     expect(cluster.node('C').replies.get(request)).toMatchObject({ outcome: 'ok', index: 3 });
   });
 
-  it('an operation waits for a leader, and certainly fails if none comes', () => {
+  it('an operation waits for a leader, and fails definitively if none is elected', () => {
     const cluster = CoreCluster.of('ABC');
     const request = cluster.request('C', command(9));
     cluster.settle();
@@ -227,7 +227,7 @@ describe('client operations', () => {
     }
   });
 
-  it('an operation that was handed to a leader and got no response is unknown', () => {
+  it('an operation forwarded to a leader that never responds has an unknown outcome', () => {
     const cluster = CoreCluster.of('ABC');
     cluster.elect('A');
     cluster.isolate('C');
@@ -237,7 +237,7 @@ describe('client operations', () => {
     expect(cluster.node('C').replies.get(request)).toMatchObject({ outcome: 'unknown', code: 'timed-out' });
   });
 
-  it('an entry that was truncated here is not reported as failed before its index is committed', () => {
+  it('a locally truncated entry is not reported as failed until its index is committed', () => {
     const cluster = CoreCluster.of('ABCDE');
     cluster.elect('A');
     cluster.isLost = ({ from, to }) => from === id('A') && to !== id('B');
@@ -257,7 +257,7 @@ describe('client operations', () => {
     expect(cluster.node('A').replies.has(request)).toBe(false);
   });
 
-  it('rejects more operations than it can keep', () => {
+  it('operations beyond the pending limit are rejected', () => {
     const cluster = CoreCluster.of('ABC');
     for (let count = 0; count < 16; count += 1) cluster.request('A', command(count));
     const request = cluster.request('A', command(16));
@@ -352,7 +352,7 @@ describe('membership', () => {
     for (const name of ['X', 'Y', 'Z']) expect(members(cluster, name)).toBe(members(cluster, 'A'));
   });
 
-  it('a new node asks at once the nodes to which it gets a link, and only those', () => {
+  it('a new node sends join requests as soon as links open, and only to the linked nodes', () => {
     const cluster = growing();
     cluster.add('B', {}, { joinTicks: 1000 });
     const asked = (...linked: string[]): string[] =>
@@ -367,7 +367,7 @@ describe('membership', () => {
     expect(asked('A', 'X')).toEqual([]);
   });
 
-  it('a member that gets a link to the leader hears from it at once, a stranger does not', () => {
+  it('the leader immediately sends a heartbeat to a newly linked member, but not to a non-member', () => {
     const cluster = CoreCluster.of('ABC');
     cluster.elect('A');
     cluster.restart('B');
@@ -381,7 +381,7 @@ describe('membership', () => {
     expect(cluster.raft('B').leader).toBe(id('A'));
   });
 
-  it('a follower forwards the request of a new node to the leader', () => {
+  it('a follower forwards a new node’s join request to the leader', () => {
     const cluster = growing();
     join(cluster, 'X');
     cluster.add('Y');
@@ -424,7 +424,7 @@ describe('membership', () => {
     expect(memberNames(cluster, 'B')).toBe('BC');
   });
 
-  it('a removed follower learns of its removal, and disturbs nobody', () => {
+  it('a removed follower learns of its removal and does not disrupt the cluster', () => {
     const cluster = CoreCluster.of('ABC');
     cluster.elect('A');
     cluster.request('A', { kind: 'change', changes: [{ kind: 'remove', id: id('C') }] });
@@ -434,7 +434,7 @@ describe('membership', () => {
     expect(cluster.raft('A')).toMatchObject({ role: 'leader', term });
   });
 
-  it('never promotes a silent learner', () => {
+  it('never promotes an unresponsive learner', () => {
     const cluster = growing();
     join(cluster, 'X', 'Y', 'Z');
     cluster.nodes.delete('Z');
@@ -454,7 +454,7 @@ describe('membership', () => {
   });
 });
 
-describe('strangers', () => {
+describe('non-members', () => {
   it('answers from a server outside the configuration do not count', () => {
     const cluster = CoreCluster.of('ABC');
     cluster.elect('A');
@@ -519,7 +519,7 @@ describe('cases that random schedules have found', () => {
     expect(cluster.node('A').replies.get(request)).toMatchObject({ outcome: 'unknown' });
   });
 
-  it('an operation that was handed to a leader once stays unknown, even if it is queued again', () => {
+  it('an operation once forwarded to a leader keeps its unknown outcome, even if it is queued again', () => {
     const cluster = CoreCluster.of('ABC');
     cluster.elect('B');
     cluster.isLost = ({ type }) => type === 'forwardResponse' || type === 'appendRequest';
@@ -532,7 +532,7 @@ describe('cases that random schedules have found', () => {
     expect(cluster.node('A').replies.get(request)).toMatchObject({ outcome: 'unknown' });
   });
 
-  it('a server that an uncommitted configuration leaves out can still win with its longer log', () => {
+  it('a server excluded by an uncommitted configuration can still be elected with its longer log', () => {
     const cluster = CoreCluster.of('AB');
     cluster.elect('B');
     cluster.isLost = () => true;
@@ -591,7 +591,7 @@ describe('cases that random schedules have found', () => {
     expect(memberNames(cluster, 'B')).toBe('BC');
   });
 
-  it('messages that claim a second leader or other committed entries are rejected, and stop no server', () => {
+  it('messages implying a second leader or conflicting commits are rejected without stopping a server', () => {
     const cluster = CoreCluster.of('ABC');
     cluster.elect('A');
     const envelope = { from: id('C'), term: 2, commitIndex: 0 };
@@ -610,7 +610,7 @@ describe('cases that random schedules have found', () => {
     expect(cluster.node('B').replies.get(request)?.outcome).toBe('ok');
   });
 
-  it('admits no more members than a configuration can hold, and none for which a stranger asks', () => {
+  it('rejects joins beyond the member limit and joins forwarded by a non-member', () => {
     const cluster = CoreCluster.of('ABC');
     cluster.elect('A');
     const ask = (from: string, joiner: string): void => {

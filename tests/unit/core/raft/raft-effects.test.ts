@@ -57,8 +57,8 @@ const entry = (index: number, term: number, value: number): LogEntry => ({
   payload: { kind: 'command', command: bytes(value), timeMs: 0 },
 });
 
-describe('an election, turn by turn', () => {
-  it('asks for pre-votes, then for votes, and leads with an entry of its own term', () => {
+describe('a server in an election', () => {
+  it('requests pre-votes, then votes, and appends an entry of its own term as leader', () => {
     const raft = server();
     const preVote = { type: 'preVoteRequest', from: A, term: 2, lastIndex: 1, lastTerm: 1 };
     expect(nextTimeout(raft)).toEqual([
@@ -114,7 +114,7 @@ describe('an election, turn by turn', () => {
     ]);
   });
 
-  it('grants one vote a term, and only once it is durable', () => {
+  it('grants one vote per term, and only once the vote is durable', () => {
     const raft = server();
     const request = { type: 'voteRequest' as const, to: A, term: 2, lastIndex: 1, lastTerm: 1, force: false };
     expect(step(raft, [message({ ...request, from: B })])).toEqual([
@@ -181,7 +181,7 @@ describe('an election, turn by turn', () => {
 });
 
 describe('a follower', () => {
-  it('acknowledges entries after its write, and rejects entries that do not fit its log', () => {
+  it('acknowledges entries after persisting them, and rejects entries that do not match its log', () => {
     const raft = server();
     const append = { type: 'appendRequest' as const, from: B, to: A, term: 2, commitIndex: 0 };
     const effects = step(raft, [message({ ...append, prevIndex: 1, prevTerm: 1, entries: [noop(2, 2)] })]);
@@ -249,7 +249,7 @@ describe('a follower', () => {
     ]);
   });
 
-  it('keeps later entries if it already has those of an append', () => {
+  it('keeps its later entries if an append contains only entries it already has', () => {
     const raft = server({ entries: logOf(configuration('ABC'), 1, 1, 1) });
     const [, second] = logOf(configuration('ABC'), 1);
     if (second === undefined) throw new Error('two entries');
@@ -292,7 +292,7 @@ describe('a follower', () => {
 });
 
 describe('a snapshot', () => {
-  it('does not replace a newer one that was installed between the request for it and its data', () => {
+  it('does not replace a newer snapshot that was installed while it was being taken', () => {
     const hardState = { term: 1, votedFor: null, commitIndex: 3 };
     const raft = server({ hardState, entries: logOf(configuration('ABC'), 1, 1) });
     step(raft, []);

@@ -56,7 +56,7 @@ const everySubset = (): Set<MemberId>[] =>
   );
 
 describe('quorums', () => {
-  it('are majorities of each electorate', () => {
+  it('require a majority of each voter set', () => {
     fc.assert(
       fc.property(anyConfiguration, (configuration) => {
         for (const agreed of everySubset()) {
@@ -67,7 +67,7 @@ describe('quorums', () => {
     );
   });
 
-  it('have reached the highest index that any quorum has', () => {
+  it('determine the quorum index, the highest index that any quorum has reached', () => {
     const indexes = fc.array(fc.nat(9), { minLength: IDS.length, maxLength: IDS.length });
     fc.assert(
       fc.property(anyConfiguration, indexes, (configuration, matched) => {
@@ -103,7 +103,7 @@ describe('quorums', () => {
     );
   });
 
-  it('a change has the same effect as on a set of members, and is joint only if more than one voter moves', () => {
+  it('a membership change matches a set model, and is joint only if more than one voter changes', () => {
     const change = fc.record({ kind: fc.constantFrom(...CHANGE_KINDS), id: fc.constantFrom(...IDS) });
     fc.assert(
       fc.property(simple, fc.array(change, { maxLength: 4 }), (before, changes) => {
@@ -151,7 +151,7 @@ describe('the log', () => {
     timeMs: 0,
   });
 
-  it('behaves like a list that starts at an index, also where it is packed', () => {
+  it('behaves like a list with a start index, even where entries are packed', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30, size: 'max' }), (steps) => {
         const log = new RaftLog([]);
@@ -240,7 +240,7 @@ describe('the log', () => {
     );
   });
 
-  it('frees all packed runs when a snapshot ends with the last of them', () => {
+  it('frees all packed entries when a snapshot ends at the last of them', () => {
     const log = new RaftLog([1, 2, 3, 4, 5].map((index) => ({ index, term: 1, payload: command(3) })));
     const add = vi.spyOn(PackedEntries.prototype, 'add');
     onTestFinished(() => add.mockRestore());

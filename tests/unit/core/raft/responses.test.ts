@@ -43,7 +43,7 @@ it.each([
   ['no command that could take effect twice', { ...COMMAND, repeatable: false }, 'A', []],
   ['no command if the link leads to another server', COMMAND, 'C', []],
   ['no read if the link leads to another server', { kind: 'read' }, 'C', []],
-] as const)('a new link repeats %s', (_, operation, linked, repeated) => {
+] as const)('when a link opens, a follower resends %s', (_, operation, linked, repeated) => {
   const configuration = firstConfiguration(id('A'), ['A']);
   const raft = createRaft(options('B', { repeatsOnNewLink: true }), {
     hardState: null,
@@ -64,7 +64,7 @@ it.each([
   expect(sentOnLink()).toEqual([]);
 });
 
-describe('a newcomer sends a command behind its join request', () => {
+describe('a joining node sends a command right after its join request', () => {
   function newcomer(request: Partial<Extract<Input, { type: 'request' }>> = {}) {
     const stored = { hardState: null, snapshot: null, entries: [] };
     const raft = createRaft(options('B', { repeatsOnNewLink: true, forwardsWithJoin: true }), stored);
@@ -82,27 +82,30 @@ describe('a newcomer sends a command behind its join request', () => {
     message: { type: 'heartbeat', from: id(name), to: id('B'), term: 1, commitIndex: 0, readRound: 0 },
   });
 
-  it('to its first link only', () => {
+  it('on its first link only', () => {
     const { first, sent } = newcomer();
     expect(first).toEqual(['joinRequest to A', 'forwardRequest to A']);
     expect(sent({ type: 'links', linked: [id('A'), id('C')] })).toEqual(['joinRequest to C']);
     expect(sent(heartbeatOf('A'))).toEqual([]);
   });
 
-  it('and again at once if another server leads', () => {
+  it('and resends it immediately if another server is the leader', () => {
     expect(newcomer().sent(heartbeatOf('C'))).toEqual(['forwardRequest to C']);
   });
 
-  it.each(['no-leader', 'not-a-member'] as const)('and keeps it after the response %s', (code) => {
-    const { raft, sent } = newcomer();
-    const result = { outcome: 'failed', code, reason: '' } as const;
-    const envelope = { from: id('A'), to: id('B'), term: 1 };
-    sent({
-      type: 'message',
-      message: { type: 'forwardResponse', ...envelope, request: 1, attempt: 1, result },
-    });
-    expect([raft.requests.size, sent(heartbeatOf('A'))]).toEqual([1, ['forwardRequest to A']]);
-  });
+  it.each(['no-leader', 'not-a-member'] as const)(
+    'and keeps it for a retry after the response %s',
+    (code) => {
+      const { raft, sent } = newcomer();
+      const result = { outcome: 'failed', code, reason: '' } as const;
+      const envelope = { from: id('A'), to: id('B'), term: 1 };
+      sent({
+        type: 'message',
+        message: { type: 'forwardResponse', ...envelope, request: 1, attempt: 1, result },
+      });
+      expect([raft.requests.size, sent(heartbeatOf('A'))]).toEqual([1, ['forwardRequest to A']]);
+    },
+  );
 
   it.each([{ operation: { ...COMMAND, repeatable: false } }, { reportsLoss: true }] as const)(
     'unless it has %j',

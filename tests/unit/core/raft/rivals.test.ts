@@ -15,7 +15,7 @@ function rivals({ yielding = 'BC', longer = '' } = {}): CoreCluster {
 
 const roles = (cluster: CoreCluster): string[] => ['B', 'C'].map((name) => cluster.raft(name).role);
 
-describe('two voters whose pre-vote requests cross', () => {
+describe('two voters that request pre-votes at the same time', () => {
   it.each([
     ['elect the lower id', {}, ['leader', 'follower']],
     ['elect the longer log', { longer: 'C' }, ['follower', 'leader']],
@@ -27,7 +27,7 @@ describe('two voters whose pre-vote requests cross', () => {
     expect([roles(cluster), cluster.raft('B').term]).toEqual([expected, 2]);
   });
 
-  it('leave the campaign to the longer log before any response comes', () => {
+  it('let the one with the longer log continue, without waiting for a response', () => {
     const cluster = rivals({ longer: 'C' });
     cluster.isLost = ({ type }) => type === 'preVoteResponse';
     cluster.settle();
@@ -35,7 +35,7 @@ describe('two voters whose pre-vote requests cross', () => {
     expect(cluster.raft('B').election.votes).toEqual([]);
   });
 
-  it('elect the one that gave up at its next timeout, if the other cannot win', () => {
+  it('elect the voter that withdrew, at its next timeout, if the other cannot win', () => {
     const cluster = rivals();
     cluster.isLost = ({ type, to }) => type === 'preVoteResponse' && nameOf(to) === 'B';
     cluster.input('C', { type: 'tick' });

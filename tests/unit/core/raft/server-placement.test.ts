@@ -53,7 +53,7 @@ function change(cluster: CoreCluster, kind: ConfigurationChange['kind'], name: s
 }
 
 describe('an odd number of voters', () => {
-  it('a guest who leaves for good does not cost the cluster its majority', () => {
+  it('a second member that leaves permanently does not cost the cluster its majority', () => {
     const cluster = clusterOf('A');
     joinAs(cluster, 'X');
     expect(membersAt(cluster, 'A')).toBe('A(B)');
@@ -80,7 +80,7 @@ describe('an odd number of voters', () => {
     ]);
   });
 
-  it('five voters are reached by way of three', () => {
+  it('the cluster grows to three voters before it grows to five', () => {
     const cluster = clusterOf('A', 'BCD', { targetVoters: 5 });
     cluster.tick(30);
     expect(membersAt(cluster, 'A')).toBe('ABC(D)');
@@ -88,24 +88,21 @@ describe('an odd number of voters', () => {
     expect(membersAt(cluster, 'A')).toBe('ABCDE()');
   });
 
-  it('an even number that the configuration asks for is reached', () => {
+  it('an explicitly configured even number of voters is respected', () => {
     expect(membersAt(ticked(clusterOf('A', 'B', { targetVoters: 2 }), 30), 'A')).toBe('AB()');
     expect(membersAt(ticked(clusterOf('A', 'BCD', { targetVoters: 4 }), 30), 'A')).toBe('ABCD()');
   });
 
-  it.each(['A', 'B'])(
-    'of two voters that an earlier release made, the leader %s keeps its vote',
-    (leader) => {
-      const cluster = clusterOf('AB', '', {}, leader);
-      const other = leader === 'A' ? 'B' : 'A';
-      cluster.tick(30);
-      expect(membersAt(cluster, leader)).toBe(`${leader}(${other})`);
-      lose(cluster, other);
-      expect(writes(cluster, leader)).toBe(true);
-    },
-  );
+  it.each(['A', 'B'])('with two voters from an earlier release, the leader %s keeps its vote', (leader) => {
+    const cluster = clusterOf('AB', '', {}, leader);
+    const other = leader === 'A' ? 'B' : 'A';
+    cluster.tick(30);
+    expect(membersAt(cluster, leader)).toBe(`${leader}(${other})`);
+    lose(cluster, other);
+    expect(writes(cluster, leader)).toBe(true);
+  });
 
-  it('an even number grows by a learner that is there', () => {
+  it('an available learner is promoted if the number of voters is even', () => {
     expect(membersAt(ticked(clusterOf('AB', 'C'), 30), 'A')).toBe('ABC()');
   });
 
@@ -116,7 +113,7 @@ describe('an odd number of voters', () => {
     expect(membersAt(cluster, 'A')).toBe('A(C)');
   });
 
-  it('of an even number, a voter that is away loses its vote first', () => {
+  it('with an even number of voters, an unreachable voter is demoted first', () => {
     const cluster = clusterOf('ABCD', '', { targetVoters: 5 });
     lose(cluster, 'B');
     cluster.tick(30);
@@ -131,7 +128,7 @@ describe('an odd number of voters', () => {
     expect(cluster.raft('A').log.lastIndex).toBe(lastIndex);
   });
 
-  it('a leader keeps a second voter that somebody asked for, and the next leader does not', () => {
+  it('a leader keeps a manually promoted second voter, but the next leader does not', () => {
     const cluster = clusterOf('A', 'B');
     cluster.tick(10);
     expect(change(cluster, 'promote', 'B')).toMatchObject({ outcome: 'ok' });
@@ -142,7 +139,7 @@ describe('an odd number of voters', () => {
     expect(membersAt(cluster, 'B')).toBe('B(A)');
   });
 
-  it('a second member can be asked to lead, and then has the only vote', () => {
+  it('transferring leadership to a second member makes it the only voter', () => {
     const cluster = clusterOf('A', 'B');
     cluster.tick(10);
     const request = cluster.request('A', { kind: 'transfer', to: id('B') });
@@ -153,7 +150,7 @@ describe('an odd number of voters', () => {
     expect(membersAt(cluster, 'B')).toBe('B(A)');
   });
 
-  it('a second member that does not take over loses its vote again', () => {
+  it('a second member that fails to take over leadership is demoted again', () => {
     const cluster = clusterOf('A', 'B');
     cluster.tick(30);
     cluster.isLost = ({ type }) => type === 'timeoutNow';
@@ -163,7 +160,7 @@ describe('an odd number of voters', () => {
     expect(membersAt(cluster, 'A')).toBe('A(B)');
   });
 
-  it('the only voter can be removed: a learner takes its vote', () => {
+  it('the only voter can be removed, and a learner is promoted to replace it', () => {
     const cluster = clusterOf('A', 'B');
     cluster.tick(10);
     expect(change(cluster, 'remove', 'A')).toMatchObject({ outcome: 'ok' });
@@ -173,7 +170,7 @@ describe('an odd number of voters', () => {
     expect(writes(cluster, 'B')).toBe(true);
   });
 
-  it('the only voter lost its last entry, which a learner has: the learner follows', () => {
+  it('a learner discards an entry that the only voter lost in a restart', () => {
     const cluster = clusterOf('A', 'B');
     cluster.tick(10);
     cluster.autoPersist = false;
@@ -190,7 +187,7 @@ describe('an odd number of voters', () => {
     expect(cluster.node('B').disk.entries).toEqual(cluster.node('A').disk.entries);
   });
 
-  it('a learner is still promoted on request if there are as many voters as wanted', () => {
+  it('a learner can be promoted on request even at the target number of voters', () => {
     const cluster = clusterOf('ABC', 'D');
     cluster.tick(10);
     expect(change(cluster, 'promote', 'D')).toMatchObject({ outcome: 'ok' });
@@ -199,10 +196,10 @@ describe('an odd number of voters', () => {
   });
 });
 
-describe('a learner that is away', () => {
+describe('an unreachable learner', () => {
   const AWAY: Partial<RaftOptions> = { removeLearnerTicks: 100 };
 
-  it('is removed after the time given, and not before', () => {
+  it('is removed after the configured timeout, and not before', () => {
     const cluster = clusterOf('ABC', 'DE', AWAY);
     lose(cluster, 'D');
     cluster.tick(95);
@@ -211,7 +208,7 @@ describe('a learner that is away', () => {
     expect(membersAt(cluster, 'A')).toBe('ABC(E)');
   });
 
-  it('is told so when it returns', () => {
+  it('learns of its removal when it returns', () => {
     const cluster = clusterOf('ABC', 'D', AWAY);
     cluster.input('D', { type: 'links', linked: [id('A')] });
     cluster.isolate('D');
@@ -222,7 +219,7 @@ describe('a learner that is away', () => {
     expect(cluster.raft('D')).toMatchObject({ membership: { isRemoved: true } });
   });
 
-  it('gets few heartbeats, lets the leader rest, and is back with the first one', () => {
+  it('gets few heartbeats, lets the leader stay idle, and catches up when it reconnects', () => {
     const cluster = clusterOf('ABC', 'D', { electionTimeoutTicks: [20, 40] });
     cluster.isolate('D');
     cluster.tick(60);
@@ -244,7 +241,7 @@ describe('a learner that is away', () => {
   });
 });
 
-describe('a configuration with as many members as there can be', () => {
+describe('a configuration at the member limit', () => {
   const full = (): CoreCluster => {
     const cluster = clusterOf('A');
     for (let count = 1; count < 100; count += 1) {
@@ -253,7 +250,7 @@ describe('a configuration with as many members as there can be', () => {
     return cluster;
   };
 
-  it('gives a newcomer the place of the learner that is away for longest', () => {
+  it('replaces the longest-absent learner with a joining node', () => {
     const cluster = full();
     cluster.tick(60);
     joinAs(cluster, 'Y');
@@ -263,7 +260,7 @@ describe('a configuration with as many members as there can be', () => {
     expect(members.some((member) => member.id === id('x1x'))).toBe(false);
   });
 
-  it('tells a newcomer why it is not added while nobody is away, and admits it later', () => {
+  it('rejects a joining node with a reason while all members are present, and admits it later', () => {
     const cluster = full();
     cluster.add('Y');
     cluster.input('Y', { type: 'links', linked: [id('A')] });

@@ -48,8 +48,8 @@ function ask(cluster: CoreCluster, name: string, operation: Operation): Operatio
   return cluster.node(name).replies.get(request);
 }
 
-describe('a state at its limit', () => {
-  it('takes no command that makes it larger, at any node, and nothing comes into the log', () => {
+describe('a state at its size limit', () => {
+  it('rejects commands that would grow it, at any node, without appending them to the log', () => {
     const cluster = clusterWith(990);
     const { lastIndex } = cluster.raft('A').log;
     for (const name of 'ABC') {
@@ -59,7 +59,7 @@ describe('a state at its limit', () => {
     expect(cluster.raft('A').log.lastIndex).toBe(lastIndex);
   });
 
-  it('takes what fits, what makes it smaller, and changes of the members', () => {
+  it('accepts commands that fit, commands that shrink it, and membership changes', () => {
     const cluster = clusterWith(990);
     expect(ask(cluster, 'A', growing(10))).toMatchObject({ outcome: 'ok' });
     for (const name of 'AB') resize(cluster, name, 5000);
@@ -85,7 +85,7 @@ describe('a state at its limit', () => {
     expect(cluster.node('A').replies.get(second)).toMatchObject({ outcome: 'failed', code: 'too-large' });
   });
 
-  it('rejects a forwarded command as `unknown`, because a copy of it may come when there is room', () => {
+  it('rejects a forwarded command as `unknown`, because a duplicate may arrive once there is space', () => {
     const cluster = clusterWith(0);
     resize(cluster, 'A', 1125);
     expect(ask(cluster, 'B', growing(1))).toMatchObject({ outcome: 'unknown', code: 'too-large' });
@@ -93,7 +93,7 @@ describe('a state at its limit', () => {
     expect(ask(cluster, 'B', growing(1))).toMatchObject({ outcome: 'ok' });
   });
 
-  it('does not grow past it under faults, and is read back whole, which a cluster without the limit fails', async () => {
+  it('stays within the limit under faults, while a mutant without the limit is caught', async () => {
     const options = { seed: 7, nodes: null, algorithm: 'raft', mutant: null } as const;
     const { violation, coverage } = await run(options);
     expect(violation).toBeNull();
@@ -109,8 +109,8 @@ describe('a state at its limit', () => {
   }, 120_000);
 });
 
-describe('a disk with hardly any room', () => {
-  it('takes only commands that need none, until there is room again', () => {
+describe('a nearly full disk', () => {
+  it('accepts only commands that need no space, until space is freed', () => {
     const cluster = clusterWith(0);
     cluster.input('A', { type: 'disk', isShort: true });
     const reason = expect.stringContaining('hardly any space left') as string;
@@ -125,7 +125,7 @@ describe('a disk with hardly any room', () => {
   });
 });
 
-describe('the registers of a member', () => {
+describe('a member’s registers', () => {
   const tag = { counter: 1, writer: id('A'), operation: 1 };
   const stored = { ...NO_REGISTERS, registers: [{ key: 'a', tag, value: 'x'.repeat(100) }] };
   const options = {
@@ -141,7 +141,7 @@ describe('the registers of a member', () => {
     return effect?.type === 'reply' && effect.result.outcome === 'failed' ? effect.result.reason : undefined;
   };
 
-  it('take no write that makes them larger than their limit', () => {
+  it('reject a write that would exceed their size limit', () => {
     const registers = new Registers(options, stored);
     expect(rejectionOf(registers, 'b', 'x'.repeat(71))).toContain('reached their limit of 300 bytes');
     for (const [key, value] of [
@@ -152,7 +152,7 @@ describe('the registers of a member', () => {
       expect(rejectionOf(new Registers(options, stored), key, value)).toBeUndefined();
   });
 
-  it('take no write that needs more of a disk with hardly any room', () => {
+  it('reject a write that needs more space on a nearly full disk', () => {
     const registers = new Registers(options, stored);
     registers.step([{ type: 'disk', isShort: true }]);
     expect(rejectionOf(registers, 'b', 'x')).toContain('hardly any space left');
@@ -163,7 +163,7 @@ describe('the registers of a member', () => {
 });
 
 describe('a snapshot', () => {
-  it('is read from the own disk however large it is', () => {
+  it('of any size can be loaded from the local disk', () => {
     const held = {
       index: 3,
       term: 1,
@@ -185,7 +185,7 @@ describe('the size of the key-value state', () => {
     val: fc.option(text),
   });
 
-  it('is what a restored state has, and changes as it was foretold', () => {
+  it('is the same after a restore, and changes as predicted', () => {
     fc.assert(
       fc.property(fc.array(fc.array(instruction, { minLength: 1, maxLength: 3 })), (transactions) => {
         const values = new KeyValueMachine();
@@ -209,7 +209,7 @@ describe('the size of the key-value state', () => {
     );
   });
 
-  it('counts locks and owned keys, and grows by no more than was foretold', () => {
+  it('includes locks and ephemeral keys, and grows by no more than predicted', () => {
     const key = fc.constantFrom('a', 'b', 'ü');
     const id = fc.integer({ min: 2, max: 12 });
     const owner = 1;

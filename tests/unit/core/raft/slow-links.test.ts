@@ -127,7 +127,7 @@ describe.each([
   });
 });
 
-it('a follower behind a slow link passes each large write on once', () => {
+it('a follower behind a slow link forwards each large write only once', () => {
   const [cluster, link] = clusterWith(10, 'ABX', '');
   link.runUntil(hasAll(cluster));
   for (let count = 0; count < 16; count += 1) cluster.request('X', LARGE);
@@ -138,7 +138,7 @@ it('a follower behind a slow link passes each large write on once', () => {
   );
 });
 
-it('a large state gets its next snapshot after half its size in entries, but not while a member catches up', () => {
+it('a large state is snapshotted once the log reaches half its size, unless a member is catching up', () => {
   const [cluster] = clusterWith(20 * MB, 'ABX', '', { snapshotEntries: 1 });
   const snapshotsAfter = (megabytes: number): boolean[] => {
     for (let count = 0; count < 20 * megabytes; count += 1) cluster.request('A', LARGE);

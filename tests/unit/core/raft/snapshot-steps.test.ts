@@ -109,7 +109,7 @@ describe('a snapshot is due', () => {
     expect(isAsked(raftOf(applied, { snapshotEntries: 5, snapshotBytes: 1000 }), state)).toBe(expected);
   });
 
-  it('once for a request, and not for a request that came without new entries', () => {
+  it('once per request, but not if there are no new entries', () => {
     const raft = raftOf(2);
     expect(isAsked(raft, { snapshots: { isWanted: true }, delivered: { bytes: 50, timeMs: 33 } })).toBe(true);
     expect(raft).toMatchObject({ snapshots: { isWanted: false }, delivered: { bytes: 0 } });
@@ -152,7 +152,7 @@ describe('a snapshot is due', () => {
   });
 });
 
-describe('a snapshot that was taken', () => {
+describe('a completed snapshot', () => {
   function begun(overrides: Partial<RaftOptions> = {}): Raft {
     const raft = patched(raftOf(8, overrides), { snapshots: { isWanted: true } });
     taking.askForSnapshot(raft);
@@ -181,7 +181,7 @@ describe('a snapshot that was taken', () => {
     expect(raft.effects).toEqual([{ type: 'trace', event: { kind: 'snapshot', index: 8, origin: 'taken' } }]);
   });
 
-  it('drops the configurations before its own', () => {
+  it('discards older configurations', () => {
     const raft = raftOf(8);
     raft.configurations.push(...[3, 9].map((index) => ({ index, configuration: configuration('ABC') })));
     taking.askForSnapshot(patched(raft, { snapshots: { isWanted: true } }));
@@ -189,7 +189,7 @@ describe('a snapshot that was taken', () => {
     expect(raft.configurations.map(({ index }) => index)).toEqual([3, 9]);
   });
 
-  it('counts for nothing if it is not the one that was asked for, or if one as new is there', () => {
+  it('is ignored if it is not the requested one, or if an equally new snapshot exists', () => {
     const raft = begun();
     taking.handleSnapshotTaken(raft, 7, DATA);
     taking.handleSnapshotFailed(raft, 7);
@@ -219,7 +219,7 @@ describe('the sender of a snapshot', () => {
     return { raft, progress, first: effectsOf(raft), answer: respond, heartbeat };
   }
 
-  it('keeps four chunks in flight, and follows the receiver’s count in both directions', () => {
+  it('keeps four chunks in flight, and follows the receiver’s offset forwards and backwards', () => {
     const { first, answer } = sending();
     expect(first).toEqual(['part 0+3', 'part 3+3', 'part 6+3', 'part 9+3']);
     expect([answer(3), answer(3), answer(6, 8)]).toEqual([['part 12+3'], [], []]);
@@ -236,7 +236,7 @@ describe('the sender of a snapshot', () => {
     expect([heartbeat(), heartbeat()]).toEqual([[], ['read 19+1']]);
   });
 
-  it('waits longer for more bytes in flight, counted from the last progress', () => {
+  it('waits longer after the last progress when more bytes are in flight', () => {
     const large = { metadata: { ...metadataOf(9), bytes: 7 * 131_072 }, data: null };
     const raft = patched(raftOf(9, { maxAppendBytes: MEBI }), { snapshot: large });
     const progress = createProgress(1, 0);
@@ -256,7 +256,7 @@ describe('the sender of a snapshot', () => {
     expect(progress.retryAtTick).toBe(expected);
   });
 
-  it('waits with a large snapshot until the storage has it', () => {
+  it('does not send a large snapshot until it is stored', () => {
     const raft = patched(raftOf(9), {
       snapshot: { metadata: metadataOf(9), data: null },
       unwritten: { snapshot: true },
@@ -270,7 +270,7 @@ describe('the sender of a snapshot', () => {
     ).not.toBeNull();
   });
 
-  it('names the stored snapshots that members and observers are getting', () => {
+  it('lists the stored snapshots that members and observers are receiving', () => {
     const getting = (index: number, data: Uint8Array | null) => ({
       transfer: { snapshot: { metadata: { index }, data } },
     });
@@ -286,7 +286,7 @@ describe('the sender of a snapshot', () => {
     expect(sender.snapshotsInTransfer(raft)).toEqual([5, 7]);
   });
 
-  it('tells an observer its route', () => {
+  it('includes the route in chunks sent to an observer', () => {
     const raft = raftOf(9);
     const route = { leader: id('A'), depth: 1 };
     sender.sendChunk(raft, id('F'), { metadata: metadataOf(9), data: DATA }, 0, 3, route as never);
@@ -308,7 +308,7 @@ describe('the receiver of a snapshot', () => {
   }
   const INSTALLED = ['restore', 'trace configuration', 'trace snapshot', 'accepted 15'];
 
-  it('collects a small one in order, and starts over for another one', () => {
+  it('assembles a small snapshot in order, and starts over if a different one arrives', () => {
     const raft = raftOf(3, { chunkBytes: 20 });
     const responses = [
       chunk(raft, 0, 5),
@@ -322,7 +322,7 @@ describe('the receiver of a snapshot', () => {
     expect([chunk(raft, 0, 20), raft.snapshots.incoming]).toEqual([INSTALLED, null]);
   });
 
-  it('replaces everything that the log stood for', () => {
+  it('replaces all state derived from its log', () => {
     const data = Uint8Array.of(...encodeVersionOnlySnapshot(3), 1);
     const metadata = { ...metadataOf(15, data), configurationIndex: 12 };
     const raft = patched(raftOf(3), {
@@ -355,7 +355,7 @@ describe('the receiver of a snapshot', () => {
     ]);
   });
 
-  it('stays removed if the snapshot does not name it, and keeps a later log time', () => {
+  it('stays removed if the snapshot does not list it as a member, and keeps a later log time', () => {
     const raft = patched(raftOf(3), {
       logTimeMs: 900,
       membership: { isRemoved: true },
@@ -373,14 +373,14 @@ describe('the receiver of a snapshot', () => {
     ['what is committed', { index: 3, term: 2 }, 3],
     ['less than that', { index: 2, term: 1 }, 3],
     ['an entry of its log', { index: 7, term: 1 }, 7],
-  ])('needs none that ends at %s', (_, end, commitIndex) => {
+  ])('skips a snapshot that ends at %s', (_, end, commitIndex) => {
     const raft = raftOf(3);
     chunk(raft, 0, 5);
     expect(chunk(raft, 0, 5, { ...metadataOf(1), ...end })).toEqual([`accepted ${commitIndex}`]);
     expect(raft).toMatchObject({ commitIndex, snapshot: null, snapshots: { incoming: null } });
   });
 
-  it('rejects one that is too large, corrupt, too new, or only a notice of a cluster version that it reads', () => {
+  it('rejects a snapshot that is too large, corrupt, too new, or only announces a supported version', () => {
     const raft = raftOf(3, { level: 3 });
     const sized = (bytes: number) => ({ ...metadataOf(15), bytes });
     expect(chunk(raft, 0, 5, sized(MAX_SNAPSHOT_BYTES))).toEqual(['received 5 of 15']);
@@ -423,7 +423,7 @@ describe('the receiver of a snapshot', () => {
     expect(staged(20)).toEqual(['loadState']);
   });
 
-  it('gives up a corrupt staged one silently if it knows no leader', () => {
+  it('silently discards a corrupt staged snapshot if it knows no leader', () => {
     const raft = raftOf(3, { chunkBytes: 4 });
     const metadata = { ...metadataOf(15), checksum: 1 };
     chunk(raft, 0, 20, metadata);

@@ -25,7 +25,7 @@ it('a read before a command sees the previous revision, even if the entry also e
   expect(revisionsAtHook(2, 1)[0]).toBe(4);
 });
 
-it('a repeated or early command lets no read proceed', () => {
+it('a duplicate or out-of-order command does not unblock reads', () => {
   expect(revisionsAtHook(1, 0)).toEqual([]);
   expect(revisionsAtHook(3, 2)).toEqual([]);
 });

@@ -38,7 +38,7 @@ describe('a session', () => {
     expect(kinds).toEqual(['opened', 'malformed']);
   });
 
-  it('ends in the first millisecond after its time, and only an owner makes the cluster wait for that', () => {
+  it('expires one millisecond after its TTL, and schedules the expiry only if it owns something', () => {
     const { machine, open, own } = rig();
     open(100);
     expect(machine.nextEndMs).toBeNull();
@@ -49,7 +49,7 @@ describe('a session', () => {
     expect([machine.nextEndMs, machine.sessionCount, machine.timeMs]).toEqual([700, 4, 501]);
   });
 
-  it('beyond 4096 replaces the least recently used one that owns nothing', () => {
+  it('beyond the limit of 4096 evicts the least recently used session that owns nothing', () => {
     const { machine, open, run, own, apply } = rig();
     const [owner = 0, used = 0, oldest = 0, ...rest] = Array.from({ length: 4096 }, () => open());
     apply({ kind: 'plain', command: encodeTransaction([{ op: 'OWN', key: 'own', val: '', owner }]) });
@@ -62,7 +62,7 @@ describe('a session', () => {
   });
 
   it.each([3, 50])(
-    'forgets the replies below the pending command %i, and applies none of them again',
+    'discards the replies before the pending command %i, and never reapplies those commands',
     (lowest) => {
       const { machine, values, open, run } = rig();
       const session = open();

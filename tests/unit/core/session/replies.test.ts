@@ -37,7 +37,7 @@ describe('the stored reply to a failed condition', () => {
 });
 
 it.each(['start', 'end'])(
-  'restoring reads a linear number of bytes if the %s of a snapshot spans many chunks',
+  'restoring stays linear in bytes read when a snapshot’s %s spans many chunks',
   (part) => {
     const data = encoded((writer) => writer.bytes(new Uint8Array(100_000)));
     let offered = 0;

@@ -41,7 +41,7 @@ describe.each(['get', 'entries'] as const)('sequential appends before a call of 
   });
 });
 
-it('values have the same state exactly if they are the same prefix of an observed value', () => {
+it('two values share a state if and only if they are the same prefix of an observed value', () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'b'), maxLength: 3 });
   const appends = fc.array(text, { minLength: 1, maxLength: 3 });
   const property = fc.property(fc.array(text), appends, appends, (observed, ...runs) => {

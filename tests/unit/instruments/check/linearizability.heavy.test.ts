@@ -68,7 +68,7 @@ it('agrees with brute force on thousands of small histories, good and bad', PATI
   expect(verdicts.get('linearizable')).toBeGreaterThan(10_000);
 });
 
-it('agrees with a search without shortcuts on histories of some dozens of operations', PATIENCE, () => {
+it('agrees with an unoptimized search on histories of a few dozen operations', PATIENCE, () => {
   const verdicts = new Map<string, number>();
   for (let seed = 1; seed <= 3000; seed += 1) {
     const shape = { ...small(seed), operations: 10 + (seed % 16), clients: 2 + (seed % 4), keys: 1 };
@@ -84,7 +84,7 @@ it('agrees with a search without shortcuts on histories of some dozens of operat
   expect(verdicts.get('linearizable')).toBeGreaterThan(500);
 });
 
-it('explains by the shortest history that is wrong already', PATIENCE, () => {
+it('explains a violation with the shortest non-linearizable prefix', PATIENCE, () => {
   let explained = 0;
   for (let seed = 1; seed <= 2000; seed += 2) {
     const judged = operations(mutated(linearizableHistory(small(seed)), seed, 2));
@@ -125,7 +125,7 @@ describe('larger histories', () => {
     }
   });
 
-  it('a read of something that was overwritten long ago is found among thousands', PATIENCE, () => {
+  it('a very stale read is found among thousands of operations', PATIENCE, () => {
     const events = linearizableHistory({ seed: 5, operations: 2000, clients: 8, keys: 4, values: 1e6 });
     const position = events.findLastIndex(
       ({ type, f, value }) => type === 'ok' && f === 'get' && value !== null,
@@ -152,7 +152,7 @@ function readOf(value: string | null): HistoryEvent[] {
 
 const ONE_CLIENT = { clients: 1, keys: 1, reads: 0, unknown: 0 };
 
-describe('the cost of a long history', () => {
+describe('the cost of checking a long history', () => {
   /** The search asks for the time after a fixed number of steps. So this counts steps, on any machine. */
   function stepsFor(events: Iterable<HistoryEvent>, maxBytes: number): { steps: number; verdict: string } {
     let steps = 0;
@@ -167,7 +167,7 @@ describe('the cost of a long history', () => {
     ['writes and reads of one client', { ...ONE_CLIENT, reads: 0.5 }],
     ['ten clients on one key', { clients: 10, keys: 1, reads: 0.5, unknown: 0 }],
     ['ten clients of whom some get no answer', { clients: 10, keys: 1, reads: 0.5, unknown: 0.01 }],
-  ])('follows its length: %s', PATIENCE, (_, load) => {
+  ])('grows in proportion to its length: %s', PATIENCE, (_, load) => {
     const cost = (length: number): number => {
       const events = drawHistory({ ...load, operations: length, seed: 1 });
       const { steps, verdict } = stepsFor(events, 1_000_000);
@@ -177,22 +177,34 @@ describe('the cost of a long history', () => {
     expect(cost(50_000)).toBeLessThan(12 * cost(5000));
   });
 
-  it('stays small with hundreds of unknown outcomes, also if the history is wrong', PATIENCE, () => {
-    const functions = ['get', 'put', 'cas'] as const;
-    for (const values of [5, 1e6]) {
-      const shape = { seed: 3, operations: 20_000, clients: 10, keys: 2, values, functions, infoRate: 0.03 };
-      const events = linearizableHistory(shape);
-      expect(events.filter(({ type }) => type === 'info').length).toBeGreaterThan(300);
-      expect(stepsFor(events, 1e7)).toMatchObject({ verdict: 'linearizable' });
-      const wrong = stepsFor(
-        [...events, ...readOf('never written').map((event) => ({ ...event, key: 'k0' }))],
-        1e7,
-      );
-      expect(wrong.verdict).toBe('not linearizable');
-    }
-  });
+  it(
+    'stays small with hundreds of unknown outcomes, even if the history is not linearizable',
+    PATIENCE,
+    () => {
+      const functions = ['get', 'put', 'cas'] as const;
+      for (const values of [5, 1e6]) {
+        const shape = {
+          seed: 3,
+          operations: 20_000,
+          clients: 10,
+          keys: 2,
+          values,
+          functions,
+          infoRate: 0.03,
+        };
+        const events = linearizableHistory(shape);
+        expect(events.filter(({ type }) => type === 'info').length).toBeGreaterThan(300);
+        expect(stepsFor(events, 1e7)).toMatchObject({ verdict: 'linearizable' });
+        const wrong = stepsFor(
+          [...events, ...readOf('never written').map((event) => ({ ...event, key: 'k0' }))],
+          1e7,
+        );
+        expect(wrong.verdict).toBe('not linearizable');
+      }
+    },
+  );
 
-  it('an error at the end is explained by an order of everything before it', PATIENCE, () => {
+  it('an error at the end is explained with a linearization of all earlier operations', PATIENCE, () => {
     const load = { clients: 5, keys: 1, reads: 0.5, unknown: 0, operations: 20_000, seed: 2 };
     const judged = operations([...drawHistory(load), ...readOf(null)]);
     const failure = checkOperations(judged, { ...LIMITS, explainLimitMs: 60_000 }).keys[0]?.failure;
@@ -224,14 +236,14 @@ describe('limits', () => {
     );
   const hard = hopeless(30);
 
-  it('what takes too long is unknown', () => {
+  it('a check that times out returns unknown', () => {
     let calls = 0;
     const now = (): number => (calls += 1);
     const result = checkOperations(hard, { timeLimitMs: 5, now });
     expect(result).toMatchObject({ verdict: 'unknown', keys: [{ limit: 'time' }] });
   });
 
-  it('wherever they end it, what is said is true', PATIENCE, () => {
+  it('the verdict is either unknown or correct at any time limit', PATIENCE, () => {
     const judged = hopeless(11);
     const said = new Set<string>();
     for (let timeLimitMs = 1; !said.has('explained'); timeLimitMs += 1) {
@@ -246,7 +258,7 @@ describe('limits', () => {
     expect([...said]).toEqual(['unknown', 'explained']);
   });
 
-  it('an explanation has a limit of its own, past which it ends with what it has', () => {
+  it('an explanation has its own limit, and returns a partial result when it is reached', () => {
     const explained = (explainLimitMs: number): { calls: number; longest: number | undefined } => {
       let calls = 0;
       const now = (): number => (calls += 1);
@@ -259,7 +271,7 @@ describe('limits', () => {
     expect([short.longest, long.longest]).toEqual([11, 11]);
   });
 
-  it('an error that may not be the first is not called so', PATIENCE, () => {
+  it('an error is marked as the first only if the checker has confirmed that', PATIENCE, () => {
     const writes = drawHistory({ ...ONE_CLIENT, operations: 5000, seed: 1 });
     const judged = operations([...writes, ...readOf(null)]);
     const failure = (explainLimitMs: number): CheckFailure | null | undefined =>
@@ -268,7 +280,7 @@ describe('limits', () => {
     expect(failure(60_000)).toMatchObject({ error: { process: 'reader' }, isFirst: true });
   });
 
-  it('what needs too much memory is unknown, never wrong', () => {
+  it('a check that exceeds the memory limit returns unknown, never a wrong verdict', () => {
     const result = checkOperations(hard, { ...LIMITS, maxBytes: 3000 });
     expect(result).toMatchObject({
       verdict: 'unknown',

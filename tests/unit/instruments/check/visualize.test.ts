@@ -16,7 +16,7 @@ function page(file: string, events: readonly HistoryEvent[]): string {
   ]);
 }
 
-it('draws every operation, and the order of a good history', () => {
+it('draws every operation, and the linearization of a valid history', () => {
   const events = linearizableHistory({ seed: 3, operations: 30, clients: 4, infoRate: 0.1 });
   const html = page('history.jsonl', events);
   expect(html.match(/class="bar /g)).toHaveLength(30);
@@ -25,7 +25,7 @@ it('draws every operation, and the order of a good history', () => {
   expect(html).not.toContain('data-error aria-label');
 });
 
-it('marks the first error of a bad one, and says why', () => {
+it('marks and explains the first error in an invalid history', () => {
   const events = mutated(linearizableHistory({ seed: 8, operations: 40, clients: 4, values: 1000 }), 8, 3);
   const html = page('history.jsonl', events);
   expect(html).toContain('data-error aria-label');
@@ -68,7 +68,7 @@ it('shows what clients wrote as text, never as markup', () => {
   expect(html).not.toContain('<b>');
 });
 
-it('says what each operation finds and leaves, also of locks and several keys', () => {
+it('shows the state before and after each operation, including lock and multi-key operations', () => {
   const at = { index: 0, time: 0, process: 'c1' } as const;
   const change = { if: [{ lock: 'job', token: 7 }], then: [{ put: 'report', value: '1' }], else: [] };
   const html = page('history.jsonl', [

@@ -8,7 +8,7 @@ function inject(...names: string[]) {
   return { faults, ended, ends };
 }
 
-it('a fault ends once, whether by itself or with the others', () => {
+it('a fault is ended only once, whether individually or together with the others', () => {
   const { faults, ended, ends } = inject('a', 'b', 'c');
   ends[1]?.();
   faults.endAll();
@@ -18,7 +18,7 @@ it('a fault ends once, whether by itself or with the others', () => {
   expect(ended).toEqual(['b', 'a', 'c']);
 });
 
-it('a repair waits for each fault, the last one first, and an error leaves the rest for the next repair', async () => {
+it('repair() ends faults in reverse order, and after an error leaves the rest for the next call', async () => {
   const { faults, ended } = inject('a', 'b');
   faults.add(() => Promise.reject(new Error('The tab is gone.')));
   faults.add(() => Promise.resolve().then(() => ended.push('late')));

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { COMMON_FAULTS, type FaultTarget } from '../../../../src/instruments/proxy/kinds.ts';
 
-test('no two faults of the nemesis have one name', () => {
+test('nemesis faults have unique names', () => {
   const names = COMMON_FAULTS.map(({ name }) => name);
   expect(names).toEqual([...new Set(names)]);
 });

@@ -65,7 +65,7 @@ describe('presets', () => {
     }
   });
 
-  it('are rules that every tab accepts, even as part of a test or lesson, whatever the members’ names are', () => {
+  it('produce valid rules for any member names, even as part of a test or lesson', () => {
     const members = Array.from({ length: 9 }, (_, at) => `member-of-length${at + 1}`.slice(-16));
     for (const { name } of PRESETS) {
       const named = { bridge: 1, 'one-way': 2, split: 4 }[name as string] ?? members.length;
@@ -107,12 +107,12 @@ describe('presets', () => {
     expect(presetRules(preset, { names, members: ['A', 'B', 'C'] })).toContain(reason);
   });
 
-  it.each(PRESETS)('$name says whether it needs a name', (preset) => {
+  it.each(PRESETS)('$name declares whether it needs a member name', (preset) => {
     const isRefused = typeof preset.rules({ names: [], members: ['A', 'B', 'C'] }) === 'string';
     expect(preset.needsName === true).toBe(isRefused);
   });
 
-  it('ids are different within a preset, so that none replaces another', () => {
+  it('rule ids are unique within a preset, so no rule replaces another', () => {
     for (const { name } of PRESETS) {
       const rules = presetRules(name, {
         names: name === 'bridge' ? ['A'] : ['A', 'B', 'C', 'D'].slice(0, name === 'split' ? 2 : 4),
@@ -148,7 +148,7 @@ describe('the state of a link', () => {
     ['shuffled', [{ id: 'd', kind: 'reorder' }]],
     ['open', [{ id: 'x', kind: 'drop', probability: 0 }]],
     ['open', [{ id: 'x', kind: 'drop', from: 'B' }]],
-  ] as const)('%s, by the worst of its rules', (state, rules) => {
+  ] as const)('is %s, according to its most severe rule', (state, rules) => {
     expect(linkState(rules as unknown as FaultRule[], 'A', 'B').state).toBe(state);
   });
 });
@@ -181,7 +181,7 @@ describe('rules', () => {
     expect(verdict([delay(10), { id: 'x', kind: 'drop' }], route('A', 'B'))).toBe('drop');
   });
 
-  it('a rule strikes with its probability, and in the same way for the same seed', () => {
+  it('a rule fires with its probability, deterministically for a given seed', () => {
     const rule: FaultRule = { id: 'r', kind: 'drop', probability: 0.3 };
     const run = (seed: number): string[] => {
       const random = createRandom(seed);
@@ -207,7 +207,7 @@ describe('rules', () => {
     expect(run([elsewhere, rule])).toEqual(run([rule]));
   });
 
-  it('a probability of 0 never strikes, one of 1 always does', () => {
+  it('a rule never fires with probability 0 and always fires with probability 1', () => {
     const random = createRandom(1);
     const strikes = (probability: number): number =>
       Array.from({ length: 1000 }).filter(
@@ -216,7 +216,7 @@ describe('rules', () => {
     expect([strikes(0), strikes(1)]).toEqual([0, 1000]);
   });
 
-  it('a drop that does not strike leaves the delays in force', () => {
+  it('delays still apply when a drop rule does not fire', () => {
     const rules: FaultRule[] = [
       { id: 'never', kind: 'drop', probability: 0 },
       { id: 'slow', kind: 'delay', delayMs: [5, 5] },
@@ -224,7 +224,7 @@ describe('rules', () => {
     expect(judge(rules, route('A', 'B'), createRandom(1))).toMatchObject({ action: 'disturb', delayMs: 5 });
   });
 
-  it('isolating two cuts them off from each other too', () => {
+  it('isolating two members also cuts them off from each other', () => {
     expect(cutLinks('ABCD', 'isolate', 'A', 'B')).toBe('A>B A>C A>D B>A B>C B>D C>A C>B D>A D>B');
   });
 
@@ -239,7 +239,7 @@ describe('rules', () => {
     });
   });
 
-  it('delay, reorder and duplicate disturb one message together', () => {
+  it('delay, reorder and duplicate can all apply to one message', () => {
     const rules: FaultRule[] = [
       { id: 's', kind: 'delay', delayMs: [5, 5] },
       { id: 'r', kind: 'reorder', delayMs: [7, 7] },
@@ -291,7 +291,7 @@ describe('proxy', () => {
     return { proxy, clock, sent, faults };
   }
 
-  it('passes everything at once while there are no rules', () => {
+  it('forwards every message immediately when there are no rules', () => {
     const { proxy, sent, faults } = rig();
     proxy.send(ping(1));
     expect(sent).toEqual([1]);
@@ -392,7 +392,7 @@ describe('proxy', () => {
     expect(faults).toEqual(['reordered']);
   });
 
-  it('a copy follows its message after the given time', () => {
+  it('a duplicate is sent the configured time after the original', () => {
     const { proxy, clock, sent, faults } = rig();
     proxy.setRules([{ id: 'd', kind: 'duplicate', delayMs: [20, 20] }]);
     proxy.send(ping(1));
@@ -404,7 +404,7 @@ describe('proxy', () => {
     expect(faults).toEqual(['duplicated']);
   });
 
-  it('messages after delayed ones of the same link wait for them, even if the rule is gone', () => {
+  it('messages queue behind delayed messages on the same link, even after the rule is removed', () => {
     const { proxy, clock, sent } = rig();
     proxy.setRules([{ id: 'slow', kind: 'delay', delayMs: [100, 100] }]);
     proxy.send(ping(1));
@@ -416,7 +416,7 @@ describe('proxy', () => {
     expect(sent).toEqual([3, 1, 2]);
   });
 
-  it('a message that is already delayed leaves at its time, even if the rules change', () => {
+  it('a delayed message is sent at its scheduled time, even if the rules change', () => {
     const { proxy, clock, sent } = rig();
     proxy.setRules([{ id: 'slow', kind: 'delay', delayMs: [100, 100] }]);
     proxy.send(ping(1));

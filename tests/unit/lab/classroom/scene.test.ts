@@ -19,7 +19,7 @@ function received(message: object): LiveNodesView | null {
   return parsed?.type === 'scene' ? pictureOf(parsed).live : null;
 }
 
-it('a follower sees the labels, the copies and the calls', async () => {
+it('a student’s tab sees the entry labels, replica values and calls', async () => {
   const played = await Played.start();
   await played.play(isolate('C'), write('x', '1'), SETTLE_MS);
   const live = received(sceneFrom(played));
@@ -29,7 +29,7 @@ it('a follower sees the labels, the copies and the calls', async () => {
   expect(live?.calls).toMatchObject([{ kind: 'write', key: 'x', value: '1', answer: { outcome: 'ok' } }]);
 });
 
-it('a scene stays small with many long writes, and has the end of each log', async () => {
+it('a scene stays small after many long writes and includes the tail of each log', async () => {
   const played = await Played.start();
   const writes = Array.from({ length: 200 }, () => write('k'.repeat(1000), 'v'.repeat(1000)));
   await played.play(write('x', '1'), SETTLE_MS, isolate('C'), ...writes, 2 * SETTLE_MS);
@@ -43,12 +43,12 @@ it('a scene stays small with many long writes, and has the end of each log', asy
   ]);
 });
 
-it('a follower draws the scene of a teacher of 0.3.0, which has no entries and no calls', async () => {
+it('a student’s tab draws a scene from a teacher on 0.3.0, which has no entries or calls', async () => {
   const scene = { ...sceneFrom(await Played.start()), entries: undefined, calls: undefined };
   expect(received(scene)).toMatchObject({ nodes: { length: 3 }, entries: [], calls: [] });
 });
 
-it('a follower shows the details that the teacher states, and searches only the words of an older teacher', () => {
+it('a student’s tab uses the teacher’s explicit details, and parses the text only for older releases', () => {
   const sceneWith = (tell: string, shows?: StageDetails): ClassScene => {
     const steps = [{ tell, shows, seen: null, span: null }];
     const lesson = { name: 'figure-8', steps, now: { kind: 'busy', text: '' }, isAnswered: false } as const;
@@ -76,7 +76,7 @@ it.each([
   ['a change without a key', { entries: [{ ...NOOP, data: [{ op: 'SET', val: '1' }] }] }],
   ['too many calls', { calls: Array.from({ length: 13 }, () => CALL) }],
   ['a long value', { calls: [{ ...CALL, value: 'v'.repeat(65) }] }],
-])('a follower rejects a scene with %s', async (_, change) => {
+])('a student’s tab rejects a scene with %s', async (_, change) => {
   const scene = { ...sceneFrom(await Played.start()), entries: [NOOP], calls: [CALL] };
   expect(received(scene)).not.toBeNull();
   expect(received({ ...scene, ...change })).toBeNull();

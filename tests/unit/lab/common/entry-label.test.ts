@@ -24,12 +24,12 @@ it.each<[string, Instruction[]]>([
   [`x=${'😀'.repeat(14)}…`, [set('x', '😀'.repeat(50))]],
   ['del a/*', [{ op: 'DELETE_PREFIX', key: 'a/' }]],
   ['unlock door', [{ op: 'UNLOCK', key: 'door', id: 3 }]],
-])('a write is labelled %s, from its brief form as from its full one', (text, instructions) => {
+])('a write is labelled %s in both its brief and its full form', (text, instructions) => {
   for (const describe of [briefEntry, describeEntry])
     expect(labelsOf([viewOf(instructions, describe)])(5, 2)).toEqual({ kind: 'write', text });
 });
 
-it('a no-op and a transaction without a change are internal', () => {
+it('a no-op and a transaction that changes nothing are labelled internal', () => {
   const noop = briefEntry({ index: 4, term: 2, payload: { kind: 'noop' } });
   const labelOf = labelsOf([noop, viewOf([{ op: 'ASSERT', key: 'x', val: null }])]);
   expect([labelOf(4, 2).kind, labelOf(5, 2).kind]).toEqual(['internal', 'internal']);
@@ -48,6 +48,6 @@ it.each([
   ['x=dark turquoise', 'x=dark tu…'],
   ['lock the-printer', 'lock the-…'],
   ['😀😀😀😀😀=1', '…😀😀😀=1'],
-])('the label %s fits into ten characters as %s', (label, fitted) => {
+])('the label %s is shortened to at most ten characters as %s', (label, fitted) => {
   expect(fitLabel(label, 10)).toBe(fitted);
 });

@@ -54,7 +54,7 @@ function lateBug(method: string, ...responses: (Failure | null)[]): { bug: Bug; 
 }
 
 describe('a client', () => {
-  it('asks elsewhere what did not happen, and says what became of it in the end', async () => {
+  it('retries a failed write on other members, and records only the final outcome', async () => {
     let rejections = 3;
     const fake = new FakeCluster((_, method) => {
       if (method !== 'abd.put' || rejections === 0) return undefined;
@@ -67,7 +67,7 @@ describe('a client', () => {
     expect(history.map(({ type }) => type)).toEqual(['invoke', 'ok']);
   });
 
-  it('of Raft repeats what may have happened in the same place of its session: it is applied once', async () => {
+  it('retries an unknown Raft write with the same sequence number, so it is applied once', async () => {
     const { bug, cluster } = lateBug('raft.transact', unknown, failed, null);
     const client = clientOf(new FakeCluster(bug), 'raft');
     expect(await client.cas('k', null, 'mine')).toMatchObject({ outcome: 'ok' });
@@ -75,7 +75,7 @@ describe('a client', () => {
     expect(cluster().calls.filter((call) => call.endsWith('transact'))).toHaveLength(3);
   });
 
-  it('keeps of a write without a response whom it asked, and by which digest the logs know it', async () => {
+  it('records the members it tried and the log digest for an unanswered write', async () => {
     const { bug, cluster } = lateBug('raft.transact', ...Array<Failure>(5000).fill(unknown));
     const places: { place: SessionPlace; instructions: LabInstruction[] }[] = [];
     const spy: Bug = (member, method, args, store) => {
@@ -107,7 +107,7 @@ describe('a client', () => {
     expect(write?.digest).toBe(digest);
   });
 
-  it('of registers does not repeat it: the second time it would be another write', async () => {
+  it('does not retry an unknown register write, because the retry would be a second write', async () => {
     const { bug, cluster } = lateBug('abd.put', unknown);
     const history: HistoryEvent[] = [];
     expect(await clientOf(new FakeCluster(bug), 'abd', history).put('k', 'v')).toMatchObject({
@@ -117,7 +117,7 @@ describe('a client', () => {
     expect(history.map(({ type }) => type)).toEqual(['invoke', 'info']);
   });
 
-  it('does not call failed what an earlier attempt left open', async () => {
+  it('reports unknown, not failed, if an earlier attempt’s outcome is unknown', async () => {
     let attempts = 0;
     const fake = new FakeCluster((_, method) => {
       if (method !== 'raft.transact') return undefined;
@@ -131,7 +131,7 @@ describe('a client', () => {
     });
   });
 
-  it('writes down a comparison that did not hold as one that was made', async () => {
+  it('records a compare-and-swap mismatch as completed but not applied', async () => {
     const history: HistoryEvent[] = [];
     const client = clientOf(new FakeCluster(), 'raft', history);
     expect(await client.cas('k', 'other', 'mine')).toMatchObject({ outcome: 'failed', code: 'assertion' });
@@ -169,7 +169,7 @@ function lostWrites(): Bug {
   };
 }
 
-describe('a member that is to be removed', () => {
+describe('removing a member', () => {
   async function removed(...responses: unknown[]): Promise<unknown> {
     const bug: Bug = (_, method) => (method === 'raft.removeMember' ? responses.shift() : undefined);
     const run = new TestRun(
@@ -189,23 +189,23 @@ describe('a member that is to be removed', () => {
   const rejected = { outcome: 'failed', code: 'change-refused', reason: 'another change is under way' };
   const done = { outcome: 'ok', index: 1, term: 1 };
 
-  it('waits for changes that are under way', async () => {
+  it('is retried while another configuration change is in progress', async () => {
     expect(await removed(rejected, rejected, done)).toEqual(done);
   });
 
-  it('waits for nothing else, since what is uncertain may have been done', async () => {
+  it('is not retried after an unknown outcome', async () => {
     const unknown = { outcome: 'unknown', code: 'lost-leadership', reason: 'deposed' };
     expect(await removed(unknown, done)).toEqual(unknown);
   });
 });
 
-describe('the tests', () => {
+describe('the consistency test', () => {
   it.each<TestName>([
     'read-after-write',
     'fault-tolerant-linearizability',
     'eventual-consistency',
     'state-machine',
-  ])('%s passes on a cluster that is in order, and leaves nothing behind', async (name) => {
+  ])('%s passes on a healthy cluster, and removes its fault rules', async (name) => {
     const { report, rules } = await run(name);
     expect([report.error, rules]).toEqual([undefined, 0]);
     expect(report).toMatchObject({ name, passed: true });
@@ -220,7 +220,7 @@ describe('the tests', () => {
       /no other client was writing|duplicated or missing|count other than|wrong number/,
     ],
     ['nemesis', staleReads(), /^Violation of linearizability \(§8\): the history is not linearizable\.$/],
-  ])('%s fails on one that is not', async (name, bug, error) => {
+  ])('%s fails on a buggy cluster', async (name, bug, error) => {
     const { report, rules } = await run(name, bug);
     expect(endOf(report)).toBe('failed');
     expect(report.error).toMatch(error);
@@ -228,7 +228,7 @@ describe('the tests', () => {
   });
 
   it(
-    'a nemesis whose rules do nothing is no test, however good the history',
+    'nemesis does not pass if its faults have no effect, even with a linearizable history',
     { timeout: 60_000 },
     async () => {
       const { report } = await run('nemesis', undefined, false);
@@ -237,7 +237,7 @@ describe('the tests', () => {
     },
   );
 
-  it('a nemesis on a cluster with stale reads is not linearizable', async () => {
+  it('nemesis reports a cluster with stale reads as not linearizable', async () => {
     expect((await run('nemesis', staleReads())).report.verdict).toBe('not linearizable');
   });
 });

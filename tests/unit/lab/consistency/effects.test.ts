@@ -12,6 +12,6 @@ test.each([
   ['swizzle', ['held']],
   ['hold', ['held']],
   ['crash', []],
-])('the fault %s has struck only if the proxies have counted %j', (fault, effects) => {
+])('the fault %s counts as effective only if the proxies report %j messages', (fault, effects) => {
   expect(effectsOf(fault)).toEqual(effects);
 });

@@ -11,13 +11,13 @@ function pageWith(items: Map<string, string>): InterruptedTest {
   });
 }
 
-it('only the next page learns of an interrupted test', () => {
+it('an interrupted test is reported only on the next page load', () => {
   const items = new Map<string, string>();
   pageWith(items).save(RUN);
   expect([pageWith(items).take(), pageWith(items).take()]).toEqual([RUN, null]);
 });
 
-it.each(['{', '{"name":"nemesis"}'])('a page ignores the damaged record %s', (text) => {
+it.each(['{', '{"name":"nemesis"}'])('a page ignores the corrupt record %s', (text) => {
   const items = new Map<string, string>();
   pageWith(items).save(RUN);
   for (const key of items.keys()) items.set(key, text);

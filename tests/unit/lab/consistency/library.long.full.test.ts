@@ -88,7 +88,7 @@ const inWatch =
     } as Shared['watch'],
   });
 
-it('the workload accepts the library while workers crash', async () => {
+it('the library passes the workload while workers crash', async () => {
   expect(await judge()).toBe('linearizable');
 });
 
@@ -133,6 +133,6 @@ it.each<[string, Bug, string]>([
     'shows a total of',
   ],
   ['a watch that falls silent', inWatch((batch, number) => (number < 5 ? [batch] : [])), 'does not catch up'],
-])('the workload notices %s', async (_, bug, expected) => {
+])('the workload detects %s', async (_, bug, expected) => {
   expect(await judge(bug)).toContain(expected);
 });

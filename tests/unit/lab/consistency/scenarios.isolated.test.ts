@@ -103,7 +103,7 @@ it('stale-candidate catches a vote that ignores the length of the log', () => {
   });
 });
 
-it('without traces, a scenario is inconclusive, and another test says what it has not checked', () =>
+it('without traces, a scenario is inconclusive, and a regular test reports its skipped checks', () =>
   inLab(1, configOf(3, false), async (run) => {
     const error = 'The scenario could not be staged: it needs the trace of A, B, C.';
     expect(await run('figure-8')).toMatchObject({ passed: false, inconclusive: true, error });
@@ -141,7 +141,10 @@ it('each scenario is inconclusive if the user heals its faults', () =>
     }
   }));
 
-it.each(STORY_BUGS)('the edits of $name match the source once', ({ file = 'rules.ts', edits }) => {
-  const source = readFileSync(new URL(`../../../../src/core/raft/${file}`, import.meta.url), 'utf8');
-  for (const original of Object.keys(edits)) expect(source.split(original)).toHaveLength(2);
-});
+it.each(STORY_BUGS)(
+  'each patch of $name matches the source code exactly once',
+  ({ file = 'rules.ts', edits }) => {
+    const source = readFileSync(new URL(`../../../../src/core/raft/${file}`, import.meta.url), 'utf8');
+    for (const original of Object.keys(edits)) expect(source.split(original)).toHaveLength(2);
+  },
+);

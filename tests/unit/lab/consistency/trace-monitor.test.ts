@@ -34,7 +34,7 @@ function monitorOf(
   return new TraceMonitor({ from: 'start', page, ...options });
 }
 
-it('the first violation of a property counts against one test only', async () => {
+it('a property violation is reported only once', async () => {
   const monitor = monitorOf({ A: [LEADS], B: [OTHER, LEADS], C: [OTHER, OTHER, LEADS] });
   await monitor.read(['A']);
   expect(monitor.takeViolations()).toEqual([]);
@@ -46,7 +46,7 @@ it('the first violation of a property counts against one test only', async () =>
   expect(monitor.hasViolations).toBe(false);
 });
 
-it('a failed assertion is a violation, but another stop is not', async () => {
+it('a failed assertion counts as a violation, but a node that stops for another reason does not', async () => {
   const monitor = monitorOf({
     A: [{ kind: 'stop', reason: 'The disk is full.' }],
     B: [{ kind: 'stop', reason: 'Broken invariant: x' }],
@@ -79,7 +79,7 @@ it('an event is checked once, although two tabs return it', async () => {
   expect(monitor.eventCount).toBe(2);
 });
 
-it('reads take turns, and each ends although the node keeps recording', async () => {
+it('concurrent trace reads run one at a time, and finish even if the node keeps recording', async () => {
   const A = [OTHER, OTHER];
   const monitor = monitorOf(
     { A },

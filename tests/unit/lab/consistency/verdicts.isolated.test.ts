@@ -97,7 +97,7 @@ const NAMES = TESTS.map(({ name }) => name).filter(
 );
 
 describe.each(NAMES)('%s', (name) => {
-  describe.each(['before', 'during'])('with a fault of the user %s the run', (when) => {
+  describe.each(['before', 'during'])('with a user-injected fault %s the run', (when) => {
     it.each(FAULTS)('ends soon, is inconclusive, and names the fault: %s', async (kind, member, cause) => {
       const cluster = new UsedCluster();
       if (when === 'before') cause(cluster);
@@ -113,7 +113,7 @@ describe.each(NAMES)('%s', (name) => {
     });
   });
 
-  it('passes beside a rule that is not in its way', async () => {
+  it('passes while an unrelated fault rule is active', async () => {
     const cluster = new UsedCluster();
     cluster.fake.rules.add('a short delay');
     expect((await cluster.run(name)).report).toMatchObject({ passed: true, obstacles: [{ kind: 'rule' }] });
@@ -128,7 +128,7 @@ it('the nemesis injects every kind of fault on a slow machine', async () => {
   expect([report.error, Object.keys(report.faults).sort()]).toEqual([undefined, kinds]);
 });
 
-it('a test goes on when the user heals the fault in time', async () => {
+it('a test continues if the user heals the fault in time', async () => {
   const cluster = new UsedCluster();
   cluster.states.set('C', 'paused');
   setTimeout(() => cluster.states.set('C', 'running'), 7950);
@@ -147,7 +147,7 @@ it.each<TestName>(['fault-tolerant-linearizability', 'eventual-consistency'])(
   },
 );
 
-it('the picture ends a fault of the nemesis when the user heals it', async () => {
+it('the chart shows a nemesis fault as ended when the user heals it', async () => {
   const cluster = new UsedCluster();
   setTimeout(() => cluster.fake.rules.clear(), 300);
   const { report, chart } = await cluster.run('nemesis');
@@ -155,7 +155,7 @@ it('the picture ends a fault of the nemesis when the user heals it', async () =>
   expect(chart?.faults.map(({ fromMs, toMs }) => toMs - fromMs)[0]).toBe(400);
 });
 
-it('the nemesis takes none of its own faults for an obstacle, and draws each', async () => {
+it('the nemesis charts its own faults, and does not report them as obstacles', async () => {
   const { report, chart } = await new UsedCluster().run('nemesis', ['pause', 'crash', 'isolate']);
   expect([endOf(report), report.obstacles]).toEqual(['passed', undefined]);
   expect(chart?.faults.map(({ kind }) => kind).sort()).toEqual(['crash', 'isolate', 'pause']);
@@ -163,7 +163,7 @@ it('the nemesis takes none of its own faults for an obstacle, and draws each', a
   expect(chart?.lanes.map(({ member }) => member)).toEqual(MEMBERS);
 });
 
-it('a wrong answer fails a test that a fault of the user has stopped', async () => {
+it('a wrong result fails a test even if a user-injected fault interrupted it', async () => {
   const cluster = new UsedCluster((member, method) =>
     member === 'C' && method === 'abd.get' ? { outcome: 'ok', value: 'never written' } : undefined,
   );
@@ -175,14 +175,14 @@ it('a wrong answer fails a test that a fault of the user has stopped', async () 
   ]);
 });
 
-it('a copy that never catches up fails a test only if no other fault is on', async () => {
+it('a replica that never catches up fails a test only if no other fault is active', async () => {
   const cluster = new UsedCluster(staleReads());
   expect(endOf((await cluster.run('eventual-consistency')).report)).toBe('failed');
   cluster.fake.rules.add('drop appends');
   expect(endOf((await cluster.run('eventual-consistency')).report)).toBe('inconclusive');
 });
 
-it('a test does not judge the answers of two clusters', async () => {
+it('a test is inconclusive if the cluster is replaced during the run', async () => {
   const cluster = new UsedCluster();
   setTimeout(() => {
     cluster.clusterId = 'second';
@@ -200,13 +200,13 @@ it('a test says that it needs more tabs', async () => {
   expect([report.durationMs, chart]).toEqual([10_000, null]);
 });
 
-it('a run has one count, which is that of its history', async () => {
+it('the reported operation count matches the history', async () => {
   const { report, history } = await new UsedCluster().run('nemesis');
   expect(countOf(report)).toBe(history.filter(({ type }) => type === 'invoke').length);
   expect(report.steps.join().match(/\d+ operations/g)).toEqual([`${countOf(report)} operations`]);
 });
 
-it('the picture shows a closed tab from the moment when it was last heard', async () => {
+it('the chart shows a tab as closed from the time it was last reachable', async () => {
   const cluster = new UsedCluster();
   const startMs = performance.now();
   setTimeout(() => cluster.states.set('C', 'gone'), 500);
@@ -222,7 +222,7 @@ it('a test in an observer’s tab names the user’s fault', async () => {
   expect([endOf(report), report.obstacles]).toEqual(['inconclusive', [{ kind: 'pause', member: 'C' }]]);
 });
 
-it('a test ends at once in a tab whose member another tab has taken over', async () => {
+it('a test ends immediately if another tab has taken over this tab’s member', async () => {
   const cluster = new UsedCluster();
   cluster.own = { name: null, role: 'stopped' };
   cluster.isTakenOver = true;
@@ -231,15 +231,18 @@ it('a test ends at once in a tab whose member another tab has taken over', async
   expect(report.durationMs).toBeLessThan(2000);
 });
 
-it.each([0, 0.999999])('the stage knows the keys of a test, with the random number %d', async (number) => {
-  vi.spyOn(Math, 'random').mockReturnValue(number);
-  const cluster = new UsedCluster();
-  const writes = vi.spyOn(cluster.fake.store, 'set');
-  await cluster.run('read-after-write');
-  expect(new Set(writes.mock.calls.map(([key]) => scriptOf(key)))).toEqual(new Set(['test']));
-});
+it.each([0, 0.999999])(
+  'a test’s keys are recognized as test keys when Math.random() returns %d',
+  async (number) => {
+    vi.spyOn(Math, 'random').mockReturnValue(number);
+    const cluster = new UsedCluster();
+    const writes = vi.spyOn(cluster.fake.store, 'set');
+    await cluster.run('read-after-write');
+    expect(new Set(writes.mock.calls.map(([key]) => scriptOf(key)))).toEqual(new Set(['test']));
+  },
+);
 
-it('a cancelled test says so, judges nothing, and removes its faults and keys', async () => {
+it('a cancelled test is reported as cancelled, has no verdict, and removes its faults and keys', async () => {
   const cluster = new UsedCluster();
   setTimeout(() => cluster.cancel.abort(), 300);
   const { report } = await cluster.run('nemesis');
@@ -247,7 +250,7 @@ it('a cancelled test says so, judges nothing, and removes its faults and keys', 
   expect([cluster.fake.rules.size, cluster.fake.store.size]).toEqual([0, 0]);
 });
 
-it('a restart by the test excuses a member only until shortly after its return', async () => {
+it('a member that the test restarts counts as crashed only if it stops again later', async () => {
   const status = await new UsedCluster().port.status();
   const finder = new ObstacleFinder(3);
   const find = (state: State, nowMs: number): TestObstacle[] => {
@@ -262,11 +265,11 @@ it('a restart by the test excuses a member only until shortly after its return',
 it.each([
   ['unknown', Inconclusive],
   ['not linearizable', PropertyViolated],
-] as const)('the checker’s verdict %s has its own kind of error', (verdict, kind) => {
+] as const)('the checker verdict %s maps to its own error class', (verdict, kind) => {
   expect(errorOf({ verdict, operations: 1, keys: [] }, 'raft')?.constructor).toBe(kind);
 });
 
-it('a slow restart of its own node by the test blames no other member', async () => {
+it('a test does not blame other members when its own node restarts slowly', async () => {
   const status = await new UsedCluster().port.status();
   const finder = new ObstacleFinder(3);
   const find = (state: State, nowMs: number): TestObstacle[] => {

@@ -7,7 +7,7 @@ import {
 } from '../../../../src/lab/counterexample/frame.ts';
 import { message, server, TWO_STEPS } from './support.ts';
 
-test('a step shows no later state, answer or violation', () => {
+test('a step does not show states, responses or violations from later steps', () => {
   const shown = [0, 1, 2].map((step) => {
     const { status, live } = pictureAfter(TWO_STEPS, step);
     const answers = live.calls?.map(({ answer }) => answer?.outcome ?? 'waiting');

@@ -15,7 +15,7 @@ test('a link of many chunks is decoded whole', async () => {
   expect(await recordingIn(fragmentOf({ ...TWO_STEPS, steps }))).toEqual({ ...TWO_STEPS, steps });
 });
 
-test('a link that is cut off or has a wrong character is damaged', async () => {
+test('a truncated or mistyped link is reported as damaged', async () => {
   for (let at = '#counterexample=a'.length; at < FRAGMENT.length - 1; at += 7) {
     const changed = FRAGMENT.slice(0, at) + (FRAGMENT[at] === 'A' ? 'B' : 'A') + FRAGMENT.slice(at + 1);
     expect([await recordingIn(FRAGMENT.slice(0, at)), await recordingIn(changed)]).toEqual([
@@ -29,7 +29,7 @@ test('a link in another format is reported as such', async () => {
   expect(await recordingIn(FRAGMENT.replace('=a', '=b'))).toBe('other-version');
 });
 
-test('a link is limited before and after decompression', async () => {
+test('a link’s size is limited before and after decompression', async () => {
   expect(await recordingIn(FRAGMENT.padEnd(MAX_LINK_LENGTH + 1, '.'))).toBe('too-long');
   expect(await recordingIn(fragmentOf({ ...TWO_STEPS, padding: ' '.repeat(MAX_JSON_BYTES) }))).toBe(
     'too-long',

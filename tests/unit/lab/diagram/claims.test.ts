@@ -45,12 +45,12 @@ test.each<[string, Record<string, Member>, string, string[], string[]]>([
   ['all nodes together know that it waits', { A: uncommitted, B: behind }, 'pending', ['A'], []],
   ['a restarted node does not know', { A: reloaded, B: uncommitted }, 'unknown', ['A', 'B'], []],
   ['a commit that the page has seen stays', { A: remembering, B: gone }, 'committed', ['A'], ['B']],
-])('the claim about the newest write: %s', (_, members, commit, stored, unseen) => {
+])('the diagram reports the latest write’s commit status: %s', (_, members, commit, stored, unseen) => {
   const claim = writeClaimOf(drawn(momentWith(members)).figures, observed, labelsOf(entries));
   expect(claim).toEqual({ index: 3, term: 2, label: 'x=new', commit, stored, unseen });
 });
 
-test('a simulator sees the disk of a stopped node', () => {
+test('the simulator shows a stopped node’s stored state', () => {
   const { figures } = drawn(momentWith({ A: uncommitted, B: gone }));
   expect(writeClaimOf(figures, { entries }, labelsOf(entries))).toMatchObject({
     commit: 'pending',
@@ -58,7 +58,7 @@ test('a simulator sees the disk of a stopped node', () => {
   });
 });
 
-test('a card shows the value of its disk, and no absence that the page cannot see', () => {
+test('a card shows the stored value, and shows a key as absent only if that is known', () => {
   const copy = { key: 'x', value: null };
   const unsure = { ...remembering, restored: { ...disk, unapplied: { index: 3 } } };
   const { figures } = drawn(
@@ -78,6 +78,6 @@ test.each([
   ['x=1 is on at least 2 of 3 disks and committed.', 'committed', 2, false],
   ['x=1 is on disk but not committed yet.', 'pending', 1, false],
   ['x=1 is on 3 of 3 disks and may be committed.', 'unknown', 3, true],
-] as const)('the logs say: %s', (expected, commit, disks, isExact) => {
+] as const)('the log caption reads: %s', (expected, commit, disks, isExact) => {
   expect(partlySeenWrite({ label: 'x=1', commit, disks, members: 3, isExact })).toBe(expected);
 });

@@ -31,7 +31,7 @@ function spelled(columns: readonly LogColumn[]): string {
   return columns.map(spell).join(' ');
 }
 
-describe('the columns of the logs', () => {
+describe('the log columns', () => {
   test.each([
     ['an empty log has none', '', [], 50, ''],
     ['a new cluster has one fold', '......', [], 50, '(1–6)'],
@@ -47,7 +47,7 @@ describe('the columns of the logs', () => {
     expect(spelled(columnsOf(logs, labelsOf(entriesOf(kinds)), { wanted, isShown }, room))).toBe(expected);
   });
 
-  test('stand side by side within the room, however long the log is', () => {
+  test('are adjacent and fit the available width, however long the log is', () => {
     const entries = Array.from({ length: 40 }, (_, back) => written(1_000_000 - back, 'colour', 'blue'));
     const columns = columnsOf([logOf(1_000_000)], labelsOf(entries), { wanted: [], isShown }, 30);
     expect(spelled(columns)).toBe('[1–999997] 999998 999999 1000000');
@@ -55,18 +55,18 @@ describe('the columns of the logs', () => {
     expect(widthOf(columns)).toBeLessThanOrEqual(30);
   });
 
-  test('show the cluster’s own entries where two logs conflict', () => {
+  test('show internal entries where two logs conflict', () => {
     const logs = [1, 2].map((term) => logOf(1, { terms: [[1, term]] }));
     const labelOf = labelsOf([noOp(1, 1), noOp(1, 2)]);
     expect(spelled(columnsOf(logs, labelOf, { wanted: [], isShown }, 50))).toBe('1');
   });
 
-  test('do not call a fold the cluster’s own if one log has a write there', () => {
+  test('do not label a collapsed range as internal if any log has a write in it', () => {
     const logs = [noOp(1), written(1, 'x', '1')].map((entry) => logOf(1, { entries: [entry] }));
     expect(spelled(columnsOf(logs, labelsOf([]), { wanted: [], isShown }, 0))).toBe('[1]');
   });
 
-  test('show their own writes for two logs with the same index and term', () => {
+  test('show each log’s own write if two logs differ at the same index and term', () => {
     const logs = ['1', '2'].map((val) => logOf(1, { entries: [written(1, 'x', val)] }));
     const [column] = columnsOf(logs, labelsOf([written(1, 'x', '1')]), { wanted: [], isShown }, 50);
     expect(column?.kind === 'entry' && column.boxes.map(({ label }) => label.text)).toEqual(['x=1', 'x=2']);
@@ -87,11 +87,11 @@ describe('terms', () => {
   const logs = [logOf(5, termsOf([1, 1], [2, 2])), logOf(6, termsOf([1, 1], [2, 2], [5, 3]))];
   const columns = columnsOf(logs, labelsOf(entries), { wanted: [], isShown }, 50);
 
-  test('that conflict are never folded', () => {
+  test('that conflict are never collapsed', () => {
     expect(spelled(columns)).toBe('(1–2) 3 (4) 5 6');
   });
 
-  test('have a band only above columns that are of one term in all logs', () => {
+  test('get a header band only above columns where all logs have the same term', () => {
     const covered = bandsOf(columns, logs).map(({ term, left, width }) => [
       term,
       spelled(columns.filter((column) => column.left >= left && column.left < left + width - 0.01)),
@@ -103,7 +103,7 @@ describe('terms', () => {
   });
 });
 
-test('a test’s entries fold into one named cell, even if the first log lacks them', () => {
+test('a test’s entries collapse into one labelled cell, even if the first log lacks them', () => {
   const entries = [written(1, 'x', '1'), { ...written(9, 'k', '1'), run: { by: 'test', from: 2 } as const }];
   const columns = columnsOf([logOf(1), logOf(9)], labelsOf(entries), { wanted: [], isShown }, 50);
   expect(columns.at(-1)).toMatchObject({ kind: 'fold', from: 2, to: 9, scripts: ['test'] });

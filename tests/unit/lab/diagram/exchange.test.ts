@@ -57,8 +57,8 @@ async function played(script: (Act | number)[], setup: Setup = PLAIN) {
   return { said, live };
 }
 
-describe('the panel of a message', () => {
-  test('explains a granted vote and a used one, at the request and at its response', async () => {
+describe('the message panel', () => {
+  test('explains a granted and a denied vote, for both the request and the response', async () => {
     const { said } = await played([['campaign', 'A'], 50, ['campaign', 'C'], 500]);
     const granted = [
       'Granted: B has not voted for anyone else in term 2, and A’s log is at least as up to date as its own.',
@@ -69,7 +69,7 @@ describe('the panel of a message', () => {
     expect(said('voteRequest', 'A', 'B', false)).toEqual(['Granted by B.']);
   });
 
-  test('tells apart requests that arrive in one instant, while their answers wait for the disk', async () => {
+  test('distinguishes simultaneous requests whose responses are waiting for a disk write', async () => {
     const { said } = await played([['campaign', 'A'], ['campaign', 'C'], ['campaign', 'C'], 500]);
     const answers = [
       'Denied: B already voted for A in term 2.',
@@ -86,7 +86,7 @@ describe('the panel of a message', () => {
     expect(said('voteRequest', 'C', 'B')).toEqual(['Granted by B.']);
   });
 
-  test('explains an old term and an old log', async () => {
+  test('explains a stale term and an outdated log', async () => {
     const elect: Act = ['campaign', 'C'];
     const { said } = await played([
       cut('C'),
@@ -118,7 +118,7 @@ describe('the panel of a message', () => {
     ]);
   });
 
-  test('explains rejected and accepted entries, also while several wait for the disk', async () => {
+  test('explains rejected and accepted entries, even while several are waiting for a disk write', async () => {
     const { said } = await played(
       [
         cut('C'),
@@ -145,7 +145,7 @@ describe('the panel of a message', () => {
     expect(said('appendResponse', 'C', 'B').filter((one) => !requests.has(one))).toEqual([]);
   });
 
-  test('explains heartbeats, also those of a deposed leader', async () => {
+  test('explains heartbeats, including those from a deposed leader', async () => {
     const { said } = await played([
       ['campaign', 'A'],
       1000,
@@ -177,7 +177,7 @@ describe('a simulated node reports', () => {
   const detailOf = async (name: string, ...given: Parameters<typeof played>) =>
     (await played(...given)).live.nodes[name.charCodeAt(0) - 65]?.detail;
 
-  test('its tally, and whether it is of a pre-vote', async () => {
+  test('its vote count, and whether it is for a pre-vote', async () => {
     const five = { ...FREE, nodes: 5 };
     const only: Act = ['set-rules', [{ id: 'only', kind: 'drop', from: ['C', 'D', 'E'] }]];
     expect((await detailOf('A', [only, ['time-out', 'A'], 300], five))?.campaign).toEqual({
@@ -190,7 +190,7 @@ describe('a simulated node reports', () => {
     });
   });
 
-  test('after a crash, only what its disk holds', async () => {
+  test('only its persisted state after a crash', async () => {
     const script: (Act | number)[] = [['campaign', 'A'], 2000, write('A'), 50];
     const slow = { ...PLAIN, diskMs: 200 };
     expect((await detailOf('A', script, slow))?.log).toMatchObject({ last: 3, durableIndex: 2 });
@@ -201,7 +201,7 @@ describe('a simulated node reports', () => {
     });
   });
 
-  test('after a crash, the commit index that it knew', async () => {
+  test('its last known commit index after a crash', async () => {
     const detail = await detailOf('A', [['campaign', 'A'], 1000, write('A'), 250, ['crash', 'A']]);
     expect(detail?.log).toMatchObject({ last: 3, commitIndex: 3 });
   });

@@ -12,7 +12,7 @@ test.each([
   ['AB', 'CDE'],
   ['CD', 'ABE'],
   ['E', 'ABCD'],
-])('one line parts %s from %s', (smaller, larger) => {
+])('a single partition line separates %s from %s', (smaller, larger) => {
   const { figures, partition } = fiveWith(both(smaller, larger));
   expect(partition).toMatchObject({ smaller: smaller.split(''), larger: larger.split('') });
   expect(partition?.links).toHaveLength(smaller.length * larger.length);
@@ -21,7 +21,7 @@ test.each([
   expect([smaller, larger]).toContain(oneSide.map(({ name }) => name).join(''));
 });
 
-test('groups that alternate around the ring have no line', () => {
+test('no partition line is drawn if the groups alternate around the ring', () => {
   expect(fiveWith(both('AC', 'BDE')).partition).toMatchObject({ smaller: ['A', 'C'], line: null });
 });
 
@@ -30,12 +30,12 @@ test('a crashed member belongs to no group', () => {
   expect(partition).toMatchObject({ smaller: ['B'], larger: ['C', 'D', 'E'] });
 });
 
-test('a bridge and a cut in one direction are no partition', () => {
+test('a bridge or a one-way cut does not count as a partition', () => {
   expect(fiveWith(both('AB', 'DE')).partition).toBeNull();
   expect(fiveWith(both('AB', 'CDE').slice(1)).partition).toBeNull();
 });
 
-test('two cut links keep their own tags', () => {
+test('two cut links keep separate labels', () => {
   const { links } = drawn(momentWith({ A: {}, B: {}, C: {} }, both('A', 'BC')));
   expect(partitionOf(['A', 'B', 'C'], links)).toBeNull();
 });

@@ -20,7 +20,7 @@ const centres = (places: ReturnType<typeof placed>) =>
   places.map(({ x, y }) => [Math.round(x), Math.round(y)]);
 
 describe('the members', () => {
-  test('stand clockwise with the first on top, and one alone stands in the middle', () => {
+  test('are placed clockwise from the top, and a single member is centred', () => {
     expect(centres(placed(1, 0))).toEqual([[28, 13]]);
     expect(centres(placed(2, 0))).toEqual([
       [8, 13],
@@ -33,7 +33,7 @@ describe('the members', () => {
     ]);
   });
 
-  test('keep their places while the empty ones are taken', () => {
+  test('keep their positions as empty slots are filled', () => {
     expect(placed(1, 0, ROOM, 3)).toEqual(placed(3, 0));
     expect(placed(1, 1, ROOM, 3)).toEqual(placed(3, 0));
   });
@@ -48,7 +48,7 @@ describe('the members', () => {
     expect(new Set(placed(count, 0, room).map((place) => place.card))).toEqual(new Set([card]));
   });
 
-  test('without a vote are dots in a cluster of more than nine', () => {
+  test('are drawn as dots if they are non-voters in a cluster of more than nine', () => {
     expect(placed(3, 7).map(({ card }) => card === 'dot')).toEqual([
       false,
       false,
@@ -59,7 +59,7 @@ describe('the members', () => {
     expect(placed(10, 0).some(({ card }) => card === 'dot')).toBe(false);
   });
 
-  test('never leave the room, and never cover each other', () => {
+  test('stay within the drawing area, and never overlap', () => {
     const room = fc.record({
       width: fc.integer({ min: 26, max: 90 }),
       height: fc.integer({ min: 20, max: 50 }),
@@ -103,7 +103,7 @@ describe('a link', () => {
     return drawn(momentWith(members, rules)).links.map(({ ends, state }) => `${ends.join('')} ${state}`);
   };
 
-  test('of a learner in a larger cluster leads to the leader, and to a voter if a rule disturbs it', () => {
+  test('in a large cluster connects a learner to the leader, and to other voters only if faulty', () => {
     const open = ['AB', 'AC', 'BC', 'BD', 'BE', 'BF', 'BG'].map((ends) => `${ends} open`);
     expect(seven([])).toEqual(open);
     expect(seven(both('A', 'D')).filter((link) => !open.includes(link))).toEqual(['AD cut']);
@@ -123,25 +123,25 @@ describe('a link', () => {
   });
 });
 
-describe('the tag of a link', () => {
+describe('a link’s label', () => {
   const spot = (taken: { x: number; width: number }[], y = 10) => {
     const areas = taken.map((area) => ({ ...area, y, height: 5 }));
     const found = freeSpot(alongLink({ x: 0, y }, { x: 40, y }), { width: 4, height: 2 }, areas, ROOM);
     return [found.x, found.y];
   };
 
-  test('stands in the middle, and moves along the link if something is there', () => {
+  test('is centred, and moves along the link to avoid an overlap', () => {
     expect(spot([])).toEqual([20, 10]);
     expect(spot([{ x: 18, width: 4 }])).toEqual([24, 10]);
   });
 
-  test('stands beside a link that is covered, but within the room', () => {
+  test('is placed next to a covered link, within the drawing area', () => {
     expect(spot([{ x: 20, width: 40 }])).toEqual([20, 5.6]);
     expect(spot([{ x: 20, width: 40 }], 3)).toEqual([20, 7.4]);
   });
 });
 
-test('a point between two others divides their line', () => {
+test('between() interpolates linearly between two points', () => {
   expect(between({ x: 2, y: 10 }, { x: 6, y: 2 }, 0.25)).toEqual({ x: 3, y: 8 });
 });
 
@@ -156,7 +156,7 @@ test.each([
     { x: 35, y: 12.7 },
     { x: 30.7, y: 15 },
   ],
-])('the button of a card at %o prefers the sides that face the middle', (centre, first, second) => {
+])('a card at %o prefers to place its button on a side that faces the centre', (centre, first, second) => {
   const points = aroundCard(
     { ...centre, width: 6, height: 3 },
     { width: 2, height: 1 },

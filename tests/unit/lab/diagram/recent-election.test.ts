@@ -23,7 +23,7 @@ function isOffered({ agoMs = 5000, watchedMs = 500, voters = 3, isObserved = tru
   );
 }
 
-test('the stage offers an election that it has just watched', () => {
+test('the diagram offers to replay an election that it has just shown', () => {
   expect(isOffered({})).toBe(true);
   expect(isOffered({ voters: 2 })).toBe(true);
 });
@@ -35,6 +35,6 @@ test.each([
   ['had a single voter', { voters: 1 }],
   ['is simulated', { isObserved: false }],
   ['belongs to a lesson', { sentence: 'B wins.' }],
-])('the stage does not offer an election that %s', (_, change) => {
+])('the diagram does not offer to replay an election that %s', (_, change) => {
   expect(isOffered(change)).toBe(false);
 });

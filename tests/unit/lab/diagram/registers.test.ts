@@ -5,7 +5,7 @@ import { elected, responseOf, runFor } from '../simulated/support.ts';
 
 const rowsOf = ({ view }: SimulatedController): string[] => view.live.nodes.map(spokenRegisters);
 
-test('the picture of ABD follows a write, a read, and a read that writes back', async () => {
+test('the ABD diagram shows a write, a read, and a read with write-back', async () => {
   const controller = await elected();
   const { abd, faults } = controller.api;
   const run = async (call: Promise<unknown>): Promise<string[]> => {
@@ -33,7 +33,7 @@ test('the picture of ABD follows a write, a read, and a read that writes back', 
   ]);
 });
 
-test('the registers of a test and of a finished lesson leave the user’s in view', async () => {
+test('the user’s register stays visible after a test and a finished lesson write theirs', async () => {
   const controller = await elected();
   const { abd } = controller.api;
   for (const key of ['x', 'lesson:x', ...Array.from({ length: 8 }, (_, at) => `test-4f9k2a-${at}`)])

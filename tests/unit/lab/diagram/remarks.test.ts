@@ -31,7 +31,7 @@ function remarkOn(reports: Reports, newestCall?: ClientCall, isStranded = false)
   return found && `${found.kind} ${found.name}`;
 }
 
-it('a follower that commits an entry of this term before its leader has used a commit offer', () => {
+it('a commit offer is noted when a follower commits a current-term entry before its leader', () => {
   const ahead = withLog(CLUSTER, 3, { commitIndex: 8 });
   expect(remarkOn(CLUSTER)).toBeNull();
   expect(remarkOn(ahead, WRITE)).toBe('commitOffer D');
@@ -39,7 +39,7 @@ it('a follower that commits an entry of this term before its leader has used a c
   expect(remarkOn(withReport(ahead, 0, { at: 99 })), 'an old report').toBeNull();
 });
 
-it('a leader writes in parallel if a follower has stored more than it has', () => {
+it('a parallel disk write is noted when a follower has persisted more than its leader', () => {
   const progress = (['B', 'D'] as const).map((name, at) => ({
     name,
     state: 'replicate' as const,
@@ -51,7 +51,7 @@ it('a leader writes in parallel if a follower has stored more than it has', () =
   expect(remarkOn(withLog(matched, 0, { durableIndex: 7 }))).toBe('parallelWrite A');
 });
 
-it('a pre-vote and a leader without a majority get a remark, and an election does not', () => {
+it('a pre-vote and a leader without a majority are annotated, but an election is not', () => {
   const campaigning = (isPreVote: boolean) =>
     withReport(CLUSTER, 2, {}, { campaign: { isPreVote, granted: ['C'] } });
   expect(remarkOn(campaigning(true))).toBe('preVote C');
@@ -59,7 +59,7 @@ it('a pre-vote and a leader without a majority get a remark, and an election doe
   expect(remarkOn(CLUSTER, undefined, true)).toBe('checkQuorum A');
 });
 
-it('a restarted member that has a commit index without a leader has stored it', () => {
+it('a persisted commit index is noted when a restarted member has one without a leader', () => {
   const restarted = withReport(CLUSTER, 1, {}, { restored: { entries: 7, registers: 0 } });
   const leaderless = withStates(restarted, { A: 'stopped' });
   expect(remarkOn(restarted)).toBeNull();
@@ -67,7 +67,7 @@ it('a restarted member that has a commit index without a leader has stored it', 
   expect(remarkOn(withLog(leaderless, 1, { commitIndex: 0 }))).toBeNull();
 });
 
-it('a follower forwards a waiting Raft write, if there is a leader', () => {
+it('forwarding is noted when a follower has a pending Raft write and there is a leader', () => {
   expect(remarkOn(CLUSTER, WRITE)).toBe('forwarding B');
   expect(remarkOn(withStates(CLUSTER, { A: 'stopped' }), WRITE)).toBeNull();
   for (const change of [
@@ -92,7 +92,7 @@ it.each<[string, Partial<PageView['nodes'][number]>[], unknown]>([
     [{ paths: { [B]: 'server' } }, { direct: null }],
     { kind: 'unsupported', name: 'B' },
   ],
-])('the stage knows the transport of a link that is %s', (_, reported, expected) => {
+])('the diagram identifies the transport of a link that is %s', (_, reported, expected) => {
   const nodes = CLUSTER.nodes.map((node, at) => ({ ...node, ...reported[at] }));
   expect(transportOf(drawn({ ...CLUSTER, nodes }).links, nodes)).toEqual(expected);
 });

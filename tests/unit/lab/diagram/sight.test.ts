@@ -27,7 +27,7 @@ function shownBy(stage: Partial<StageHost>, marks?: Omit<Marks, 'invariant' | 'd
   return [...stated(shows)];
 }
 
-test('the words of a sentence switch on no detail', () => {
+test('a caption’s wording does not turn on any diagram details', () => {
   const sentence = 'The old voters vote. A heartbeat brings the commit index of the no-op, entry 2.';
   expect(shownBy({ sentence })).toEqual([]);
 });
@@ -36,11 +36,11 @@ test.each(['votes', 'voters', 'indexes', 'heartbeats', 'noOps'])('a story can sh
   expect(shownBy({ shows: { [detail]: true, entries: [2] } })).toEqual([detail, 2]);
 });
 
-test('the button Details shows votes, indexes and heartbeats', () => {
+test('the Details button shows votes, indexes and heartbeats', () => {
   expect(shownBy({ showsDetails: true })).toEqual(['votes', 'indexes', 'heartbeats']);
 });
 
-test('a violation shows the votes only if it is about them', () => {
+test('votes are shown for a violation only if it involves voting', () => {
   expect(shownBy({}, { members: [], index: null, term: 2 })).toEqual(['votes']);
   expect(shownBy({}, { members: [], index: 2, term: null })).toEqual([]);
 });

@@ -77,8 +77,8 @@ class Viewer {
   }
 }
 
-describe('a write of real tabs', () => {
-  test('leaves the client, lands in each log, and turns solid when a majority has it', () => {
+describe('an animated write in a real cluster', () => {
+  test('travels from the client to each log, and shows as committed once a majority has it', () => {
     const viewer = new Viewer();
     expect(viewer.film(ALL, [callAt('B')])).toEqual([
       '--- client>B:write',
@@ -94,7 +94,7 @@ describe('a write of real tabs', () => {
     expect([viewer.motion.isFollowing, viewer.motion.isLagging]).toEqual([false, false]);
   });
 
-  test('of another page begins at the leader', () => {
+  test('starts at the leader if another page made it', () => {
     expect(new Viewer().film(ALL).slice(0, 2)).toEqual(['o--', 'o-- A>B:write A>C:write']);
   });
 
@@ -107,7 +107,7 @@ describe('a write of real tabs', () => {
     ]);
   });
 
-  test('travels to no member that does not get it, and is not committed without a majority', () => {
+  test('travels only to members that receive it, and is not committed without a majority', () => {
     const pictures = new Viewer().film({ ...NOBODY, A: 'has' }, [callAt('A', null)]);
     expect(pictures).toEqual(['--- client>A:write', 'o--']);
   });
@@ -126,12 +126,12 @@ describe('a write of real tabs', () => {
     expect(picture.split(' ').sort()).toEqual(expected.split(' ').sort());
   });
 
-  test('shows no answer before its entry is reported, but soon if no entry comes', () => {
+  test('delays its response until its entry is reported, but only briefly if none is', () => {
     expect(new Viewer().film(NOBODY, [callAt('B')])).toEqual(['---', '--- ok']);
     expect(new Viewer().film(NOBODY, [callAt('B', 'unknown')])).toEqual(['--- unknown']);
   });
 
-  test('never shows more than has happened, in whatever order the reports come', () => {
+  test('never runs ahead of the real state, in whatever order reports arrive', () => {
     const names = ['A', 'B', 'C', 'D', 'E'];
     const times = fc.tuple(fc.nat(3000), fc.nat(3000));
     const order: Step[] = ['lacks', 'has', 'committed'];
@@ -162,14 +162,14 @@ describe('a write of real tabs', () => {
   });
 });
 
-describe('the stage shows the present at once', () => {
+describe('the diagram skips slow motion', () => {
   const withLogs = (last: number, now: number, change: Member = {}): Moment => {
     const member = { log: logOf(last), at: now };
     return momentWith({ A: { ...member, role: 'leader', ...change }, B: member, C: member });
   };
   const isPresent = (viewer: Viewer, moment: Moment): boolean => viewer.see(moment).moment === moment;
 
-  test('if two writes come together, or close to each other', () => {
+  test('if two writes arrive together or in quick succession', () => {
     expect(isPresent(new Viewer(), withLogs(5, START))).toBe(true);
     const viewer = new Viewer();
     expect([isPresent(viewer, withLogs(4, START)), isPresent(viewer, withLogs(5, START))]).toEqual([
@@ -178,7 +178,7 @@ describe('the stage shows the present at once', () => {
     ]);
   });
 
-  test('but follows a write that comes after a pause, also with an entry of the cluster’s own', () => {
+  test('except for a write after a pause, even one accompanied by an internal entry', () => {
     const viewer = new Viewer();
     viewer.see(withLogs(4, START));
     viewer.now += 1000;
@@ -205,21 +205,21 @@ describe('the stage shows the present at once', () => {
   });
 });
 
-describe('a heavy load', () => {
+describe('heavy load', () => {
   const endingAt = (last: number, at: number): Moment =>
     momentWith({ A: { role: 'leader', log: logOf(last), at } });
 
   test.each([
     [8, false],
     [9, true],
-  ])('is %i new entries in one report: %s', (count, isUnderLoad) => {
+  ])('is detected at %i new entries in one report: %s', (count, isUnderLoad) => {
     const viewer = new Viewer();
     viewer.see(endingAt(3, viewer.now));
     viewer.see(endingAt(3 + count, viewer.now));
     expect(viewer.motion.isUnderLoad).toBe(isUnderLoad);
   });
 
-  test('ends soon after its last report, and when the stage leaves the present', () => {
+  test('is cleared soon after the last busy report, or when the diagram leaves live mode', () => {
     const viewer = new Viewer();
     viewer.see(endingAt(3, viewer.now));
     viewer.see(endingAt(100, viewer.now));
@@ -233,8 +233,8 @@ describe('a heavy load', () => {
   });
 });
 
-describe('the slow motion', () => {
-  test('hides only the answer of the call that it follows', () => {
+describe('slow motion', () => {
+  test('hides only the response to the call that it is animating', () => {
     const viewer = new Viewer();
     const read = { ...callAt('A'), kind: 'read' as const, askedAt: START - 5 };
     const { calls } = viewer.see(clusterAt(ALL, viewer.now), [read, callAt('A')]);
@@ -247,7 +247,7 @@ describe('the slow motion', () => {
     expect(moment.nodes[0]?.detail.progress.map(({ matchIndex }) => matchIndex)).toEqual([3, 3]);
   });
 
-  test('does not follow a write if the logs before it had no entry of the leader’s term', () => {
+  test('skips a write if the logs had no earlier entry from the leader’s term', () => {
     const motion = new SlowMotion(() => START);
     const live = { entries: [written(1, 'x', 'new')], events: [] };
     for (const last of [0, 1])

@@ -138,11 +138,11 @@ test.each<[string, Record<string, Member>, FaultRule[]?]>([
     healthy,
     both('A', 'BC', { kind: 'drop', messages: ['appendRequest'] }),
   ],
-])('the stage says: %s', (expected, members, rules) => {
+])('the diagram summary reads: %s', (expected, members, rules) => {
   expect(sentence(members, rules)).toBe(expected);
 });
 
-test('the stage offers no further tabs to a cluster that wants none', () => {
+test('the summary does not suggest opening another tab if the cluster is at its target size', () => {
   expect(sentence({ A: leader }, [], 1)).toBe('A is the only member. It is the only replica.');
   expect(sentence({ A: leader }, [], 2)).toBe('A is the only member. Open another tab to add a replica.');
 });

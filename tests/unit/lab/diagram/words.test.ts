@@ -4,12 +4,12 @@ import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
 import { topicsIn } from '../../../../src/lab/classroom/texts/stage/topics.ts';
 import { namedIn } from '../../../../src/lab/diagram/texts/ring/named.ts';
 
-test('a label shows the last change of a key, and marks the key of a lesson', () => {
+test('a label shows a key’s last change, and marks lesson keys', () => {
   const data = ['padding', '1'].map((val) => ({ op: 'SET', key: 'lesson:x', val }));
   expect(labelsOf([{ index: 1, term: 1, kind: 'transaction', data }])(1, 1).text).toBe('†x=1');
 });
 
-describe('a sentence', () => {
+describe('a caption', () => {
   test('names members, indexes, terms, writes, the client and an algorithm', () => {
     const sentence =
       'With ABD, not Raft, the client asks B (not AB): are entries 3, 4 and 6, or Entry 9 of term 2, x=1?';
@@ -34,11 +34,11 @@ describe('a sentence', () => {
     ['B lowers its commit index.', 'indexes'],
     ['Heartbeats are late.', 'heartbeats'],
     ['A appends its no-op.', 'noOps'],
-  ])('"%s" switches on only the %s', (sentence, topic) => {
+  ])('"%s" mentions only the topic %s', (sentence, topic) => {
     expect(Object.entries(topicsIn(sentence)).filter(([, isOn]) => isOn)).toEqual([[topic, true]]);
   });
 
-  test('of a lesson never begins with the article "A", which would mark that member', () => {
+  test('in a lesson never starts with the article "A", which would highlight member A', () => {
     const folder = 'src/lab/lessons/texts/lessons/scripts';
     const texts = readdirSync(folder).map((file) => readFileSync(`${folder}/${file}`, 'utf8'));
     expect(texts.join('').match(/(?:['`]|[.?!] )A [a-z]+/g)).toBeNull();

@@ -7,7 +7,7 @@ import { commandOf, playwrightTestOf } from '../../../../src/lab/inspect/tests/s
 import { shownVerdict } from '../../../../src/lab/inspect/tests/words.ts';
 import { measuredTest, readyView, testReport, testView } from '../../../ui/fake-controller.ts';
 
-it('the manual has the Playwright test that the page shows', () => {
+it('the manual contains the Playwright test that the page shows', () => {
   const manual = readFileSync(
     new URL('../../../../docs/testing/consistency-tests.md', import.meta.url),
     'utf8',
@@ -15,21 +15,21 @@ it('the manual has the Playwright test that the page shows', () => {
   expect(manual.replaceAll('\r', '')).toContain(playwrightTestOf('/'));
 });
 
-it('the command has the options of the run', () => {
+it('the CLI command includes the run’s options', () => {
   expect(commandOf(null, 1)).toBe('npx --no-install tabraft client');
   expect(commandOf(testView({ durationMs: 7000, faults: ['crash'] }), 5)).toBe(
     'npx --no-install tabraft client --tabs 5 --test nemesis --algorithm raft --seed 7 --duration 7s --fault crash',
   );
 });
 
-it('a label takes the first row with room, and stays within the picture', () => {
+it('a label uses the first row with free space, and stays within the chart', () => {
   const labels = [0, 10, 20, 30, 56, 190].map((left) => ({ left, width: 50 }));
   const places = placeLabels(labels, 200);
   expect(places.map((place) => place?.row ?? null)).toEqual([0, 1, 2, null, 0, 0]);
   expect(places.at(-1)?.left).toBe(150);
 });
 
-it('a lane shows a wait as one mark, and an answer only where one came', () => {
+it('a lane shows each wait as one bar, and marks a response only if one arrived', () => {
   const requests = [
     { member: 'A', fromMs: 0, toMs: 5, isAnswered: true },
     { member: 'A', fromMs: 10, toMs: 20, isAnswered: false },
@@ -41,7 +41,7 @@ it('a lane shows a wait as one mark, and an answer only where one came', () => {
   ]);
 });
 
-it('the verdict calls only those operations linearizable that the checker has judged', () => {
+it('the verdict reports only checked operations as linearizable', () => {
   const judged = testView({ report: testReport({ operations: 176, checked: 292 }) });
   expect(shownVerdict(judged).sentences[1]).toMatch(/^The history of 292 operations is linearizable/);
   const unjudged = testView({ report: testReport({ operations: 176, verdict: null }) });
@@ -53,14 +53,14 @@ it.each([
   ['paused', 'heal'],
   ['stopped', 'heal'],
   ['gone', 'open-tab'],
-] as const)('the panel offers the way out when a voter is %s: %s', (state, next) => {
+] as const)('the panel suggests a next step when a voter is %s: %s', (state, next) => {
   const view = readyView();
   const nodes = view.nodes.map((node) => (node.name === 'B' ? { ...node, state } : node));
   const test = testView({ report: testReport({ passed: false, inconclusive: true }) });
   expect(nextStepOf({ ...view, nodes, test })).toBe(next);
 });
 
-it('the command asks for no more tabs than the client takes', () => {
+it('the CLI command requests no more tabs than the client supports', () => {
   expect(commandOf(testView({}), 12)).toContain('--tabs 9 ');
 });
 

@@ -115,7 +115,7 @@ describe.concurrent('on three real nodes', () => {
 
   const cases = LESSONS.flatMap(({ name }) => [0, 1].map((seat) => [name, seat] as const));
 
-  it.each(cases)('%s is seen to its end from tab %i, and leaves nothing behind', async (name, seat) => {
+  it.each(cases)('the lesson %s runs to completion from tab %i, and cleans up', async (name, seat) => {
     await withNodes(seat, async (nodes) => {
       const said: [string, StageDetails | undefined][] = [];
       const { run, view } = readerOf(name, portsOf(nodes), (reader) => {
@@ -143,7 +143,7 @@ describe.concurrent('on three real nodes', () => {
     });
   });
 
-  it('what is right follows from what was seen: where no rule has an effect, nobody falls behind', async () => {
+  it('the correct answer depends on the actual run: no member lags if the faults have no effect', async () => {
     await withNodes(1, async (nodes) => {
       // A commit index comes a moment after the entry: for that long one is behind without any fault.
       const nobodyIsBehind = (): boolean => {
@@ -173,7 +173,7 @@ describe.concurrent('on three real nodes', () => {
     });
   });
 
-  it('ends, and says so, when somebody clears its rules', async () => {
+  it('a lesson ends with a message if its fault rules are cleared', async () => {
     await withNodes(0, async (nodes) => {
       const { run, view } = readerOf('two-leaders', portsOf(nodes), (reader) => {
         if (reader.view().now.kind === 'asking') void nodes.clearRules(nodes.rules.map(({ id }) => id));
@@ -186,7 +186,7 @@ describe.concurrent('on three real nodes', () => {
     });
   });
 
-  it('a lesson that is left heals what it broke, and leaves the rules of the person alone', async () => {
+  it('leaving a lesson heals its faults, and keeps the user’s fault rules', async () => {
     await withNodes(0, async (nodes) => {
       const { run, view } = readerOf('two-leaders', portsOf(nodes), (reader) => {
         if (reader.view().now.kind === 'asking') reader.run.leave();
@@ -206,7 +206,7 @@ describe.concurrent('on three real nodes', () => {
   });
 });
 
-describe('a run', () => {
+describe('a lesson run', () => {
   beforeEach(() => {
     vi.useFakeTimers();
   });
@@ -281,7 +281,7 @@ describe('a run', () => {
       seen: () => 'It came.',
     });
   };
-  it('says what was seen instead of what it waited for, and heals', async () => {
+  it('reports the current state when a wait times out, and heals its faults', async () => {
     const port = new StillCluster();
     const { run, view } = readerOf('leader-dies', portsOf(port), goOn);
     const playing = run.play(hopeless);
@@ -301,7 +301,7 @@ describe('a run', () => {
     expect(port.asked).toEqual(['crash C', 'raft.transact at A', 'restart C', 'raft.transact at A']);
   });
 
-  it('tells what could not be healed, and what is still missing', async () => {
+  it('reports faults that it could not heal, and why the cluster has not recovered', async () => {
     const port = new StillCluster();
     port.refusal = 'There is no connection to C’s tab.';
     const { run, view } = readerOf('leader-dies', portsOf(port), goOn);
@@ -320,7 +320,7 @@ describe('a run', () => {
     expect(port.asked.filter((what) => what.startsWith('raft'))).toEqual(Array(2).fill('raft.transact at A'));
   });
 
-  it('takes no answer of a tab that is not there for one of an algorithm, and tells which keys are left', async () => {
+  it('reports an unreachable tab as unavailable, and lists the keys that it could not delete', async () => {
     const port = new StillCluster();
     port.answer = unreached('There is no connection to A’s tab.');
     const script: LessonScript = async ({ stage }) => {
@@ -338,7 +338,7 @@ describe('a run', () => {
     });
   });
 
-  it('plays with a learner that is away', async () => {
+  it('completes while a learner is unreachable', async () => {
     const port = new StillCluster();
     const { members } = port.view.status;
     port.view = orderly({ members: [...members, member('D', { kind: 'learner', reachable: false })] });
@@ -347,7 +347,7 @@ describe('a run', () => {
     expect(view().now).toMatchObject({ kind: 'over', end: 'done' });
   });
 
-  it('does not begin in a cluster that is not in order, and breaks nothing', async () => {
+  it('does not start or inject faults in an unhealthy cluster', async () => {
     const port = new StillCluster();
     port.view = orderly({ leader: null });
     const { run, view } = readerOf('leader-dies', portsOf(port), goOn);
@@ -359,7 +359,7 @@ describe('a run', () => {
     expect(port.asked).toEqual([]);
   });
 
-  it('ends before a learner takes the place of a voter that is away', async () => {
+  it('ends before a learner is promoted to replace an unreachable voter', async () => {
     const port = new StillCluster();
     const { members } = port.view.status;
     port.view = orderly({ members: [...members, member('D', { kind: 'learner' })] });
@@ -378,7 +378,7 @@ describe('a run', () => {
     expect(port.rules).toEqual([]);
   });
 
-  it('lets the cluster answer once, and the reader as often as it takes', async () => {
+  it('runs a question’s experiment once, and lets the reader retry a wrong answer', async () => {
     const port = new StillCluster();
     let plays = 0;
     const script: LessonScript = async (run) => {
@@ -419,10 +419,10 @@ function orderly(change: Partial<Status> = {}): PageView {
   return { ...view, live: { ...view.live, nodes }, status: { ...view.status, ...change } };
 }
 
-describe('the scene', () => {
+describe('a lesson’s view of the cluster', () => {
   const scene = (): Scene => sceneOf(orderly(), 0);
 
-  it('knows the term of an entry, as far as the log is told', () => {
+  it('returns an entry’s term only within the reported log range', () => {
     const log = { first: 3, last: 9, snapshotIndex: 0, commitIndex: 9, appliedIndex: 9, durableIndex: 9 };
     const terms = [
       [3, 2],
@@ -432,7 +432,7 @@ describe('the scene', () => {
     expect(at).toEqual([null, 2, 2, 5, 5, null]);
   });
 
-  it('is in order when all tell, follow one leader, and have the same log', () => {
+  it('is healthy when all members report, follow one leader, and have the same log', () => {
     const { actors, ...rest } = scene();
     const [a, b, c] = actors;
     if (a === undefined || b === undefined || c === undefined) throw new Error('three actors');
@@ -446,7 +446,7 @@ describe('the scene', () => {
     expect(disorderIn({ ...rest, actors: [a, b, behind] })).toBe('the logs have not converged');
   });
 
-  it('is told in words', () => {
+  it('can be described as text', () => {
     const { actors, ...rest } = scene();
     const states = ['running', 'paused', 'stopped'] as const;
     const told = actors.map((actor, at) => ({ ...actor, state: states[at] ?? ('gone' as const) }));
@@ -456,7 +456,7 @@ describe('the scene', () => {
   });
 });
 
-describe('what is in the way of a lesson', () => {
+describe('the check for whether a lesson can start', () => {
   const view = readyView();
   const { status } = view;
 

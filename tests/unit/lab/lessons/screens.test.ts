@@ -31,22 +31,22 @@ const lesson = (steps: LessonStepView[], now: LessonMoment = READY): LessonView 
   isAnswered: false,
 });
 
-describe('the reader’s place in a lesson', () => {
+describe('the reader’s position in a lesson', () => {
   const told = lesson([step(null)]);
   const seen = lesson([step('There are two leaders.'), step(null)]);
 
-  it('is at the first sentence of a lesson that begins', () => {
+  it('starts at the first sentence', () => {
     expect(placeAfter(null, told, 5)).toBe(0);
     expect(placeAfter(seen, lesson([]), 4)).toBe(0);
   });
 
-  it('goes on to what was seen only from where the reader has waited for it', () => {
+  it('advances to a step’s result only if the reader was waiting for it', () => {
     expect(placeAfter(told, seen, 1)).toBe(2);
     expect(screensOf(seen)[2]).toEqual({ step: 1, kind: 'seen', text: 'There are two leaders.' });
     expect(placeAfter(told, seen, 0)).toBe(0);
   });
 
-  it('stays at the last sentence until the reader goes on, but tells at once why a lesson ended early', () => {
+  it('stays on the last sentence until the reader continues, unless the lesson ends early', () => {
     const last = lesson([step('There are two leaders.')]);
     const over = (end: 'done' | 'missed'): LessonView =>
       lesson([...last.steps], { kind: 'over', end, text: 'Over.' });

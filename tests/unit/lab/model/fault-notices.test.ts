@@ -14,7 +14,7 @@ function told(notices: FaultNotices, rules: FaultRule[], state: ShownNodeState =
   return notices.take({ rules, nodes }).map(({ level, text }) => `${level}: ${text}`);
 }
 
-test('an isolation begins and ends once, even if this node restarts in between', () => {
+test('an isolation’s start and end are each reported once, even if this node restarts in between', () => {
   const notices = new FaultNotices();
   expect(told(notices, isolation('B'))).toEqual(['warning: Fault injected: isolation of B.']);
   expect(notices.take({ rules: [], nodes: [] })).toEqual([]);
@@ -27,7 +27,7 @@ test.each<Partial<FaultRule>>([
   { messages: ['heartbeat'] },
   { kind: 'hold' },
   { to: 'A' },
-])('rules with %j are no isolation', (change) => {
+])('rules with %j do not count as an isolation', (change) => {
   const rules: FaultRule[] = [
     { id: 'in', kind: 'drop', to: 'B' },
     { id: 'out', kind: 'drop', from: 'B', ...change },
@@ -37,7 +37,7 @@ test.each<Partial<FaultRule>>([
   ]);
 });
 
-test('each change of a member is reported, but not its first connection', () => {
+test('a member’s state changes are reported, but not its first connection', () => {
   const notices = new FaultNotices();
   const states = ['gone', 'running', 'paused', 'stopped', 'stopped', 'running', 'gone'] as const;
   expect(states.flatMap((state) => told(notices, [], state))).toEqual([
@@ -56,7 +56,7 @@ test('a simulated cluster lists an isolation', async () => {
   expect(faults.map(({ text }) => text)).toEqual(['Fault injected: isolation of C.']);
 });
 
-test('a restart of this tab’s node is no fault of the other members', () => {
+test('restarting this tab’s node reports no faults for other members', () => {
   const notices = new FaultNotices();
   told(notices, []);
   notices.onLinksClosed();

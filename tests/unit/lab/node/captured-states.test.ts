@@ -29,7 +29,7 @@ function nodeWith(states: Map<string, string>) {
   return { pieces: chunks, ask: ((call) => call(node)) as Ask };
 }
 
-it('reads many keys in pieces, all of one moment', async () => {
+it('reads many keys in chunks from one consistent state', async () => {
   const expected = Object.fromEntries(Array.from({ length: 25_000 }, (_, at) => [`key ${at}`, `${at}`]));
   const { pieces, ask } = nodeWith(new Map([...Object.entries(expected), ['__proto__', 'x']]));
   const { states, ...indexes } = await readAllStates(ask, 'local', 1000);
@@ -40,7 +40,7 @@ it('reads many keys in pieces, all of one moment', async () => {
   expect(pieces).toEqual([10_000, 10_000, 5001]);
 });
 
-it('reads long values in smaller pieces', async () => {
+it('reads long values in smaller chunks', async () => {
   const value = 'x'.repeat(600_000);
   const { pieces, ask } = nodeWith(new Map(['a', 'b', 'c'].map((key) => [key, value])));
   expect(Object.keys((await readAllStates(ask, 'local', 1000)).states)).toEqual(['a', 'b', 'c']);
@@ -53,7 +53,7 @@ it('rejects with the reason if the node cannot read', async () => {
   await expect(readAllStates(ask, 'linearizable', 1000)).rejects.toThrow('No leader was found in time.');
 });
 
-it('forgets states that no page asks for any more', () => {
+it('discards captured states that pages no longer request', () => {
   const clock = new ManualClock();
   const captured = new CapturedStates(clock);
   const capture = captured.add(

@@ -19,8 +19,8 @@ function endOf(played: Played, name: string): LogPosition {
 const writes = (count: number, key = 'x'): Act[] =>
   Array.from({ length: count }, (_, at) => write(key, String(at)));
 
-describe('the entries in an answer', () => {
-  it('are those after the end that the page has seen', async () => {
+describe('the log entries in a node’s report', () => {
+  it('start after the last entry that the page has seen', async () => {
     const played = await Played.start();
     const logEnd = endOf(played, 'B');
     expect(ask(played, 'B', { logEnd }).content.entries).toEqual([]);
@@ -30,7 +30,7 @@ describe('the entries in an answer', () => {
     ]);
   });
 
-  it('are 64 at most, and 16 of a log that has grown by more', async () => {
+  it('are limited to 64, or to the last 16 if the log has grown by more than 64', async () => {
     const played = await Played.start();
     const logEnd = endOf(played, 'A');
     await played.play(...writes(64), SETTLE_MS);
@@ -42,7 +42,7 @@ describe('the entries in an answer', () => {
     expect(ask(played, 'A').content.entries).toHaveLength(64);
   });
 
-  it('include those that have replaced what the page has seen', async () => {
+  it('include entries that overwrote ones the page has seen', async () => {
     const played = await Played.start();
     await played.play(isolate('A'), ...writes(3), SETTLE_MS);
     const logEnd = endOf(played, 'A');
@@ -52,14 +52,14 @@ describe('the entries in an answer', () => {
   });
 });
 
-describe('the copy in an answer', () => {
-  it('stays with the user’s key while a consistency test writes', async () => {
+describe('the key and value in a node’s report', () => {
+  it('remain the user’s while a consistency test writes', async () => {
     const played = await Played.start();
     await played.play(write('x', '1'), write('test-4f9k2a-single', '2'), SETTLE_MS);
     expect(ask(played, 'A').copy).toEqual({ key: 'x', value: '1' });
   });
 
-  it('is absent until a user has written', async () => {
+  it('are absent until a user has written', async () => {
     const played = await Played.start();
     await played.play(write(`${RESERVED}door`, '1'), SETTLE_MS);
     expect(played.node('A').values.get(`${RESERVED}door`)).toBe('1');
@@ -69,7 +69,7 @@ describe('the copy in an answer', () => {
   it.each([
     ['an ephemeral key', { op: 'OWN', key: 'mine', val: '1', owner: 1 }, 'mine'],
     ['no condition', { op: 'ASSERT', key: 'other', val: null }, 'x'],
-  ] as const)('is of %s in the log', async (_, instruction, key) => {
+  ] as const)('are taken from %s in the log', async (_, instruction, key) => {
     const played = await Played.start();
     await played.play(
       write('x', '1'),
@@ -81,7 +81,7 @@ describe('the copy in an answer', () => {
     expect(ask(played, 'A').copy?.key).toBe(key);
   });
 
-  it('is what the node has applied, not what its log has', async () => {
+  it('reflect the applied state, not uncommitted entries', async () => {
     const played = await Played.start();
     await played.play(write('x', '1'), SETTLE_MS, isolate('A'), write('x', '2'), SETTLE_MS);
     expect(ask(played, 'A')).toMatchObject({
@@ -90,7 +90,7 @@ describe('the copy in an answer', () => {
     });
   });
 
-  it('is of the newer of two writes: the one that the page knows, and the node’s own', async () => {
+  it('come from the last write known to the page or the node, whichever is newer', async () => {
     const played = await Played.start();
     await played.play(write('x', '1'), SETTLE_MS, isolate('C'), write('y', '2'), SETTLE_MS);
     const older = ask(played, 'C').content.lastWrite;
@@ -99,7 +99,7 @@ describe('the copy in an answer', () => {
     expect(ask(played, 'C', { lastWrite: newer }).copy).toEqual({ key: 'y', value: null });
   });
 
-  it('has a long key in full, and is absent for a key that is too long to send', async () => {
+  it('include a long key in full, but are omitted if the key is too long to send', async () => {
     const played = await Played.start();
     const key = 'k'.repeat(256);
     await played.play(write(key.slice(-32), 'other'), write(key, '1'), SETTLE_MS);
@@ -112,25 +112,25 @@ describe('the copy in an answer', () => {
     ['v'.repeat(32), 'v'.repeat(32)],
     ['v'.repeat(33), `${'v'.repeat(32)}…`],
     [`${'v'.repeat(31)}🙂`, `${'v'.repeat(31)}…`],
-  ])('shows the value %s as %s', async (value, shown) => {
+  ])('show the value %s as %s', async (value, shown) => {
     const played = await Played.start();
     await played.play(write('x', value), SETTLE_MS);
     expect(ask(played, 'A').copy).toEqual({ key: 'x', value: shown });
   });
 
-  it('is of a write whose entry is too long to decode', async () => {
+  it('are present even if the write’s entry is too long to decode', async () => {
     const played = await Played.start();
     await played.play(write('x', '1'), write('large', 'v'.repeat(20_000)), SETTLE_MS);
     expect(ask(played, 'A').copy?.key).toBe('large');
   });
 
-  it('is still there after many entries of the cluster’s own', async () => {
+  it('are still present after many internal entries', async () => {
     const played = await Played.start();
     await played.play(write('x', '1'), ...writes(100, `${RESERVED}own`), SETTLE_MS);
     expect(ask(played, 'A').copy).toEqual({ key: 'x', value: '1' });
   });
 
-  it('is still there after a restart from a snapshot, without the entry', async () => {
+  it('are still present after a restart from a snapshot that replaced the entry', async () => {
     // The snapshots of a plain run have no history.
     const played = new Played(
       new SteeredRun({ kind: 'free', seed: 1, nodes: 3, load: 'none', mutant: null }),

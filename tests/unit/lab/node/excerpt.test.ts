@@ -10,7 +10,7 @@ const row = (key: string, value: string): { key: string; begin: string; length: 
 });
 
 describe('an excerpt of a map', () => {
-  it('has the first keys in their order that contain the filter, and says how many there are', async () => {
+  it('lists the first matching keys in sorted order, and counts all matches', async () => {
     const map = machineWith([
       ['b', '2'],
       ['ab', '3'],
@@ -25,12 +25,12 @@ describe('an excerpt of a map', () => {
     expect(await excerptOf(machineWith([]), '', 10, 10)).toEqual({ rows: [], matching: 0, total: 0 });
   });
 
-  it('has no more of a long value than is asked for, and its length', async () => {
+  it('truncates a long value to the requested size, and reports its full length', async () => {
     const map = machineWith([['k', 'x'.repeat(70_000)]]);
     expect((await excerptOf(map, '', 1, 3)).rows).toEqual([{ key: 'k', begin: 'xxx', length: 70_000 }]);
   });
 
-  it('shows the state of one moment, though the node goes on during a long search', async () => {
+  it('shows a consistent state, even if the node applies writes during a long search', async () => {
     const machine = machineWith(Array.from({ length: 25_000 }, (_, at) => [`key ${at}`, 'old']));
     const search = excerptOf(machine, '24999', 10, 10);
     setIn(machine, 'key 24999', 'new');
@@ -38,7 +38,7 @@ describe('an excerpt of a map', () => {
     expect(await search).toEqual({ rows: [row('key 24999', 'old')], matching: 1, total: 25_000 });
   });
 
-  it('is what sorting all of them gives', async () => {
+  it('matches the result of filtering and sorting all keys', async () => {
     const keys = fc.string({ unit: fc.constantFrom('a', 'b', 'Z', '0', 'ü'), maxLength: 4 });
     await fc.assert(
       fc.asyncProperty(

@@ -23,7 +23,7 @@ function look(played: Played, page = new KnownEntries()): string {
   return `${copy?.key} is ${copy?.value}: ${cells.slice(1).join(' ')}`;
 }
 
-it('a long test is one cell after the user’s write, in a page that watched, was hidden or is new', async () => {
+it('a long test collapses into one cell after the user’s write, in visible, hidden and new pages', async () => {
   const played = await Played.start();
   const watching = new KnownEntries();
   const hidden = new KnownEntries();
@@ -44,7 +44,7 @@ it('a user’s write during a test keeps its cell', async () => {
   expect(look(played)).toBe('y is 2: y=2 (test)');
 });
 
-it('a lesson’s key is marked, and its clean-up gives the stage back to the user’s key', async () => {
+it('a lesson’s key is marked, and the user’s key is shown again after the lesson’s cleanup', async () => {
   const played = await Played.start();
   const page = new KnownEntries();
   await played.play(write('x', 'hello'), write('lesson:x', '1'), SETTLE_MS);
@@ -55,7 +55,7 @@ it('a lesson’s key is marked, and its clean-up gives the stage back to the use
   expect(look(played, page)).toBe('x is hello: x=hello (test,lesson)');
 });
 
-it.each(['test-key-1', 'test-1-a', 'test-result-2'])('the key %s is the user’s, and shows', async (key) => {
+it.each(['test-key-1', 'test-1-a', 'test-result-2'])('the key %s is shown as a user key', async (key) => {
   const played = await Played.start();
   await played.play(write(key, '1'), SETTLE_MS);
   expect(look(played)).toBe(`${key} is 1: ${key}=1`);

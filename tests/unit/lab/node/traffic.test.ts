@@ -4,7 +4,7 @@ import type { MemberId } from '../../../../src/core/common/ids.ts';
 
 const peer = (number: number): MemberId => String(number).padStart(16, '0') as MemberId;
 
-test('a joining node keeps the count of what it sent before it knew the members', () => {
+test('a joining node keeps its counts of messages sent before it knew the members', () => {
   const traffic = new NodeTraffic();
   traffic.onSent(peer(1));
   expect(traffic.views(new Set())).toEqual([]);
@@ -12,7 +12,7 @@ test('a joining node keeps the count of what it sent before it knew the members'
   expect(traffic.views(new Set([peer(1)]))).toMatchObject([{ peer: peer(1), sent: 2 }]);
 });
 
-test('a node forgets the oldest of many strangers, and no member', () => {
+test('a node evicts the oldest non-members’ traffic counters, but never a member’s', () => {
   const traffic = new NodeTraffic();
   for (let number = 0; number < 100; number += 1) traffic.onSent(peer(number));
   traffic.views(new Set([peer(0)]));

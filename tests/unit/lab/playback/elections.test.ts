@@ -6,7 +6,7 @@ import { id } from '../../../support/core-cluster.ts';
 const became = (time: number, name: string, role: string): TraceEvent =>
   ({ seq: time, node: id(name), name, time, clock: {}, kind: 'role', role, term: 2 }) as TraceEvent;
 
-it('an election goes from the first candidate until the winner has told the others', () => {
+it('an election lasts from the first candidacy until the winner has notified the others', () => {
   const events = [
     became(1000, 'A', 'leader'),
     became(4000, 'B', 'preCandidate'),

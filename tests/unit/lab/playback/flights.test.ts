@@ -14,8 +14,8 @@ const faulted = (seq: number, time: number, act: string): TraceEvent => ({
   time,
 });
 
-describe('messages on the stage', () => {
-  it('take at least as long as one can follow, and are gone', () => {
+describe('messages in the diagram', () => {
+  it('stay visible for a minimum duration, and then disappear', () => {
     const events = [received(1, WALL)];
     expect(flightsAt(events, WALL - 1, 1).flights).toEqual([]);
     expect(flightsAt(events, WALL + FLIGHT_MS / 2, 1).flights).toEqual([
@@ -24,13 +24,13 @@ describe('messages on the stage', () => {
     expect(flightsAt(events, WALL + FLIGHT_MS, 1).flights).toEqual([]);
   });
 
-  it('take as long as they took, where the view is slow enough', () => {
+  it('use their real duration if playback is slow enough', () => {
     const events = [received(1, WALL, 'appendRequest', 40)];
     expect(flightsAt(events, WALL - 30, 50).flights).toMatchObject([{ progress: 0.25 }]);
     expect(flightsAt(events, WALL, 50).flights).toEqual([]);
   });
 
-  it('are told from those that the proxy drops or holds; pings are not shown', () => {
+  it('are marked if the proxy drops or holds them, and exclude pings', () => {
     const events = [faulted(1, WALL, 'dropped'), faulted(2, WALL, 'held'), faulted(3, WALL, 'delayed')];
     const { flights } = flightsAt([...events, received(4, WALL, 'ping')], WALL, 1);
     expect(flights.map(({ from, to, end }) => [from, to, end])).toEqual([
@@ -39,14 +39,14 @@ describe('messages on the stage', () => {
     ]);
   });
 
-  it('are no more than can be seen; the others are counted', () => {
+  it('are limited in number, and the skipped ones are counted', () => {
     const events = Array.from({ length: 200 }, (_, at) => received(at + 1, WALL));
     const { flights, skipped } = flightsAt(events, WALL, 1);
     expect([flights.length, skipped]).toEqual([48, 152]);
   });
 });
 
-it('messages that are not wanted leave their room to the others', () => {
+it('filtered-out messages do not count towards the display limit', () => {
   const heartbeats = Array.from({ length: 60 }, (_, at) => received(at + 1, WALL, 'heartbeat'));
   const events = [...heartbeats, received(61, WALL, 'voteRequest')];
   const { flights, skipped } = flightsAt(events, WALL, 1, ({ type }) => type !== 'heartbeat');

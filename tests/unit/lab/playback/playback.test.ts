@@ -14,13 +14,13 @@ function playbackAt(start: number): { playback: Playback; pass: (ms: number) => 
 }
 
 describe('playback', () => {
-  it('is live at first, a little behind', () => {
+  it('starts in live mode, with a short delay', () => {
     const { playback, pass } = playbackAt(10_000);
     pass(100);
     expect([playback.mode, playback.at]).toEqual(['live', 10_100 - LIVE_DELAY_MS]);
   });
 
-  it('slows down from where it is, and stands still', () => {
+  it('slows down and pauses at its current position', () => {
     const { playback, pass } = playbackAt(10_000);
     playback.play(50);
     pass(1000);
@@ -35,7 +35,7 @@ describe('playback', () => {
     expect([playback.at, playback.slowness]).toEqual([playback.edge, 1]);
   });
 
-  it('never gets ahead of what is known', () => {
+  it('never runs ahead of the live position', () => {
     const { playback, pass } = playbackAt(10_000);
     playback.seek(99_999);
     expect(playback.at).toBe(9500);
@@ -72,8 +72,8 @@ const became = (time: number, role: string, term: number, seq: number): TraceEve
   time,
 });
 
-describe('moments', () => {
-  it('are found again, and between two of them events say who became what', () => {
+describe('recorded states', () => {
+  it('are looked up by time, with role changes between them taken from events', () => {
     const moments = new Moments();
     moments.add(moment(1000, 'follower'));
     moments.add(moment(2000, 'leader'));
@@ -92,7 +92,7 @@ describe('moments', () => {
     expect(firstRolesOf(events, moments).get(A)).toBe('follower');
   });
 
-  it('give the timeline the role after an election whose events the page lacks', () => {
+  it('supply a node’s role to the timeline if the page missed the election’s events', () => {
     const moments = new Moments();
     moments.add(moment(1000, 'leader'));
     moments.add(moment(2000, 'follower'));
@@ -100,7 +100,7 @@ describe('moments', () => {
     expect(firstRolesOf(events, moments).get(A)).toBe('follower');
   });
 
-  it('that follow each other closely are one, the newest', () => {
+  it('are merged into the newest one if they are close together', () => {
     const moments = new Moments();
     for (let at = 1000; at < 2000; at += 10) moments.add(moment(at, at < 1990 ? 'follower' : 'leader'));
     expect(moments.last?.at).toBe(1990);

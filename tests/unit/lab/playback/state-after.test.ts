@@ -57,8 +57,8 @@ async function simulate(seed: number): Promise<{ truths: Truth[]; events: TraceE
   return { truths, events: files.flatMap(({ text }) => parseTrace(text).events) };
 }
 
-describe('the state of a node after its events', () => {
-  it.each([3, 5, 8, 13, 21, 34])('is what the node itself has, seed %i', async (seed) => {
+describe('a node’s state reconstructed from events', () => {
+  it.each([3, 5, 8, 13, 21, 34])('matches the node’s actual state (seed %i)', async (seed) => {
     const { truths, events } = await simulate(seed);
     let elections = 0;
     for (const id of new Set(truths.map(({ state }) => state.memberId))) {
@@ -84,7 +84,7 @@ describe('the state of a node after its events', () => {
     ['preVoteResponse', true, undefined],
     ['voteResponse', false, 9],
     ['preVoteRequest', false, undefined],
-  ])('after a %s of a newer term that is granted: %s, has the term %s', (message, granted, term) => {
+  ])('after a %s with a newer term (granted: %s) has the term %s', (message, granted, term) => {
     const event = {
       kind: 'receive',
       from: 'member-A',
@@ -94,7 +94,7 @@ describe('the state of a node after its events', () => {
     expect(stateAfter(liveNode('B'), event, nameOf)?.term).toBe(term);
   });
 
-  it('loses a term and a vote that a crash has kept from the disk', () => {
+  it('loses a term and a vote that were not persisted before a crash', () => {
     const before = liveNode('B', { term: 8 });
     const kept = { kind: 'start', commitIndex: 0, snapshotIndex: 0, lastIndex: 0 };
     const states = [7, 8].map((term) => stateAfter(before, { ...kept, term } as TraceEvent, nameOf));
@@ -104,7 +104,7 @@ describe('the state of a node after its events', () => {
     ]);
   });
 
-  it('follows a restart: the disk has kept the log, and a learner stays one', () => {
+  it('keeps the log and the learner role across a restart', () => {
     const header = { seq: 9, node: liveNode('B').memberId, name: 'B', time: 0, clock: {} } as const;
     const kept = { term: 7, commitIndex: 2, snapshotIndex: 1, lastIndex: 3, lastTerm: 7 };
     const start = { ...header, kind: 'start', ...kept } as TraceEvent;

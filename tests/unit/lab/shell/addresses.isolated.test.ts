@@ -10,7 +10,7 @@ test.each([
   ['present', false, 'present'],
   ['simulated-lessons', true, 'lessons'],
   ['simulated-challenges', true, 'challenges'],
-])('the view %s names one place', (name, isSimulated, place) => {
+])('the view name %s maps to a destination and back', (name, isSimulated, place) => {
   expect(destinationOf(name)).toEqual({ isSimulated, place });
   expect(viewName({ isSimulated, place })).toBe(name);
 });

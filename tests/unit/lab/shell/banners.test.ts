@@ -32,7 +32,7 @@ const voters = (text: string): Status['members'] =>
     return { id: name, name, kind: 'voter', reachable: !word.endsWith('!') };
   });
 
-describe('a state that the stage shows and mends', () => {
+describe('a problem that the diagram shows and can heal', () => {
   const { status } = readyView();
   const states = (...all: ShownNodeState[]): PageView['nodes'] =>
     all.map((state, at) => ({ name: 'ABC'.charAt(at), state }));
@@ -65,25 +65,25 @@ describe('a state that the stage shows and mends', () => {
     expect(idsOf({ phase: 'no-quorum', rules: [{ ...cut, id: 'lesson:cut' }] })).toEqual(['no-quorum']);
   });
 
-  it('has a banner in a tab that has no card on the stage', () => {
+  it('has a banner in a tab that has no card in the diagram', () => {
     const observing = { ...status, memberId: 'observer', name: null };
     expect(idsOf({ status: observing, paused: true })).toEqual(['paused']);
     expect(idsOf({ status: observing, phase: 'crashed' })).toEqual(['crashed']);
   });
 });
 
-describe('a lost server', () => {
+describe('an unreachable server', () => {
   const view: PageView = {
     ...readyView(),
     signaling: { state: 'lost', url: 'ws://localhost/', detail: null },
   };
 
-  it('gets a mark and no banner while the cluster works', () => {
+  it('shows an indicator instead of a banner while the cluster works', () => {
     expect(bannersOf(view)).toEqual([]);
     expect(marksOf(view).map(({ id }) => id)).toEqual(['signaling-lost']);
   });
 
-  it('gets a banner in a tab that finds no cluster', () => {
+  it('shows a banner in a tab that finds no cluster', () => {
     expect(bannersOf({ ...view, phase: 'joining' }).map(({ id }) => id)).toEqual([
       'joining',
       'signaling-lost',
@@ -103,14 +103,14 @@ describe('the advice for a node that has stopped', () => {
       expect(adviceFor(members)).toContain('wiping its storage may lose data');
   });
 
-  it('is to free space if there is none, and never to wipe anything', () => {
+  it('is to free up space, never to wipe data, if storage is full', () => {
     expect(adviceFor('A B C', 'short')).toMatch(/^To free space, delete unused keys/);
     expect(adviceFor('A B C', 'short')).not.toContain('wip');
   });
 });
 
-describe('a tab for which the cluster has no room', () => {
-  it('says that it observes, and not that a voter is missing', () => {
+describe('a tab beyond the member limit', () => {
+  it('reports that it is an observer, not that a voter is missing', () => {
     const view = readyView();
     const status = { ...view.status, role: 'observer', name: null, leader: 'A' } as const;
     const observing: PageView = { ...view, phase: 'ready', status };
@@ -119,8 +119,8 @@ describe('a tab for which the cluster has no room', () => {
   });
 });
 
-describe('the space that the browser has left', () => {
-  it('is worth a banner when it is low or short', () => {
+describe('the browser’s storage quota', () => {
+  it('triggers a banner when it is low or exhausted', () => {
     const titleFor = (room: NonNullable<Status['room']>): string | undefined =>
       bannerOf('space', 'ready', { room })?.title;
     expect(titleFor('ample')).toBeUndefined();

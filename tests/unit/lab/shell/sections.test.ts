@@ -2,12 +2,12 @@ import { expect, test } from 'vitest';
 import { SECTIONS } from '../../../../src/lab/shell/sections/sections.ts';
 import { PRESENT, sectionNamed, viewOf, viewsOf } from '../../../../src/lab/shell/sections/views.ts';
 
-test('no section has the id of another one, of the stage or of the presentation', () => {
+test('section ids are unique, and differ from the stage and presentation ids', () => {
   const ids = [...SECTIONS.map(({ id }) => id), 'cluster', PRESENT];
   expect(ids.filter((id, at) => ids.indexOf(id) !== at)).toEqual([]);
 });
 
-test('each kind of cluster has only the views that have a section for it', () => {
+test('each cluster type offers only the views that have a section for that type', () => {
   expect(viewsOf(false).map(({ label }) => label)).toEqual(['Start', 'Learn', 'Use', 'Inspect', 'Invite']);
   expect(viewsOf(true).map(({ label }) => label)).toEqual(['Learn', 'Use', 'Inspect', 'Play']);
   expect([false, true].map((isSimulated) => viewOf('tests', isSimulated)?.id)).toEqual([
@@ -22,6 +22,6 @@ test.each([
   ['rules', false, 'start'],
   ['join', true, 'lessons'],
   [undefined, false, 'start'],
-])('a tab that remembers %s (simulated: %s) opens %s', (name, isSimulated, section) => {
+])('a tab with the saved view %s (simulated: %s) opens %s', (name, isSimulated, section) => {
   expect(sectionNamed(name, isSimulated)).toBe(section);
 });

@@ -3,7 +3,7 @@ import { splitVote } from '../../../../src/lab/shell/split-vote.ts';
 import { TRANSIENT } from '../../../../src/lab/model/transient-rules.ts';
 import { FakeController, readyView } from '../../../ui/fake-controller.ts';
 
-describe('a split vote that a person asks for', () => {
+describe('a user-triggered split vote', () => {
   let controller: FakeController;
   const rules = (): string[] => controller.view.rules.map(({ id }) => id);
 
@@ -25,7 +25,7 @@ describe('a split vote that a person asks for', () => {
     expect(rules()).not.toContain('split-vote:transient');
   });
 
-  it('keeps the leader cut off until the term of the split is over', async () => {
+  it('keeps the leader isolated until the split vote’s term has ended', async () => {
     const done = splitVote(controller);
     await vi.advanceTimersByTimeAsync(0);
     controller.changeStatus({ term: 4 });
@@ -43,7 +43,7 @@ describe('a split vote that a person asks for', () => {
     expect(rules().map((id) => id.endsWith(TRANSIENT))).toEqual([true, true, true]);
   });
 
-  it('lets the leader back if the others hold no further election', async () => {
+  it('reconnects the leader if the other members do not start another election', async () => {
     await Promise.all([splitVote(controller), vi.advanceTimersByTimeAsync(10_000)]);
     expect(rules()).toEqual([]);
     expect(controller.listenerCount).toBe(0);

@@ -47,7 +47,7 @@ describe.for(LESSONS)('the lesson $name', ({ name, steps }) => {
     expect(shownBy(await opened(link))).toEqual(shownBy(controller));
   });
 
-  test.for([1, 2, 3])('runs to its end while reader %i moves the time at random', async (seed) => {
+  test.for([1, 2, 3])('runs to its end while reader %i seeks at random', async (seed) => {
     const random = createRandom(seed);
     const controller = new SimulatedController('');
     const { player } = controller;
@@ -89,7 +89,7 @@ async function inLesson(): Promise<SimulatedController> {
 const noticeOf = ({ view }: SimulatedController) => view.simulated?.notice?.text;
 
 describe('during a lesson', () => {
-  test('an act in the past happens at the latest position, and keeps the steps of the lesson', async () => {
+  test('an action taken after rewinding applies at the latest position, and keeps the lesson’s steps', async () => {
     const controller = await inLesson();
     const { ms } = controller.player;
     const { rules, lesson } = controller.view;
@@ -99,7 +99,7 @@ describe('during a lesson', () => {
     expect(controller.view).toMatchObject({ rules, lesson, simulated: { ms } });
   });
 
-  test('a call that is rewound gets its real answer', async () => {
+  test('a pending call still gets its real result after a rewind', async () => {
     const controller = await inLesson();
     await controller.perform({
       do: 'seat',
@@ -112,7 +112,7 @@ describe('during a lesson', () => {
     expect(await responseOf(controller, write)).toMatchObject({ outcome: 'ok' });
   });
 
-  test('Heal leaves the rules of the lesson, but clears them in the run of a link', async () => {
+  test('Heal keeps the lesson’s rules, but clears them in a run opened from a link', async () => {
     const controller = await inLesson();
     const linked = await opened(await linkOfNow(controller));
     expect(linked.view.rules).toHaveLength(2);
@@ -130,11 +130,11 @@ describe('during a lesson', () => {
 });
 
 describe('a violation', () => {
-  test('each rule switch names a mutant', () => {
+  test('can be injected by rule switches, each of which names an existing mutant', () => {
     expect(SAFETY_RULES.filter(({ mutant }) => findMutant(mutant) === null)).toEqual([]);
   });
 
-  test.for(['play', 'next'] as const)('pauses free play once, which %s then continues', async (how) => {
+  test.for(['play', 'next'] as const)('pauses free play once, and %s resumes it', async (how) => {
     const controller = new SimulatedController('');
     const { player } = controller;
     await controller.perform({ do: 'start', setup: { ...FIRST_SETUP, mutant: 'vote-before-durable' } });
@@ -165,13 +165,13 @@ describe('a violation', () => {
       { kind: 'seed', seed: 1, nodes: 3, algorithm: 'raft', mutant: 'lease-read' },
       'A rule is disabled: this run has the bug “lease-read”.',
     ],
-  ])('is named from the start of the run %j', async ([setup, notice]) => {
+  ])('is announced in advance if a rule is disabled in the setup %j', async ([setup, notice]) => {
     const controller = new SimulatedController('');
     await controller.perform({ do: 'start', setup });
     expect(noticeOf(controller)).toBe(notice);
   });
 
-  test('ends the run of a seed', async () => {
+  test('ends a seeded run', async () => {
     const controller = new SimulatedController('');
     const setup = { kind: 'seed', seed: 3, nodes: null, algorithm: 'raft', mutant: 'forgets-vote' } as const;
     await controller.perform({ do: 'start', setup });
@@ -185,8 +185,8 @@ describe('a violation', () => {
   });
 });
 
-describe('Next', () => {
-  test('election goes through an election to its winner, and only then asks to crash the leader', async () => {
+describe('the Next button', () => {
+  test('steps through an election to its winner, and only then suggests crashing the leader', async () => {
     const controller = new SimulatedController('');
     const seen = [];
     for (let presses = 0; presses < 10 && noticeOf(controller) === undefined; presses += 1) {
@@ -217,7 +217,7 @@ describe('Next', () => {
     [plain, [], 'commit', 'Elect one first'],
     [plain, [elect], 'commit', 'Write to the leader'],
     [plain, [elect, ...crashes, write], 'commit', 'no majority acknowledges'],
-  ])('says what is missing if nothing comes, case %#', async ([setup, acts, until, advice]) => {
+  ])('explains what is missing if no such event occurs (case %#)', async ([setup, acts, until, advice]) => {
     const controller = new SimulatedController('');
     await controller.perform({ do: 'start', setup });
     controller.player.speed = 10;
@@ -232,7 +232,7 @@ describe('Next', () => {
 });
 
 describe('a reload', () => {
-  test('keeps the moment, the steps after it, the speed and the seat', async () => {
+  test('keeps the playback position, later steps, speed and selected node', async () => {
     const controller = await elected();
     const { ms } = controller.player;
     await runFor(controller, 500);
@@ -248,7 +248,7 @@ describe('a reload', () => {
     expect(shownBy(reloaded)).toEqual(shownBy(controller));
   });
 
-  test('says so if the kept run cannot be replayed', async () => {
+  test('shows a message if the saved run cannot be replayed', async () => {
     const kept = keep(await elected());
     const reloaded = new SimulatedController('');
     await restore(reloaded, {
@@ -260,7 +260,7 @@ describe('a reload', () => {
   });
 });
 
-describe('free play', () => {
+describe('in free play', () => {
   test.for([3, 4, 9])('%i nodes write and read with Raft and with ABD', async (nodes) => {
     const controller = await elected(nodes);
     for (const algorithm of ['raft', 'abd'] as const) {
@@ -277,7 +277,7 @@ describe('free play', () => {
     expect(controller.view.live.verdicts.map(({ verdict }) => verdict)).not.toContain('violated');
   });
 
-  test('a jump stops at the next election or commit, and stays if none comes', async () => {
+  test('a jump stops at the next election or commit, and does not move if there is none', async () => {
     const controller = await elected();
     await runUntil(controller, () => controller.player.ms > 8000);
     const { ms } = controller.player;
@@ -324,7 +324,7 @@ describe('free play', () => {
     expect(controller.view.live.entries?.length).toBeLessThan(100);
   });
 
-  test('a link that cannot be followed gets a message and a new run', async () => {
+  test('an invalid link shows a message and starts a new run', async () => {
     const link = await linkOfNow(await elected());
     const script = scriptIn(link) as Script;
     const shownFor = async (given: string) => (await opened(given)).view.simulated;
@@ -341,7 +341,7 @@ describe('free play', () => {
   });
 });
 
-describe('a lesson claims nothing that did not happen', () => {
+describe('a lesson reports only what actually happened', () => {
   /** Presses on until the lesson is over. `disturb` is called once, when the step with this number waits. */
   async function endOf(
     name: string,
@@ -370,7 +370,7 @@ describe('a lesson claims nothing that did not happen', () => {
     return now();
   }
 
-  test('if the reader restarts the node that it has crashed', async () => {
+  test('if the reader restarts the node that the lesson crashed', async () => {
     const end = await endOf('leader-dies', 2, ({ api, view }) =>
       api.node.restart(view.nodes.find(({ state }) => state === 'stopped')?.name),
     );

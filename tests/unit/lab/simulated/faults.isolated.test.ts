@@ -10,7 +10,7 @@ async function run({ player }: SimulatedController, ms: number): Promise<void> {
   }
 }
 
-test('a swizzle takes its steps in virtual time', async ({ onTestFinished }) => {
+test('the swizzle preset runs its steps in virtual time', async ({ onTestFinished }) => {
   vi.useFakeTimers({ toFake: ['setTimeout'] });
   onTestFinished(() => void vi.useRealTimers());
   const controller = new SimulatedController('');
@@ -29,7 +29,7 @@ test('a swizzle takes its steps in virtual time', async ({ onTestFinished }) => 
   expect(await swizzle).toHaveLength(6);
 });
 
-test('duplicates explain every message that is delivered beyond those sent', async () => {
+test('duplicates account for any excess of delivered over sent messages', async () => {
   let explained = 0;
   for (let seed = 1; seed <= 12; seed += 1) {
     const controller = new SimulatedController('');

@@ -33,18 +33,18 @@ test.for<[string, string, number, string]>([
     5876.612021466717,
     '6fd3a4a0795ec67d',
   ],
-])('a link of 0.2.0 to %s opens the same moment', async ([, link, ms, hash]) => {
+])('a 0.2.0 link to %s still opens the same state', async ([, link, ms, hash]) => {
   expect((await opened(link)).view.simulated).toMatchObject({ ms, hash });
 });
 
-test.for(v0_3_0.moments)('a link of 0.3.0 to $name opens the same moment', async ({ link, ms, hash }) => {
+test.for(v0_3_0.moments)('a 0.3.0 link to $name still opens the same state', async ({ link, ms, hash }) => {
   expect((await opened(link)).view.simulated).toMatchObject({ ms, hash });
 });
 
-test.for(v0_3_0.solutions)('a solution of 0.3.0 still solves $name', async ({ name, link, ms, hash }) => {
+test.for(v0_3_0.solutions)('a 0.3.0 solution still solves $name', async ({ name, link, ms, hash }) => {
   expect((await opened(link)).view.simulated).toMatchObject({ ms, hash, grade: { name, isSolved: true } });
 });
 
-test('each story of 0.3.0 keeps the name that its link has', () => {
+test('each 0.3.0 story keeps the name used in its link', () => {
   expect([...STORIES.keys()]).toEqual(expect.arrayContaining(v0_3_0.stories));
 });

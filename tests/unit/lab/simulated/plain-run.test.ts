@@ -25,7 +25,7 @@ async function played(acts: Act[], setup: Setup = PLAIN): Promise<SteeredTimelin
   return timeline;
 }
 
-test('a plain cluster keeps a crashed voter, and so writes no entry of its own', async () => {
+test('a plain Raft cluster does not replace a crashed voter, so it appends no internal entry', async () => {
   const acts: Act[] = [
     ['campaign', 'A'],
     ['crash', 'C'],
@@ -35,7 +35,7 @@ test('a plain cluster keeps a crashed voter, and so writes no entry of its own',
   expect(timeline.run.world.members().map(({ raft }) => raft.log.lastIndex)).toEqual([2, 2, 2, 2]);
 });
 
-test('in the history, a read has its value only once it is answered', async () => {
+test('the history shows a read’s value only after its response', async () => {
   const { run } = await played([
     ['campaign', 'A'],
     ['write', 'A', [{ op: 'SET', key: 'x', val: '1' }], 1000],

@@ -39,8 +39,8 @@ function replacedBy(name: Name, role: Raft['role'] = 'follower'): Partial<Rules>
   return findMutant(name)?.rules?.(() => ({ id: id('A'), role }) as Raft) ?? {};
 }
 
-describe.for(SAFETY_RULES)('the switch $mutant', ({ mutant, also }) => {
-  test('changes nothing but its rule and what it admits', () => {
+describe.for(SAFETY_RULES)('the safety rule switch $mutant', ({ mutant, also }) => {
+  test('changes only its own rule and its declared side effects', () => {
     const hooks = Object.keys(findMutant(mutant) ?? {}).filter(
       (key) => !['name', 'bug', 'breaks', 'rules'].includes(key),
     );
@@ -50,7 +50,7 @@ describe.for(SAFETY_RULES)('the switch $mutant', ({ mutant, also }) => {
   });
 });
 
-test.for(Object.entries(ALSO))('the story %s says what else is off', ([name, { admits }]) => {
+test.for(Object.entries(ALSO))('the story %s says which other rules are disabled', ([name, { admits }]) => {
   const captions = STORIES.get(name)?.story.map(({ words }) => words.off);
   expect(captions).toContainEqual(expect.stringContaining(admits));
 });
@@ -101,9 +101,12 @@ test('with leader-votes-again, only a leader accepts an older log', () => {
   expect(roles).toEqual(['leader']);
 });
 
-test.for(CHALLENGES)('the challenge $name says that one rule is off exactly if one is', ({ name, setup }) => {
-  const off = SAFETY_RULES.find(({ mutant }) => mutant === setup.mutant);
-  expect(off?.mutant ?? null).toBe(setup.mutant);
-  expect(off?.also).toBeUndefined();
-  expect(challenges[name].goal.startsWith('One rule is disabled')).toBe(off !== undefined);
-});
+test.for(CHALLENGES)(
+  'the challenge $name says that a rule is disabled if and only if one is',
+  ({ name, setup }) => {
+    const off = SAFETY_RULES.find(({ mutant }) => mutant === setup.mutant);
+    expect(off?.mutant ?? null).toBe(setup.mutant);
+    expect(off?.also).toBeUndefined();
+    expect(challenges[name].goal.startsWith('One rule is disabled')).toBe(off !== undefined);
+  },
+);

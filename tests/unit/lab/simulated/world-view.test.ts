@@ -7,15 +7,15 @@ const detailsOf = ({ view }: Played): NodeDetail[] => view.picture().live.nodes.
 const copiesOf = (played: Played): NodeDetail['copy'][] => detailsOf(played).map(({ copy }) => copy);
 const x = (value: string | null): NodeDetail['copy'] => ({ key: 'x', value });
 
-describe('the copy of a simulated member', () => {
-  it('is its own value of the last key written', async () => {
+describe('the value shown for a simulated member', () => {
+  it('is its local value for the last key written', async () => {
     const played = await Played.start();
     expect(copiesOf(played)).toEqual([undefined, undefined, undefined]);
     await played.play(write('y', '0'), SETTLE_MS, isolate('C'), write('x', '1'), SETTLE_MS);
     expect(copiesOf(played)).toEqual([x('1'), x('1'), x(null)]);
   });
 
-  it('stays after a crash if its disk has all that it had applied', async () => {
+  it('survives a crash if all applied entries were persisted', async () => {
     const played = await Played.start();
     await played.play(write('x', '1'), SETTLE_MS, ['crash', 'B'], write('x', '2'), SETTLE_MS);
     expect(copiesOf(played)).toEqual([x('2'), x('1'), x('2')]);
@@ -24,7 +24,7 @@ describe('the copy of a simulated member', () => {
   it.each([
     ['ack-before-durable', 'B', [x('1'), undefined, x(null)]],
     ['own-write-not-awaited', 'A', [undefined, x('1'), x(null)]],
-  ])('is gone after a crash with the mutant %s', async (mutant, name, copies) => {
+  ])('is lost after a crash with the mutant %s', async (mutant, name, copies) => {
     const played = await Played.start({ mutant });
     played.node(name).disk.slowMs = 60_000;
     await played.play(isolate('C'), write('x', '1'), SETTLE_MS);
@@ -46,7 +46,7 @@ it('each simulated member names the voters of its own configuration', async () =
   expect(b?.voters).toEqual({ current: ['A', 'B', 'C'], outgoing: null });
 });
 
-it('the picture has the 64 newest entries, in the same array until one is added', async () => {
+it('the view holds the 64 newest entries, and reuses the array until one is added', async () => {
   const played = await Played.start();
   await played.play(...Array.from({ length: 70 }, () => write('x', '1')), SETTLE_MS);
   const { entries } = played.view.picture().live;
@@ -62,7 +62,7 @@ it('the picture has the 64 newest entries, in the same array until one is added'
 it.each([
   ['drop', 'dropped'],
   ['hold', 'held'],
-] as const)('messages have their facts, also under a rule to %s them', async (kind, end) => {
+] as const)('messages keep their details, even under a rule to %s them', async (kind, end) => {
   const played = await Played.start();
   const prevIndex = played.node('A').raft.log.lastIndex;
   await played.play(['set-rules', [{ id: 'rule', kind, to: 'C' }]], write('x', '1'), 50);

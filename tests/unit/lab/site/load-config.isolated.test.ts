@@ -17,19 +17,19 @@ describe('the page', () => {
   test.each([
     ['has no config.json', 404, PAGE],
     ['answers every path with its page', 200, PAGE],
-  ])('takes the defaults where the host %s', async (_name, status, body) => {
+  ])('uses the default configuration if the host %s', async (_name, status, body) => {
     answering(status, body);
     expect(await loadConfig()).toMatchObject(defaults);
     answering(status, body, '?heartbeatMs=50');
     expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 50 } });
   });
 
-  test('takes what the host has', async () => {
+  test('uses the host’s configuration', async () => {
     answering(200, '{"timing":{"heartbeatMs":60}}');
     expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
   });
 
-  test('names a key that stands twice in the file of a static host, and starts', async () => {
+  test('warns about a duplicate key in a static host’s config.json, and still starts', async () => {
     const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
     answering(200, '{"timing": {"heartbeatMs" : 50,\n"heartbeatMs": 60}}');
     expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
@@ -39,7 +39,7 @@ describe('the page', () => {
     warn.mockRestore();
   });
 
-  test.each(SAVED_AS)('takes what a static host has, saved as %s', async (how) => {
+  test.each(SAVED_AS)('loads a static host’s configuration saved as %s', async (how) => {
     answering(200, new Uint8Array(saved('{\n"timing": { "heartbeatMs": 60 }}\n', how)));
     expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
   });
@@ -72,14 +72,14 @@ describe('the page', () => {
     });
   });
 
-  test('says so where no server responds', async () => {
+  test('reports an error if no server responds', async () => {
     answering(200, '{}');
     vi.stubGlobal('fetch', () => Promise.reject(new TypeError('Failed to fetch')));
     await expect(loadConfig()).rejects.toMatchObject({ title: 'config.json cannot be loaded' });
   });
 });
 
-describe('a browser that has had a configuration from this server', () => {
+describe('a browser with a cached configuration', () => {
   const HEARTBEAT = '{"timing":{"heartbeatMs":60}}';
 
   /** As in a page of build `old` that has loaded once. Resolves with the function that writes to its cache. */
@@ -108,7 +108,7 @@ describe('a browser that has had a configuration from this server', () => {
     });
   }
 
-  test('replaces it only by another one', async () => {
+  test('rewrites the cache only when the configuration changes', async () => {
     const put = await afterOneVisit();
     await loadConfig();
     respond({ 'config.json': '{"timing":{"heartbeatMs":70}}' });
@@ -131,7 +131,7 @@ describe('a browser that has had a configuration from this server', () => {
     expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
   });
 
-  test('still learns what is wrong with a new one', async () => {
+  test('still reports errors in a new configuration', async () => {
     await afterOneVisit();
     respond({ 'config.json': '{"new":1}', 'build.json': '{"build":"old"}' });
     await expect(loadConfig()).rejects.toMatchObject({ title: 'config.json is not valid' });

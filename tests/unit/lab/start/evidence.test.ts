@@ -26,18 +26,18 @@ const HEALTHY = nodesIn('running', 'running', 'running');
 const B_CRASHED = nodesIn('running', 'stopped', 'running');
 
 describe('three tabs', () => {
-  it('count only while three members run', () => {
+  it('count towards the tour only while three members are running', () => {
     expect(hasThreeRunning({ nodes: HEALTHY })).toBe(true);
     expect(hasThreeRunning({ nodes: nodesIn('running', 'running') })).toBe(false);
     expect(hasThreeRunning({ nodes: nodesIn('running', 'running', 'gone') })).toBe(false);
   });
 
-  it('are open also if their members are crashed or paused', () => {
+  it('count as open even if their members are crashed or paused', () => {
     expect(openTabsIn({ nodes: nodesIn('paused', 'stopped', 'gone', 'asleep') })).toBe(2);
   });
 });
 
-describe('a write', () => {
+describe('in the tour, a write', () => {
   const counts = (live: Partial<LiveNodesView>): boolean =>
     hasUserWrite({ live: { nodes: [], events: [], skipped: 0, verdicts: [], ...live } });
   const call: ClientCall = {
@@ -90,7 +90,7 @@ describe('a write', () => {
     expect(counts({ calls: [{ ...call, key }], entries: [entry(key)], nodes: [node(5)] })).toBe(false);
   });
 
-  it('is none of the cluster’s own entries', () => {
+  it('does not count if it is an internal entry', () => {
     const session = { index: 5, term: 2, kind: 'session', data: null };
     expect(counts({ entries: [session], nodes: [node(5)] })).toBe(false);
   });
@@ -101,16 +101,16 @@ describe('a fault', () => {
     ['isolate:A:out', true],
     ['lesson:cut', false],
     ['test:isolate:A:out', false],
-  ])('by the rule %s is the user’s: %s', (id, isOfUser) => {
+  ])('from the rule %s counts as user-injected: %s', (id, isOfUser) => {
     expect(hasUserFault({ nodes: HEALTHY, rules: [{ id, kind: 'drop' }] }, [])).toBe(isOfUser);
   });
 
-  it('is a crash or a pause, but no closed tab', () => {
+  it('can be a crash or a pause, but not a closed tab', () => {
     const counts = (state: ShownNodeState): boolean => hasUserFault({ nodes: nodesIn(state), rules: [] }, []);
     expect((['stopped', 'paused', 'gone', 'asleep'] as const).filter(counts)).toEqual(['stopped', 'paused']);
   });
 
-  it('of a test is not the user’s, even if its end is reported late', () => {
+  it('from a test does not count as user-injected, even if its end is reported late', () => {
     const views = [
       { nodes: B_CRASHED, isScripted: true },
       { nodes: B_CRASHED, isScripted: false },
@@ -139,21 +139,21 @@ describe('a reload', () => {
 });
 
 describe('a consistency test', () => {
-  it('has a verdict with its figures', () => {
+  it('has a verdict that includes its statistics', () => {
     const verdict = verdictOf(testReport({ checked: 400, faults: { crash: 1, isolate: 2 } }));
     expect(verdict).toEqual({ end: 'passed', isJudged: true, operations: 400, faults: 3, error: null });
   });
 
-  it('has not passed if anything but the checker failed', () => {
+  it('does not pass if a step other than the checker failed', () => {
     expect(verdictOf(testReport({ passed: false, error: 'A lock had two holders.' }))?.end).toBe('failed');
     expect(verdictOf(testReport({ passed: false, inconclusive: true }))?.end).toBe('inconclusive');
   });
 
-  it('is not judged if it could not begin', () => {
+  it('has no verdict if it could not start', () => {
     expect(verdictOf(testReport({ passed: false, verdict: null }))?.isJudged).toBe(false);
   });
 
-  it('has no verdict if it was cancelled, or only measured', () => {
+  it('has no verdict if it was cancelled or was only a measurement', () => {
     expect(verdictOf(testReport({ passed: false, cancelled: true, verdict: null }))).toBeNull();
     expect(verdictOf(testReport({ name: 'performance', verdict: null }))).toBeNull();
   });

@@ -34,14 +34,14 @@ function openTab(): (change?: Partial<PageView>) => TourRecorder['progress'] {
   };
 }
 
-it('a step stays ticked when its state has ended', () => {
+it('a tour step stays completed after its condition no longer holds', () => {
   const show = openTab();
   expect(show().done).toEqual(['tabs']);
   show(BROKEN);
   expect(show().done).toEqual(['tabs', 'fault']);
 });
 
-it('a new tab has the ticks and the verdict of all earlier tabs', () => {
+it('a new tab inherits the completed steps and the verdict from earlier tabs', () => {
   const first = openTab();
   const second = openTab();
   second();
@@ -50,20 +50,20 @@ it('a new tab has the ticks and the verdict of all earlier tabs', () => {
   expect(openTab()()).toMatchObject({ done: ['tabs', 'fault', 'check'], verdict: { end: 'passed' } });
 });
 
-it('another cluster has a tour of its own', () => {
+it('each cluster has separate tour progress', () => {
   const show = openTab();
   show({ ...BROKEN, ...TESTED });
   const status = { ...readyView().status, clusterId: 'another' };
   expect(show({ ...TESTED, status })).toEqual({ done: ['tabs'], verdict: null });
 });
 
-it('a damaged stored value counts as nothing', () => {
+it('a corrupt stored value is ignored', () => {
   openTab()({ ...BROKEN, ...TESTED });
   for (const key of stored.keys()) stored.set(key, key.endsWith('verdict') ? '{"end":"passed"}' : '{');
   expect(openTab()()).toEqual({ done: ['tabs'], verdict: null });
 });
 
-it('the tour works in a browser that stores nothing', () => {
+it('the tour works without browser storage', () => {
   const refuse = (): never => {
     throw new Error('denied');
   };

@@ -23,14 +23,14 @@ test('the opening story plays to its end by itself, in about a minute', () => {
   expect(seconds).toBeLessThan(75);
 });
 
-test('a step begins to move once the reader has had time for the start of its sentence', () => {
+test('a step’s animation waits until the reader has had time to start reading its caption', () => {
   const show = new Show(opening, [takes], false);
   const start = takes[0]?.frames[0]?.at ?? NaN;
   const movedAfter = (ms: number): number => (show.pass(ms), (show.scenes()[0]?.at ?? NaN) - start);
   expect([movedAfter(1200), movedAfter(50)]).toEqual([0, 10]);
 });
 
-test('a paused story stands still, and then moves one step at a time', () => {
+test('a paused story does not advance, except one step at a time on request', () => {
   const show = new Show(opening, [takes], false);
   show.toggle();
   show.pass(60_000);
@@ -59,7 +59,7 @@ test('going back from the first step stops at its beginning', () => {
   expect([show.step, show.hasSettled, show.scenes()[0]?.at]).toEqual([0, false, takes[0]?.frames[0]?.at]);
 });
 
-test('a story that is over plays again from its beginning', () => {
+test('a finished story replays from the start', () => {
   const show = new Show(opening, [takes], false);
   letRun(show);
   show.toggle();

@@ -110,14 +110,14 @@ describe.each([...STORIES])('the story %s', (name, { story, rule }) => {
   const sides = () =>
     (recorded ??= Promise.all([record(story, null), rule === null ? [] : record(story, rule.mutant)]));
 
-  test('violates nothing with all rules on', async () => {
+  test('violates no invariant with all rules enabled', async () => {
     const [on] = await sides();
     expect(on.map(({ isLinearizable, violated }) => [isLinearizable, violated])).toEqual(
       story.map(() => [true, null]),
     );
   });
 
-  test.runIf(rule !== null)('ends in harm that the client sees, and only with the rule off', async () => {
+  test.runIf(rule !== null)('ends in a client-visible anomaly only with the rule disabled', async () => {
     const [on, off] = await sides();
     const [right = '?', harm = '?'] = ENDINGS[name] ?? [];
     expect(callsAfter(on.at(-1)).slice(-right.length)).toBe(right);
@@ -136,11 +136,11 @@ describe.each([...STORIES])('the story %s', (name, { story, rule }) => {
     return [...withWords(on, 'on'), ...withWords(off, 'off')];
   };
 
-  test('ends no step with a cut link that a message of the step has crossed', async () => {
+  test('never ends a step showing a link as cut if a message crossed it in that step', async () => {
     for (const { take, said } of await scenes()) expect(crossingsOfCuts(take), said).toEqual([]);
   });
 
-  test('speaks of an entry in memory exactly when a log shows one', async () => {
+  test('mentions an in-memory entry if and only if a log shows one', async () => {
     for (const { take, said } of await scenes()) {
       const { nodes } = pictureAfter(take).live;
       const isShown = nodes.some(({ detail: { log } }) => log.durableIndex < log.last);
@@ -148,13 +148,13 @@ describe.each([...STORIES])('the story %s', (name, { story, rule }) => {
     }
   });
 
-  test('says that x does not exist only as an answer, or if no log has committed it', async () => {
+  test('says "now x does not exist" only if no log has committed x', async () => {
     for (const { take, said } of await scenes())
       if (/now x does not exist/i.test(said)) expect(committersOfX(take), said).toEqual([]);
   });
 
   // After a change, read each sentence of the transcript against the state below it.
-  test('shows the states that its sentences were written for', async () => {
+  test('shows the states that its captions describe', async () => {
     const [on, off] = await sides();
     const lines = story.flatMap(({ words }, step) => {
       const side = (title: string, take: Take | undefined): string[] => [

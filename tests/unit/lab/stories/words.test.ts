@@ -9,7 +9,7 @@ const NOT_DRAWN = /\b(?:ring|rows?|box(?:es)?|pale|filled|dots?|arrows?|scissors
 
 const NARRATION = englishModules().filter(([path]) => /^(?:plots\/|lessons\/|challenges\.ts)/.test(path));
 
-test('stories, lessons and challenges name no shape that the diagram lacks', () => {
+test('stories, lessons and challenges mention only shapes that the diagram has', () => {
   const found = NARRATION.flatMap(([path, file]) =>
     Array.from(readFileSync(file, 'utf8').matchAll(NOT_DRAWN), ([word]) => `${path}: ${word}`),
   );
@@ -17,7 +17,7 @@ test('stories, lessons and challenges name no shape that the diagram lacks', () 
   expect(found).toEqual([]);
 });
 
-test.each([...STORIES])('the story %s shows each detail that its words mention', (_, { story }) => {
+test.each([...STORIES])('the story %s shows each detail that its text mentions', (_, { story }) => {
   const all = story.flatMap(({ words: { tell, on = '', off = '' } }) => [tell, on, off]);
   expect([...stated(story[0].shows)], '`shows` of the first step; a number is one of its `entries`').toEqual(
     expect.arrayContaining([...mentionedIn(all.join(' '))]),

@@ -29,7 +29,7 @@ test.each<[PageOperation, string]>([
   expect(log.list[0]?.answer?.outcome).toBe('ok');
 });
 
-test('the client keeps its newest calls, and an answer finds its own call', () => {
+test('the client keeps its newest calls, and matches each response to its call', () => {
   const log = new LabCallLog(() => undefined);
   const answers = Array.from({ length: 13 }, (_, key) =>
     log.follow({ at: 'A', algorithm: 'raft', kind: 'write', key: String(key), value: '1' }),

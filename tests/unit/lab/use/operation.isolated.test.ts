@@ -5,7 +5,7 @@ import { FakeController, readyView } from '../../../ui/fake-controller.ts';
 
 const CUT_OFF: PageOperation = { kind: 'put', algorithm: 'raft', key: 'x', value: '1', isCutOff: true };
 
-test('a write while cut off sets rules that go with its tab, and keeps those of a person', async () => {
+test('a write while isolated sets transient fault rules, and keeps the user’s rules', async () => {
   const controller = new FakeController({
     ...readyView(),
     rules: [{ id: 'isolate:A:in', kind: 'drop', to: 'A' }],

@@ -44,10 +44,10 @@ async function room(kind: 'member' | 'guest') {
   return { network, tab, run, live, invitation, passHours };
 }
 
-describe.each(['member', 'guest'] as const)('a %s whose lid was closed for hours', (kind) => {
+describe.each(['member', 'guest'] as const)('a %s whose device slept for hours', (kind) => {
   const limitMs = 5000;
 
-  test('succeeds with an action in the first moment', async () => {
+  test('can run an action immediately after waking', async () => {
     const { network, tab, run, passHours } = await room(kind);
     await tab.browser.sleep();
     await passHours();
@@ -57,7 +57,7 @@ describe.each(['member', 'guest'] as const)('a %s whose lid was closed for hours
     expect(network.now - from).toBeLessThan(limitMs);
   });
 
-  test('succeeds with an action although its date shows only a short sleep', async () => {
+  test('can run an action even if its clock shows only a short sleep', async () => {
     const { tab, run, passHours } = await room(kind);
     const { date } = tab.browser;
     await tab.browser.sleep();
@@ -67,7 +67,7 @@ describe.each(['member', 'guest'] as const)('a %s whose lid was closed for hours
     expect(await run('add', 'n')).toBe(4);
   });
 
-  test('is told at once that the actions from before are in doubt, and goes on', async () => {
+  test('promptly gets an unknown outcome for earlier actions, and can run new ones', async () => {
     const { network, tab, run, live, passHours } = await room(kind);
     // The receipt waits behind the view's message. A guest would otherwise find its results in the socket when it wakes.
     live({ key: 'other' });
@@ -85,7 +85,7 @@ describe.each(['member', 'guest'] as const)('a %s whose lid was closed for hours
   });
 });
 
-test('a member that opens a copy from hours ago succeeds with an action before it is connected', async () => {
+test('a member with an hours-old replica can call an action before it has connected', async () => {
   const { network, tab, invitation, passHours } = await room('member');
   await network.sleep(1500);
   await tab.close();
@@ -100,7 +100,7 @@ test('a member that opens a copy from hours ago succeeds with an action before i
 });
 
 test(
-  'a guest that was only quiet succeeds with an action while a takeover deletes the receipts',
+  'an idle guest’s action succeeds while a new executor deletes old receipts',
   inTabs(
     async (tabs) => {
       const host = await openWith(tabs, RULES);
@@ -118,7 +118,7 @@ test(
 );
 
 test(
-  'an action ends at its timeout, also beside a view that cannot load',
+  'an action times out on schedule, even while a view cannot load',
   inTabs(async (tabs) => {
     await openWith(tabs, RULES);
     const { tab, cluster, run } = await openWith(tabs, { ...RULES, timeoutMs: 1000 });
@@ -132,7 +132,7 @@ test(
 );
 
 test(
-  'a call whose receipt is deleted stays unknown, although its tab is outdated by then',
+  'a call whose receipt was deleted ends as unknown, even if its tab is outdated by then',
   inTabs(
     async (tabs) => {
       await openWith(tabs, RULES);
@@ -153,7 +153,7 @@ test(
 );
 
 test(
-  'a timer goes before a later call, although the executor’s mirror gets it late',
+  'a timer runs before a later call, even if the executor receives the timer late',
   inTabs(async (tabs) => {
     const plan = (tx: Tx) => tx.schedule('t', { action: 'add', args: ['n'], at: tx.now + 6000 });
     const rules = { version: 1, actions: { add, plan } };

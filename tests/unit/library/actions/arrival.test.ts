@@ -21,19 +21,21 @@ test.each<[how: string, holding: Partial<CallRequest>[], releasing: Partial<Call
     { first: 3 },
   ],
   ['switches to the current epoch', [{ epoch: 0, calls: [call(1, 'answer')] }], {}],
-])('a call that a modified guest holds back arrives when the guest %s', (_, holding, releasing) =>
-  inTabs(async (tabs) => {
-    const { cluster, valueOf } = await openWith(tabs, { version: 1, actions });
-    const { stream } = await rawGuest(tabs, await cluster.invite({ actions: ['answer', 'large'] }));
-    const send = async (request: Partial<CallRequest>) => {
-      const body = { version: 1, first: 1, since: 0, calls: [], wantsResponse: false, ...request };
-      stream.send({ type: 'actions', body });
-      await tabs.sleep(2000);
-    };
-    for (const request of holding) await send(request);
-    expect(await valueOf('arrival')).toBeUndefined();
-    const releasedAt = cluster.now();
-    await send(releasing);
-    expect(await valueOf('arrival')).toBeGreaterThanOrEqual(releasedAt);
-  })(),
+])(
+  'a call that a malicious guest holds back is timestamped only when the guest %s',
+  (_, holding, releasing) =>
+    inTabs(async (tabs) => {
+      const { cluster, valueOf } = await openWith(tabs, { version: 1, actions });
+      const { stream } = await rawGuest(tabs, await cluster.invite({ actions: ['answer', 'large'] }));
+      const send = async (request: Partial<CallRequest>) => {
+        const body = { version: 1, first: 1, since: 0, calls: [], wantsResponse: false, ...request };
+        stream.send({ type: 'actions', body });
+        await tabs.sleep(2000);
+      };
+      for (const request of holding) await send(request);
+      expect(await valueOf('arrival')).toBeUndefined();
+      const releasedAt = cluster.now();
+      await send(releasing);
+      expect(await valueOf('arrival')).toBeGreaterThanOrEqual(releasedAt);
+    })(),
 );

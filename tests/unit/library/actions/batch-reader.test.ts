@@ -45,7 +45,7 @@ async function answerAll(reader: BatchReader, ids: readonly string[]) {
   }
 }
 
-test('on a busy page, 200 actions with keys of their own need as many trips as two', async () => {
+test('on a busy page, 200 actions on separate keys need as many round trips as two actions', async () => {
   const ids = idsOf(200);
   const { reader } = readerOf(ids.map((id) => `players/${id}`));
   await answerAll(reader, ids);
@@ -60,13 +60,13 @@ test.each([
   ['forwards among 5,000', padded, padded.filter((_, at) => at % 25 === 0)],
   ['backwards among 5,000', padded, padded.filter((_, at) => at % 25 === 0).reverse()],
   ['scattered among 5,000', idsOf(5000), idsOf(200)],
-])('one action reads 200 keys %s in few trips', async (_, stored, wanted) => {
+])('one action reads 200 keys %s in a few round trips', async (_, stored, wanted) => {
   const { reader } = readerOf(stored);
   for (const key of wanted) expect(await reader.item(key)).toMatchObject({ key });
   expect(reader.trips).toBeLessThan(25);
 });
 
-test('on an idle page, a batch reads nothing ahead', async () => {
+test('on an idle page, a batch does not prefetch', async () => {
   const ids = idsOf(5);
   const { reader, asked } = readerOf(
     ids.map((id) => `players/${id}`),
@@ -76,7 +76,7 @@ test('on an idle page, a batch reads nothing ahead', async () => {
   expect(asked).toHaveLength(11);
 });
 
-test('keys that are wanted together share a read', async () => {
+test('keys requested together are fetched in one read', async () => {
   const { reader, asked } = readerOf(['a']);
   const found = await Promise.all(['a', 'b', 'a'].map((key) => reader.item(key)));
   expect([found.map((item) => item?.key), asked]).toEqual([['a', undefined, 'a'], [['a', 'b']]]);
@@ -86,7 +86,7 @@ test.each([
   [1100, 1],
   [20, 60_000],
 ])(
-  '%i keys with values of %i characters are more than a batch reads ahead, and it finds all',
+  'a batch finds all %i keys with %i-character values, although they exceed the prefetch limit',
   async (count, chars) => {
     const ids = idsOf(count);
     const { reader } = readerOf(
@@ -99,7 +99,7 @@ test.each([
   },
 );
 
-test('any reads give what the worker has', async () => {
+test('random key and range reads match the worker’s data', async () => {
   const key = fc.string({ unit: fc.constantFrom('a', 'b', '/'), minLength: 1, maxLength: 4 });
   const range = fc.record({
     from: key,
@@ -122,7 +122,7 @@ test('any reads give what the worker has', async () => {
   await fc.assert(fc.asyncProperty(keys, actions, fc.constantFrom(1, 100_000), check), { seed: 1 });
 });
 
-test('a failed read is noted, also if nobody has asked for it', async () => {
+test('a failed read rejects, and marks the reader as failed', async () => {
   const read = () => Promise.reject(new Error('Gone.'));
   const reader = new BatchReader({ read, clock: { now: () => 0 } } as never);
   await expect(reader.item('a')).rejects.toThrow('Gone.');

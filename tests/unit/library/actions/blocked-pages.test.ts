@@ -140,7 +140,7 @@ describe('an endless loop', () => {
   it.each([
     ['add', 1],
     ['addOrLoop', 2],
-  ] as const)('behind a burst of %s blocks %i pages, and no other call fails', (action, pages) =>
+  ] as const)('queued behind a burst of %s blocks %i pages, and no other call fails', (action, pages) =>
     inTabs(async (tabs) => {
       const { guest, looping } = await openRoom(tabs, 3);
       for (let count = 0; count < 5; count += 1) await guest.run('addOrLoop', false);
@@ -193,7 +193,7 @@ describe('an endless loop', () => {
 });
 
 it(
-  'a responsive executor commits only the result of a slow action',
+  'a responsive executor appends only one log entry for a slow action',
   inTabs(async (tabs) => {
     const { executor } = await openRoom(tabs, 1);
     const lastIndex = async () => (await executor.cluster.diagnose()).node?.lastIndex ?? 0;

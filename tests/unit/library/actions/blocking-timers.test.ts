@@ -81,7 +81,7 @@ async function liveThrough(tabs: SimTabs, room: Room, members: Member[]): Promis
 
 describe.each([1, 2, 3, 5])('in a room of %i, a timer that never returns', (size) => {
   it(
-    'fails after two executors, and the timers before and after it fire once',
+    'fails after blocking two executors, and the timers before and after it fire once',
     inTabs(async (tabs) => {
       const room = new Room(tabs);
       const members = await room.openAll(size);
@@ -113,7 +113,7 @@ describe('a timer that never returns', () => {
   );
 
   it(
-    'costs one more executor for each further one that is due with it',
+    'blocks one more executor for each additional such timer due at the same time',
     inTabs(async (tabs) => {
       const room = new Room(tabs);
       const host = await room.open();
@@ -124,7 +124,7 @@ describe('a timer that never returns', () => {
   );
 
   it(
-    'fails after two executors, although a new tab orders the timers of one time differently',
+    'fails after blocking two executors, even if a new tab sorts simultaneous timers differently',
     inTabs(async (tabs) => {
       const room = new Room(tabs);
       const members = await room.openAll(2);
@@ -140,7 +140,7 @@ describe('a timer that never returns', () => {
   );
 
   it(
-    'fails after three executors if the browser keeps no hints',
+    'fails after blocking three executors if localStorage does not record the attempts',
     inTabs(async (tabs) => {
       const room = new Room(tabs);
       const host = await room.open();
@@ -154,7 +154,7 @@ describe('a timer that never returns', () => {
   );
 
   it(
-    'gets another run from a deploy',
+    'is tried once more after a deploy',
     inTabs(async (tabs) => {
       const room = new Room(tabs);
       const host = await room.open();
@@ -187,7 +187,7 @@ describe('a healthy timer', () => {
   );
 
   it(
-    'that came due in a closed room survives a crash too',
+    'that became due while the room was closed also survives a crash',
     inTabs(async (tabs) => {
       const room = new Room(tabs);
       const { tab, run } = await room.open();
@@ -214,7 +214,7 @@ describe('a healthy timer', () => {
   );
 
   it(
-    'is reported if the cluster has no room for its trial, and calls go on',
+    'is reported as failed if the cluster is too full to record its retry, and calls still work',
     inTabs(async (tabs) => {
       const room = new Room(tabs);
       await (await room.open()).run('set', ['slow']);
@@ -233,7 +233,7 @@ describe('a healthy timer', () => {
   );
 
   it(
-    'ends in its executor before a leader takes over',
+    'finishes on its current executor before the leader takes over',
     inTabs(async (tabs) => {
       const room = new Room(tabs);
       const leader = await tabs.open();
@@ -264,7 +264,7 @@ describe('a healthy timer', () => {
   );
 
   it(
-    'gets a commit to itself only if it is among the first 256 that a lost executor has left',
+    'is committed individually only if it is among the first 256 left by a crashed executor',
     inTabs(async (tabs) => {
       const room = new Room(tabs);
       const { run } = await room.open();

@@ -14,7 +14,7 @@ function queueOf(...requests: ReturnType<typeof requestOf>[]) {
   return queue;
 }
 
-test('a call waits for the one before it, and arrives with it', () => {
+test('an out-of-order call waits for its predecessor, and gets the same arrival time', () => {
   expect(queueOf(requestOf(1, 2)).next).toBeNull();
   const queue = queueOf(requestOf(1, 2), requestOf(1, 1, 2), requestOf(1, 1, 2, 3));
   expect(queue.next).toMatchObject({ number: 1, heardAt: 2 });
@@ -25,7 +25,7 @@ test('a call waits for the one before it, and arrives with it', () => {
 test.each([
   { first: 'was executed', last: 1, heardAt: 1 },
   { first: 'was withdrawn', last: 0, heardAt: 2 },
-])('after a lost batch, a call arrives at $heardAt if the one before it $first', ({ last, heardAt }) => {
+])('after a lost batch, a call’s arrival time is $heardAt if its predecessor $first', ({ last, heardAt }) => {
   const queue = queueOf(requestOf(1, 1, 2));
   queue.continueAfter(2);
   queue.rewind();
@@ -35,19 +35,19 @@ test.each([
   expect(queue.next).toMatchObject({ number: 2, heardAt });
 });
 
-test('a call arrives anew if the one before it is withdrawn during a batch', () => {
+test('a call gets a new arrival time if its predecessor is withdrawn during a batch', () => {
   const queue = queueOf(requestOf(1, 1, 2));
   queue.continueAfter(0);
   queue.add(requestOf(2), 'page', 2);
   expect(queue.next).toMatchObject({ number: 2, heardAt: 2 });
 });
 
-test('a late request brings back no call that has ended, and does not change the page', () => {
+test('a delayed request neither requeues finished calls nor changes the caller’s page', () => {
   const queue = queueOf(requestOf(3, 3), requestOf(1, 1, 2));
   expect(queue).toMatchObject({ page: 'page 1', heardAt: 1, header: { since: 3 }, next: { number: 3 } });
 });
 
-test('a repeated request names the page to which a guest has moved', () => {
+test('a repeated request updates the caller’s page after a guest has moved', () => {
   expect(queueOf(requestOf(3, 3), requestOf(3))).toMatchObject({ page: 'page 2', heardAt: 2 });
 });
 

@@ -20,7 +20,7 @@ function appOf(tabs: SimTabs) {
 }
 
 it(
-  'a timer runs after the calls that arrived before its time, and before the later ones',
+  'a timer runs after calls that arrived before it was due, and before later ones',
   inTabs(async (tabs) => {
     const [a, b, c] = await threeWith(tabs, () => appOf(tabs));
     const at = await a.run('set', 1000);
@@ -44,7 +44,7 @@ it.each([
   { overMs: 1500, counts: true },
   { overMs: 20_000, counts: false },
 ])(
-  'calls wait behind a task that ends $overMs ms after a deadline, and count: $counts',
+  'calls blocked by a task until $overMs ms after a deadline count as on time: $counts',
   ({ overMs, counts }) =>
     inTabs(async (tabs) => {
       const host = await openWith(tabs, appOf(tabs));
@@ -76,7 +76,7 @@ it.each([
 );
 
 it(
-  'one caller puts off a timer for a second, each time, and the calls of others still count',
+  'one caller can delay each timer by only a second, and other callers’ calls still run first',
   inTabs(async (tabs) => {
     const [a, b, c] = await threeWith(tabs, () => appOf(tabs));
     for (const round of [1, 2]) {
@@ -95,7 +95,7 @@ it(
 );
 
 it(
-  'a call that has arrived in time counts although its tab has closed, and the executor is busy for long',
+  'a call that arrived on time counts, even if its tab closes while the executor is busy',
   inTabs(async (tabs) => {
     const [a, b, c] = await threeWith(tabs, () => ({ ...appOf(tabs), deadlineMs: 20_000 }));
     await a.run('set', 1000);
@@ -111,7 +111,7 @@ it(
 );
 
 it(
-  'timers with the same time fire in the order in which they were set, and thousands fire once each',
+  'simultaneous timers fire in the order they were set, and thousands fire once each',
   inTabs(async (tabs) => {
     const fired: number[] = [];
     const actions = {
@@ -152,7 +152,7 @@ it(
 );
 
 it(
-  'conflicts do not let a caller put off a timer for longer',
+  'conflicts do not let a caller delay a timer further',
   inTabs(
     async (tabs) => {
       const { actions } = appOf(tabs);
@@ -173,7 +173,7 @@ it(
 );
 
 it(
-  'an executor without timers sets no alarm',
+  'an executor without timers schedules no wake-up',
   inTabs(async (tabs) => {
     const { run } = await openWith(tabs, appOf(tabs));
     await run('add', 'n');

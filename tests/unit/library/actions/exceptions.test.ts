@@ -16,7 +16,7 @@ const actions = {
 const APP = { version: 1, actions, onTimerError: () => undefined };
 
 it(
-  'a bug is logged once with its stack for a member, a timer and a guest, and a refusal is not',
+  'a bug in a member, timer or guest call is logged once with its stack, but a refusal is not',
   inTabs(async (tabs) => {
     const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
     onTestFinished(() => logged.mockRestore());
@@ -41,7 +41,7 @@ it(
 );
 
 it(
-  'members get the original message of a bug in a timer that a guest has set',
+  'members get the original error message when a timer set by a guest has a bug',
   inTabs(async (tabs) => {
     const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
     onTestFinished(() => logged.mockRestore());

@@ -57,7 +57,7 @@ it(
 );
 
 it(
-  'an action that is too large only on top of uncommitted writes waits for them',
+  'an action that is too large only because of uncommitted writes waits for them to commit',
   inTabs(
     async (tabs) => {
       const [a] = await threeWith(tabs, () => appOf());
@@ -69,7 +69,7 @@ it(
 );
 
 it(
-  'long results end a batch',
+  'large results end a batch early',
   inTabs(async (tabs) => {
     const actions = {
       long(tx: Tx, key: string) {
@@ -85,7 +85,7 @@ it(
 );
 
 it(
-  'an action that catches the failure of a read runs again',
+  'an action that catches a read error is run again',
   inTabs(async (tabs) => {
     const actions = {
       peek(tx: Tx) {

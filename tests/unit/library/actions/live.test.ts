@@ -29,7 +29,7 @@ async function framesOf(tabs: SimTabs, view: ActionView<unknown>): Promise<strin
 }
 
 it(
-  'a view shows a pending action before any time passes, and the confirmed one without a step in between',
+  'a view shows a pending action immediately, and then its confirmed result without flicker',
   inTabs(async (tabs) => {
     const [, b] = await threeWith(tabs, () => OPTIONS);
     const frames = await framesOf(tabs, b.live({ key: 'n' }));
@@ -44,7 +44,7 @@ it(
 );
 
 it(
-  'a rejected action is dropped, also from the predictions that built on it',
+  'a rejected action is rolled back, including in the predictions that depended on it',
   inTabs(async (tabs) => {
     const [, b] = await threeWith(tabs, () => OPTIONS);
     const frames = await framesOf(tabs, b.live({ key: 'n' }));
@@ -57,7 +57,7 @@ it(
 );
 
 it(
-  'a prediction reads keys outside the view, and moves behind the writes of other tabs without showing twice',
+  'a prediction reads keys outside the view, and is rebased on other tabs’ writes without duplicates',
   inTabs(async (tabs) => {
     const [a, b] = await threeWith(tabs, () => OPTIONS);
     const frames = await framesOf(tabs, b.live({ prefix: 'list/' }));
@@ -72,7 +72,7 @@ it(
 );
 
 it(
-  'an action that waits for something else is not predicted, and holds up no view',
+  'an action that awaits external work is not predicted, and does not block views',
   inTabs(async (tabs) => {
     let runs = 0;
     const slow = async (tx: Tx) => ((runs += 1), await tabs.sleep(1000), add(tx, 'n', 10));
@@ -87,7 +87,7 @@ it(
 );
 
 it(
-  'a view keeps its snapshot and entries while its keys do not change, outlives a restart of the node, and can be closed',
+  'a view reuses its snapshot while its keys are unchanged, survives a node restart, and can be closed',
   inTabs(async (tabs) => {
     const { tab, cluster, run, live } = await openWith(tabs, OPTIONS);
     await cluster.put('k/a', 1);
@@ -112,7 +112,7 @@ it.each([
   ['seat/', 'seat/'],
   ['seat/', 'seat/1'],
   ['other', 'seat/'],
-])('after a view of %s, one of %s lacks the keys that were deleted in between', (first, prefix) =>
+])('after a view of %s, a view of %s omits keys deleted in between', (first, prefix) =>
   inTabs(async (tabs) => {
     const { tab, cluster, live } = await openWith(tabs, { version: 1, actions: { add } });
     await cluster.put('seat/1', 'taken');
@@ -135,7 +135,7 @@ it.each([
 );
 
 it(
-  'a view that opens again while the restarted node is behind lacks the keys that were deleted meanwhile',
+  'a view reopened while the restarted node lags omits keys deleted in the meantime',
   inTabs(async (tabs) => {
     const [host, { tab, cluster }] = await tabs.openThree();
     const { live } = withActions(cluster, { version: 1, actions: {} });

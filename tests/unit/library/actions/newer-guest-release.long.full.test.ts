@@ -8,7 +8,7 @@ import { inTabs } from '../../../support/sim-tabs.ts';
 const OLD = { version: 1, actions: { add } };
 
 it.runIf(hasReleases())(
-  'a guest of 0.8.0 is reported through a member of 0.8.0, which keeps working',
+  'a newer guest on 0.8.0 is reported through a 0.8.0 member, which keeps working',
   async () => {
     const release = await loadRelease('0.8.0');
     await inTabs(async (tabs) => {

@@ -28,7 +28,7 @@ async function openRoom(tabs: SimTabs) {
 afterEach(() => vi.restoreAllMocks());
 
 it(
-  'all members are told about a newer guest, until one of them has its version',
+  'all members are notified of a newer guest until one of them runs its version',
   inTabs(async (tabs) => {
     const { other, link, statuses } = await openRoom(tabs);
     await (await visitWith(tabs, link, OLD)).run('add', 'n');

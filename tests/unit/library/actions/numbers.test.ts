@@ -33,7 +33,7 @@ const actions = {
 const APP = { version: 1, actions };
 
 it(
-  'a leader, a follower and a guest read the numbers of a write in the same batch, and of one in flight',
+  'a leader, follower and guest read the correct revisions of same-batch and in-flight writes',
   inTabs(async (tabs) => {
     const [a, b] = await threeWith(tabs, () => APP);
     const guest = await visitWith(tabs, await a.cluster.invite({ actions: Object.keys(actions) }), APP);
@@ -49,7 +49,7 @@ it(
 );
 
 it(
-  'one save of a version succeeds, and no other write shares the next version',
+  'only one concurrent save of a version succeeds, and each write gets its own version',
   inTabs(async (tabs) => {
     const all = await threeWith(tabs, () => APP);
     const saves = await Promise.allSettled(all.map(({ run }) => run('save', 0)));
@@ -66,7 +66,7 @@ it(
 );
 
 it(
-  'a key that is deleted and created again has new numbers, also for a timer',
+  'a deleted and recreated key gets a new version and revision, even when a timer reads it',
   inTabs(async (tabs) => {
     const [, { run, cluster, valueOf }] = await threeWith(tabs, () => APP);
     await run('put', 'old');
@@ -79,7 +79,7 @@ it(
 );
 
 it(
-  'twelve actions take two round trips if they use only a value, or their own write, whose numbers are 0',
+  'twelve actions take two round trips if they read only values or their own writes (revision 0)',
   inTabs(async (tabs) => {
     const [, { run }] = await threeWith(tabs, () => APP);
     await run('remove');
@@ -96,7 +96,7 @@ it(
 );
 
 it(
-  'calls that wait for numbers put off a timer for about a second',
+  'calls that wait for a key’s version delay a timer by about a second',
   inTabs(async (tabs) => {
     const [, { run, valueOf }] = await threeWith(tabs, () => APP);
     await run('copyIn', 500);

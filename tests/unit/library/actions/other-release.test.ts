@@ -23,14 +23,14 @@ async function addOnOf(
   return ((await import(url)) as { withActions: typeof withActions }).withActions;
 }
 
-it('the add-on rejects the cluster of an earlier release', () => {
+it('the add-on rejects a cluster object from an earlier release', () => {
   expect(() => withActions({ [SEAM]: { kind: 'member' } } as never, COUNTER as never)).toThrow(
     'of the same release',
   );
 });
 
 it.runIf(hasReleases()).each(['0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0'] as const)(
-  'the add-on of %s calls and executes beside this one, and keeps its views',
+  'the %s add-on calls and executes actions alongside the current one, and keeps its views',
   async (release) => {
     const earlier = await addOnOf(release);
     for (const [first, second] of [
@@ -52,7 +52,7 @@ it.runIf(hasReleases()).each(['0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0'] as co
 );
 
 it.runIf(hasReleases())(
-  'a timer that has blocked an executor of 0.5.0 fails after one more, and that tab goes on',
+  'a timer that blocked a 0.5.0 executor fails after blocking one more, and the old tab continues',
   async () => {
     const earlier = await addOnOf('0.5.0');
     await inTabs(async (tabs) => {
@@ -95,30 +95,27 @@ it.runIf(hasReleases())(
   },
 );
 
-it.runIf(hasReleases())(
-  'a call with an endless loop blocks one page, in a room with tabs of 0.6.0',
-  async () => {
-    const earlier = await addOnOf('0.6.0');
-    for (const [first, second] of [
-      [earlier, withActions],
-      [withActions, earlier],
-    ] as const)
-      await inTabs(async (tabs) => {
-        let blocks = 0;
-        const open = async (addOn: typeof withActions) => {
-          const { cluster, tab } = await tabs.open(tabs.openTab());
-          const loop = (): Promise<never> => {
-            blocks += 1;
-            tab.page.freeze();
-            return new Promise(() => undefined);
-          };
-          return addOn(cluster, { version: 1, actions: { ...COUNTER.actions, loop } });
+it.runIf(hasReleases())('a call with an endless loop blocks one page in a room with 0.6.0 tabs', async () => {
+  const earlier = await addOnOf('0.6.0');
+  for (const [first, second] of [
+    [earlier, withActions],
+    [withActions, earlier],
+  ] as const)
+    await inTabs(async (tabs) => {
+      let blocks = 0;
+      const open = async (addOn: typeof withActions) => {
+        const { cluster, tab } = await tabs.open(tabs.openTab());
+        const loop = (): Promise<never> => {
+          blocks += 1;
+          tab.page.freeze();
+          return new Promise(() => undefined);
         };
-        await open(first);
-        const { run } = await open(second);
-        await tabs.sleep(5000);
-        await expect(run('loop')).rejects.toMatchObject({ code: 'timed-out', outcome: 'unknown' });
-        expect([await run('add', 'n'), blocks]).toEqual([1, 1]);
-      })();
-  },
-);
+        return addOn(cluster, { version: 1, actions: { ...COUNTER.actions, loop } });
+      };
+      await open(first);
+      const { run } = await open(second);
+      await tabs.sleep(5000);
+      await expect(run('loop')).rejects.toMatchObject({ code: 'timed-out', outcome: 'unknown' });
+      expect([await run('add', 'n'), blocks]).toEqual([1, 1]);
+    })();
+});

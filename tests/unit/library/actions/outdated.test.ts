@@ -70,7 +70,7 @@ describe('a member with outdated actions', () => {
   );
 
   it(
-    'lets calls wait as soon as another member arrives, and recovers by a hot reload',
+    'stops rejecting calls once an up-to-date member joins, and recovers after a hot reload',
     inTabs(async (tabs) => {
       const { laptop, phone, guest, run } = await deploy(tabs);
       phone.tab.closeWithGoodbye();
@@ -88,7 +88,7 @@ describe('a member with outdated actions', () => {
   );
 
   it(
-    'alarms no guest while an idle follower can take over',
+    'does not report `older-tabs` to guests while an idle follower can take over',
     inTabs(async (tabs) => {
       const [leader, follower] = await threeWith(tabs, () => OLD);
       const phone = await openWith(tabs, NEW);
@@ -109,7 +109,7 @@ describe('a member with outdated actions', () => {
   );
 
   it(
-    'rejects the calls of guests that hear of no problems: those of 0.4.0, and those of a member without actions',
+    'rejects calls from guests that get no problem reports (on 0.4.0, or via a member without actions)',
     inTabs(async (tabs) => {
       vi.spyOn(GuestServer.prototype, 'setProblems').mockReturnValue();
       const { laptop, phone, link } = await deploy(tabs);
@@ -125,7 +125,7 @@ describe('a member with outdated actions', () => {
   );
 
   it(
-    'says so after it has restored a backup of the new version',
+    'asks for a reload after restoring a backup from the new version',
     inTabs(async (tabs) => {
       const from = await (await deploy(tabs)).phone.cluster.export();
       const options = { app: 'test', signaling: '/signaling', codec: 'json', from } as const;
@@ -140,7 +140,7 @@ describe('a member with outdated actions', () => {
 
 describe('`diagnose()`', () => {
   it(
-    'names the executor, the versions, the timers and the guests, and none of their secrets',
+    'reports the executor, versions, timers and guests, but no secrets',
     inTabs(async (tabs) => {
       const { laptop, phone, link, guest } = await deploy(tabs);
       await phone.run('later', 100_000);
@@ -173,7 +173,7 @@ describe('`diagnose()`', () => {
 });
 
 it(
-  'a newer guest tells the executor its version once, and again after refused calls, which never run',
+  'a newer guest sends its version to the executor once, and again after rejected calls, which never run',
   inTabs(async (tabs) => {
     const host = await openWith(tabs, OLD);
     await host.run('add', 'n');

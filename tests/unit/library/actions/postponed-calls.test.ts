@@ -64,7 +64,7 @@ it.each([1, 2, 3])(
   buyBeforeBlockingCall,
 );
 
-it('that test catches the mutant postponing-drops-conditions', async () => {
+it('the postponed-call test catches the mutant postponing-drops-conditions', async () => {
   const apply = patch(ActionBatch.prototype, 'run', (run, batch) => async () => {
     await run();
     if (batch.state === 'needs-commits' && batch.runIds.length === 0) batch.conditions.length = 0;

@@ -42,7 +42,7 @@ describe.each(['member', 'guest'] as const)('an outdated %s', (kind) => {
   }
 
   it(
-    'is told to reload once, then to ask the owner, and to reload again after the next deploy',
+    'is advised to reload once, then to ask the owner, and to reload again after the next deploy',
     inTabs(async (tabs) => {
       const { host, link } = await deployed(tabs);
       const tab = tabs.openTab();
@@ -59,7 +59,7 @@ describe.each(['member', 'guest'] as const)('an outdated %s', (kind) => {
   );
 
   it(
-    'is told to ask the owner at once if a rollback has replaced its page',
+    'is advised to ask the owner immediately if a rollback has replaced its page',
     inTabs(async (tabs) => {
       const { link } = await deployed(tabs);
       const tab = tabs.openTab();
@@ -69,7 +69,7 @@ describe.each(['member', 'guest'] as const)('an outdated %s', (kind) => {
   );
 
   it(
-    'is told to reload if its last reload was before the deploy, also after it has opened the room again',
+    'is advised to reload if it last reloaded before the deploy, even after reopening the room',
     inTabs(async (tabs) => {
       const { host, link } = await deployed(tabs);
       const tab = tabs.openTab();
@@ -87,7 +87,7 @@ describe.each(['member', 'guest'] as const)('an outdated %s', (kind) => {
   );
 
   it(
-    'behind a service worker is told to reload, to close all tabs, and then to ask the owner',
+    'behind a service worker is advised to reload, then close all tabs, then ask the owner',
     inTabs(async (tabs) => {
       const { link } = await deployed(tabs);
       const tab = tabs.openTab();
@@ -108,7 +108,7 @@ describe.each(['member', 'guest'] as const)('an outdated %s', (kind) => {
   );
 
   it(
-    'loses its message by a hot reload',
+    'clears its status message after a hot reload',
     inTabs(async (tabs) => {
       const { link } = await deployed(tabs);
       const { room, expectAdvice } = await load(tabs, link, tabs.openTab(), 1);
@@ -121,7 +121,7 @@ describe.each(['member', 'guest'] as const)('an outdated %s', (kind) => {
 });
 
 it(
-  'a guest is told to ask the owner once a reload has not updated its host',
+  'a guest is advised to ask the owner if a reload did not update its host',
   inTabs(async (tabs) => {
     const host = await openWith(tabs, appOf(1));
     const link = await host.cluster.invite({ actions: ['add'] });
@@ -142,7 +142,7 @@ it(
 );
 
 it(
-  'a guest whose protocol the hosts refuse is told to reload only once',
+  'a guest whose protocol the hosts reject is advised to reload only once',
   inTabs(async (tabs) => {
     const { link } = await deployed(tabs);
     // eslint-disable-next-line @typescript-eslint/unbound-method -- it is called with its object

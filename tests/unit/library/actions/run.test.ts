@@ -32,7 +32,7 @@ describe('an action', () => {
   );
 
   it(
-    'takes two round trips from a follower, and 36 at once take three',
+    'takes two round trips from a follower, and 36 concurrent actions take three',
     inTabs(async (tabs) => {
       const all = await threeWith(tabs, () => COUNTER);
       const roundTrips = async (work: () => Promise<unknown>) => {
@@ -64,7 +64,7 @@ describe('an action', () => {
   );
 
   it(
-    'keeps its tab’s order, and is serializable with other actions and plain writes',
+    'runs in its tab’s call order, and is serializable with other actions and plain writes',
     inTabs(async (tabs) => {
       const all = await threeWith(tabs, () => COUNTER);
       const updates = upTo(20).map(() => all[2].cluster.update('n', (n = 0) => Number(n) + 1));
@@ -105,7 +105,7 @@ describe('an action', () => {
   );
 
   it(
-    'that never ends fails by the deadline, cannot write later, and the next one runs',
+    'that never returns times out, cannot write later, and does not block the next one',
     inTabs(async (tabs) => {
       let late: unknown;
       const actions = {
@@ -147,7 +147,7 @@ describe('an action', () => {
   );
 
   it(
-    'does not fail by the deadline while the node is slow to read',
+    'does not time out because of slow reads in the node',
     inTabs(async (tabs) => {
       const { tab, run } = await openWith(tabs, { ...COUNTER, deadlineMs: 100 });
       await run('add', 'n');
@@ -178,7 +178,7 @@ describe('an action', () => {
   );
 
   it(
-    'does not starve beside plain writes of its key',
+    'is not starved by plain writes to its key',
     inTabs(async (tabs) => {
       const [, b, c] = await threeWith(tabs, () => COUNTER);
       const puts = upTo(200).map((at) => tabs.sleep(at * 50).then(() => c.cluster.put('n', 0)));
@@ -191,7 +191,7 @@ describe('an action', () => {
   );
 });
 
-describe('bad input fails with `invalid`', () => {
+describe('bad input', () => {
   const actions = {
     add,
     echo: (_: Tx, ...args: unknown[]) => args,
@@ -203,7 +203,7 @@ describe('bad input fails with `invalid`', () => {
   const args = { add: [v.pipe(v.string(), v.trim()), v.optional(v.number('no number'))] };
 
   it(
-    'and harms nothing',
+    'fails with `invalid`, and has no side effects',
     inTabs(async (tabs) => {
       const { run, cluster } = await openWith(tabs, { version: 1, actions, args });
       const cases: [unknown[], string][] = [
@@ -241,7 +241,7 @@ describe('bad input fails with `invalid`', () => {
   );
 
   it(
-    'or, in the options, with a `TypeError`',
+    'in the options throws a `TypeError`',
     inTabs(async (tabs) => {
       const { cluster } = await tabs.open();
       const bad = [
@@ -275,7 +275,7 @@ describe('bad input fails with `invalid`', () => {
 
 describe('the queue', () => {
   it(
-    'costs one request for a call, and none for the calls of other tabs',
+    'sends one request per call, and none for other tabs’ calls',
     inTabs(async (tabs) => {
       const [a, b] = await threeWith(tabs, () => COUNTER);
       const transmit = vi.spyOn(partsOf(b.cluster).topics, 'transmit');
@@ -300,7 +300,7 @@ describe('the queue', () => {
   );
 
   it(
-    'passes large arguments and results on, a few at a time',
+    'forwards large arguments and results a few at a time',
     inTabs(async (tabs) => {
       const [, { run }] = await threeWith(tabs, () => ({
         version: 1,
@@ -324,7 +324,7 @@ describe('each call takes effect once', () => {
   );
 
   it(
-    'if requests are lost, repeated and late, also after their receipt is deleted',
+    'if requests are lost, duplicated or delayed, even after their receipt is deleted',
     inTabs(async (tabs) => {
       const [a, b] = await threeWith(tabs, () => COUNTER);
       const { topics } = partsOf(b.cluster);
@@ -383,7 +383,7 @@ describe('the executor', () => {
   const where = (at: number, version = 1) => ({ version, actions: { add, where: () => at } });
 
   it(
-    'is a follower if the leader has no actions, and another one once that has closed',
+    'is a follower if the leader has no actions, and another follower after that one closes',
     inTabs(async (tabs) => {
       const all = await tabs.openThree();
       const first = withActions(all[1].cluster, { version: 1, actions: { where: () => 1 } });
@@ -398,7 +398,7 @@ describe('the executor', () => {
   );
 
   it(
-    'is the next leader at once, also just after the start',
+    'moves to the next leader immediately, even just after startup',
     inTabs(async (tabs) => {
       const [a, b, c] = await tabs.openThree();
       const [, { run }] = [a, b, c].map(({ cluster }) =>
@@ -427,7 +427,7 @@ describe('the executor', () => {
   );
 
   it(
-    'has the highest version, and older tabs are asked to reload, also after it has gone',
+    'has the highest version, and older tabs are asked to reload even after it has left',
     inTabs(async (tabs) => {
       const [a, b] = await threeWith(tabs, where);
       const calls = upTo(100).map((at) => tabs.sleep(at * 30).then(() => b.run('add', 'n')));

@@ -44,7 +44,7 @@ it(
 );
 
 it(
-  'beside a moving presence, a slow action commits, one that outlasts the claim fails, and the others continue',
+  'during presence updates, a slow action commits, one that outlasts its claim fails, and others run',
   inTabs(async (tabs) => {
     const errors: unknown[] = [];
     const app = { ...appOf(tabs, errors), deadlineMs: 10_000, timeoutMs: 120_000 };
@@ -97,7 +97,7 @@ it(
 );
 
 it(
-  'a timer fails if the cluster has no room for its writes',
+  'a timer fails if the cluster has no space for its writes',
   inTabs(async (tabs) => {
     const errors: unknown[] = [];
     const { cluster, run } = await openWith(tabs, appOf(tabs, errors));

@@ -22,14 +22,14 @@ test.each([
     { id: 'i', label: null },
     '{"run":["close","[1]"],"at":5,"caller":"ada","invitation":{"id":"i","label":null}}',
   ],
-])('a timer with the invitation %j keeps its stored form', (invitation, val) => {
+])('the storage format of a timer with the invitation %j is stable', (invitation, val) => {
   const write = writeOfTimer('lot', { ...TIMER, invitation });
   expect(write).toEqual({ op: 'SET', key: '\ufffftabraft/actions/timers/lot', val });
   expect(timerIn(itemOf(val))).toEqual({ ...TIMER, invitation });
   expect([timeSetBy(write), timeSetBy(deletionOf(write.key))]).toEqual([5, null]);
 });
 
-test('the failures of timers keep their stored form', () => {
+test('the storage format of timer failures is stable', () => {
   const failures = [{ number: 7, timer: 'lot', action: 'close', error: { name: 'Error', message: 'no' } }];
   const val = '[[7,"lot","close",{"name":"Error","message":"no"}]]';
   expect(writeOfFailures(failures)).toEqual({
@@ -40,17 +40,17 @@ test('the failures of timers keep their stored form', () => {
   expect([failuresIn(itemOf(val)), failuresIn(undefined)]).toEqual([failures, []]);
 });
 
-test('a call keeps its form in a request', () => {
+test('the request format of a call is stable', () => {
   const call = { number: 3, action: 'bid', args: '[9]' };
   expect(encodeCall(call)).toEqual([3, ['bid', '[9]']]);
   expect(decodeCall([3, ['bid', '[9]']])).toEqual(call);
 });
 
-test('version 0 is newer than a cluster in which nothing has executed', () => {
+test('a missing actions version is lower than version 0', () => {
   expect(versionIn(undefined)).toBeLessThan(versionIn(itemOf('0')));
 });
 
-test('an item is parsed once, because the executor looks at each receipt each second', () => {
+test('a stored item is parsed only once, because the executor checks every receipt each second', () => {
   const item = {
     key: 'k',
     value: '{"last":1,"at":2,"outcomes":{}}',

@@ -49,7 +49,7 @@ describe('a blocked executor', () => {
   );
 
   it(
-    'that leads takes over again ten seconds after its last takeover',
+    'on the leader takes over again ten seconds after its last takeover',
     inTabs(async (tabs) => {
       const [a, b] = await threeWith(tabs, where);
       const unblock = block(a.cluster);
@@ -62,7 +62,7 @@ describe('a blocked executor', () => {
   );
 
   it(
-    'that leads takes over at once if its successor has gone',
+    'on the leader takes over immediately if its replacement has left',
     inTabs(async (tabs) => {
       const [a, b, c] = await threeWith(tabs, where);
       const unblock = block(a.cluster);
@@ -75,7 +75,7 @@ describe('a blocked executor', () => {
 });
 
 it(
-  'one timer makes a follower take over from an executor that has gone, while the leader has no actions',
+  'a pending timer makes a follower replace a departed executor if the leader has no actions',
   inTabs(async (tabs) => {
     const [a, b, c] = await tabs.openThree();
     const first = withActions(b.cluster as Cluster<unknown>, {
@@ -97,7 +97,7 @@ it(
 );
 
 it(
-  'an executor that responds stays, however long a call takes',
+  'a responsive executor is not replaced, however long a call takes',
   inTabs(async (tabs) => {
     const slow = (at: number) => ({
       version: 1,
@@ -110,7 +110,7 @@ it(
 );
 
 it(
-  'a call that four executors have got is not given to a fifth',
+  'a call that four executors have received is not sent to a fifth',
   inTabs(async (tabs) => {
     let runs = 0;
     const options = {
@@ -159,7 +159,7 @@ describe('a batch', () => {
   );
 
   it(
-    'does not wait for the commit of the one before',
+    'does not wait for the previous batch to commit',
     inTabs(
       async (tabs) => {
         const [a] = await threeWith(tabs, () => options);
@@ -173,7 +173,7 @@ describe('a batch', () => {
 });
 
 it(
-  'a view starts without pending actions, and one that opens after a revocation has the error',
+  'a view starts without pending actions, and reports an error if opened after a revocation',
   inTabs(async (tabs) => {
     const { cluster } = await openWith(tabs, where(0));
     const link = await cluster.invite({ read: ['n'] });
@@ -187,7 +187,7 @@ it(
 );
 
 it(
-  'a tab sends no further call while 128 KB of arguments have no result',
+  'a tab stops sending calls while 128 KB of arguments are in flight',
   inTabs(async (tabs) => {
     const options = { version: 1, actions: { take: (_tx: Tx, text: string) => text.length } };
     const [, b] = await threeWith(tabs, () => options);
@@ -202,7 +202,7 @@ it(
 );
 
 it(
-  'a tab that has just opened over a slow link does not take the executor for blocked',
+  'a newly opened tab on a slow link does not treat the executor as blocked',
   inTabs(async (tabs) => {
     const [, b] = await threeWith(tabs, where);
     b.tab.closeWithGoodbye();
@@ -228,7 +228,7 @@ it(
 );
 
 it(
-  'a takeover with the same version does not write that version, which a backup has',
+  'a takeover does not rewrite an unchanged version key, which backups include',
   inTabs(async (tabs) => {
     const [a, b] = await threeWith(tabs, where);
     a.tab.closeWithGoodbye();

@@ -40,7 +40,7 @@ it(
 );
 
 it(
-  'a timer fires in the next executor, and not early although that device’s date is ahead',
+  'a timer fires on the next executor, and not early even if that device’s clock is ahead',
   inTabs(async (tabs) => {
     const a = await openWith(tabs, OPTIONS);
     const others = [tabs.openTab(), tabs.openTab()];
@@ -58,7 +58,7 @@ it(
 );
 
 it(
-  'timers that came due while nobody was there fire in their order when the cluster opens, and later ones wait',
+  'timers that became due while all tabs were closed fire in order on reopening, and later ones wait',
   inTabs(async (tabs) => {
     const { tab, run } = await openWith(tabs, OPTIONS);
     await Promise.all([run('set', 'a', 9000), run('set', 'b', 5000), run('set', 'later', 90_000_000)]);
@@ -93,7 +93,7 @@ it(
 );
 
 it(
-  'timers are hidden from reads and watches, survive the deletion of all keys, and are in a backup with the version',
+  'timers are hidden from reads and watches, survive deleting all keys, and are backed up with the version',
   inTabs(async (tabs) => {
     const { tab, cluster, run, valueOf } = await openWith(tabs, OPTIONS);
     const seen: string[] = [];
@@ -118,7 +118,7 @@ it(
 );
 
 it(
-  'timers that other timers set keep the order of their times, and go before later calls',
+  'timers set by other timers fire in time order, before later calls',
   inTabs(
     async (tabs) => {
       const note = async (tx: Tx, name: string, next?: number) => {
@@ -141,7 +141,7 @@ it(
 );
 
 it(
-  'a timer that always sets itself again for the past does not starve the calls',
+  'a timer that keeps rescheduling itself in the past does not starve calls',
   inTabs(async (tabs) => {
     const again = async (tx: Tx) => {
       await tabs.sleep(25);

@@ -10,12 +10,12 @@ const secretOf = (invitation: unknown): string | null => parse({ app: 'seats', i
 const signalingOf = (signaling: unknown, page = PAGE): string | null =>
   parse({ app: 'seats', signaling }, page).signalingUrl;
 
-describe('a wrong number of voters', () => {
+describe('an invalid number of voters', () => {
   it.each([
     [Number.NaN, 'NaN'],
     [4n, '4'],
     ['3', '"3"'],
-  ])('is shown as it was given: %s', (voters, shown) => {
+  ])('appears in the error as it was given: %s', (voters, shown) => {
     expect(() => parse({ app: 'seats', voters })).toThrow(`voters: expected 3 or 5, received ${shown}`);
   });
 });
@@ -28,7 +28,7 @@ describe('an invitation', () => {
     ['a link after a greeting', `Join us: https://example.org/app/#c=${SECRET}`],
     ['a fragment that says more', `#page=2&c=${SECRET}&lang=de`],
     ['a fragment that lost its #', `c=${SECRET}`],
-  ])('names its cluster as %s', (_form, invitation) => {
+  ])('is accepted as %s', (_form, invitation) => {
     expect(secretOf(invitation)).toBe(SECRET);
   });
 
@@ -38,7 +38,7 @@ describe('an invitation', () => {
     ['is the fragment of a page that has none', ''],
     ['is a fragment about something else', '#top'],
     ['is a fragment with other parameters', '#page=2&lang=de'],
-  ])('names no cluster where it %s', (_form, invitation) => {
+  ])('yields no cluster secret if it %s', (_form, invitation) => {
     expect(secretOf(invitation)).toBeNull();
   });
 
@@ -51,7 +51,7 @@ describe('an invitation', () => {
     ['with another fragment', 'https://example.org/app/#top', 'it has to end with #c='],
     ['that lost its last character', `https://example.org/#c=${SECRET.slice(0, -1)}`, 'The link is damaged'],
     ['that ends after #c=', 'https://example.org/#c=', 'The link is damaged'],
-  ])('is rejected as a link %s', (_form, invitation, problem) => {
+  ])('is rejected if it is a link %s', (_form, invitation, problem) => {
     // Without an error, the user would be alone in a cluster of their own.
     const reject = () => secretOf(invitation);
     expect(reject).toThrow(ClusterError);
@@ -59,7 +59,7 @@ describe('an invitation', () => {
   });
 });
 
-describe('the address of a signaling server', () => {
+describe('the signaling server URL', () => {
   it.each([
     ['a WebSocket address', 'wss://example.net/signaling', 'wss://example.net/signaling'],
     ['an https address', 'https://example.net/signaling?key=1', 'wss://example.net/signaling?key=1'],
@@ -73,7 +73,7 @@ describe('the address of a signaling server', () => {
     expect(signalingOf(signaling)).toBe(expected);
   });
 
-  it('is not encrypted where it is relative to a page that is not', () => {
+  it('uses ws: if it is relative to an http: page', () => {
     expect(signalingOf('/signaling', 'http://localhost:5173/')).toBe('ws://localhost:5173/signaling');
   });
 
@@ -83,7 +83,7 @@ describe('the address of a signaling server', () => {
 });
 
 describe('options', () => {
-  it('need no more than the name of an app, and values are texts then', () => {
+  it('require only an app name, and default to string values', () => {
     const { codec, ...others } = parse({ app: 'seats' });
     expect(others).toEqual({
       app: 'seats',
@@ -96,7 +96,7 @@ describe('options', () => {
     expect([codec.encode('Ada'), codec.decode('Ada')]).toEqual(['Ada', 'Ada']);
   });
 
-  it('keep what only the browser can judge as it is', () => {
+  it('pass iceServers, worker and codec through unchanged', () => {
     const iceServers = [{ urls: ['stun:localhost', 'turn:localhost'], username: 'ada', credential: 'x' }];
     const worker = (): Worker => {
       throw new Error('no option starts a worker');
@@ -111,7 +111,7 @@ describe('options', () => {
     expect(parse({ app: 'x', iceServers: [], relay: false })).toMatchObject({ iceServers: [], relay: false });
   });
 
-  it('take an address in browsers without `URL.canParse`', () => {
+  it('accept a URL in browsers without `URL.canParse`', () => {
     vi.stubGlobal('URL', Object.assign(class extends URL {}, { canParse: undefined }));
     onTestFinished(() => void vi.unstubAllGlobals());
     expect(parse({ app: 'x', signaling: 'https://x.test/s' }).signalingUrl).toBe('wss://x.test/s');
@@ -166,7 +166,7 @@ describe('options', () => {
     ['a logger without all levels', { app: 'x', logger: { warn: String } }, 'logger: expected a function'],
     ['an unknown codec', { app: 'x', codec: 'xml' }, 'codec: expected "json"'],
     ['half a codec', { app: 'x', codec: { encode: String } }, 'codec: expected "json"'],
-  ])('are rejected by name: %s', (_what, options, problem) => {
+  ])('are rejected with an error that names the option: %s', (_what, options, problem) => {
     expect(() => parse(options)).toThrow(TypeError);
     expect(() => parse(options)).toThrow(problem);
   });

@@ -68,19 +68,19 @@ describe('takeLink', () => {
     expect(takeLink()).toBe('');
   });
 
-  it('returns nothing without a link, and leaves a route', () => {
+  it('returns nothing without a link, and leaves a route unchanged', () => {
     visit('/#/shop?c=shoes');
     expect([takeLink(), address()]).toEqual(['', '/#/shop?c=shoes']);
   });
 
-  it('returns the newest link, also of a guest, and a damaged one as it is', () => {
+  it('returns the newest member or guest link, and returns a damaged link unchanged', () => {
     for (const link of [MEMBER, GUEST, MEMBER.slice(0, -2), '#c=x']) {
       visit(`/${link}`);
       expect([takeLink(), address(), takeLink()]).toEqual([link, '/', link]);
     }
   });
 
-  it('keeps a member’s link in the page if the storage is full, and a guest’s in the address', () => {
+  it('keeps a member link in memory and a guest link in the URL if storage is full', () => {
     visit(`/${GUEST}`);
     takeLink();
     failIn('setItem');
@@ -95,7 +95,7 @@ describe('takeLink', () => {
   });
 
   it.each(['reload', 'back_forward', 'navigate'])(
-    'keeps the link through a sleep and a load of the type %s',
+    'keeps the link across sleep and a page load of type %s',
     (type) => {
       const load = (timeOrigin: number, how: string) =>
         vi.stubGlobal('performance', {
@@ -125,7 +125,7 @@ describe('takeLink', () => {
     expect(['navigate', 'reload', 'navigate'].flatMap(load)).toEqual([link, link, link, link, '', '']);
   });
 
-  it('forgets a link once the browser has signed out of its room, unless that left no trace before', () => {
+  it('forgets a link after the browser signs out of its room, if the sign-in was stored', () => {
     const shared = new Map([['signed in', 'yes']]);
     vi.stubGlobal('localStorage', hintStorage(shared));
     visit(`/${MEMBER}`);
@@ -164,13 +164,13 @@ describe('redactLinks', () => {
     expect(redactLinks(textWith(SECRET, GUEST.slice(3)))).toBe(textWith('redacted', 'redacted'));
   });
 
-  it('removes most of a secret too, and leaves other text', () => {
+  it('also redacts a truncated secret, and leaves other text unchanged', () => {
     expect(redactLinks(MEMBER.slice(0, -6))).toBe('#c=redacted');
     const text = `?c=shoes&src=${SECRET}&room=3f9a1c02 #c=redacted`;
     expect(guest.redactLinks(text)).toBe(text);
   });
 
-  it('names what it expects', () => {
+  it('throws if its argument is not a string', () => {
     expect(() => redactLinks({} as never)).toThrow('redactLinks: expected a string');
   });
 });

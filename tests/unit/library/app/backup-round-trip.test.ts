@@ -73,22 +73,20 @@ async function perform(tabs: SimTabs, cluster: Cluster, all: readonly Step[]): P
   return expected;
 }
 
-it.each([1, 2, 3])(
-  'a backup restores all keys and timers that the calls have accepted, with seed %i',
-  (seed) =>
-    inTabs(
-      async (tabs) => {
-        const [, { cluster: follower }] = await tabs.gather('AB');
-        const expected = await perform(tabs, follower, fc.sample(steps, { seed, numRuns: 80 }));
-        expect(expected.size).toBeGreaterThan(15);
+it.each([1, 2, 3])('a backup restores all successfully written keys and timers (seed %i)', (seed) =>
+  inTabs(
+    async (tabs) => {
+      const [, { cluster: follower }] = await tabs.gather('AB');
+      const expected = await perform(tabs, follower, fc.sample(steps, { seed, numRuns: 80 }));
+      expect(expected.size).toBeGreaterThan(15);
 
-        const later = tabs.openTab();
-        later.browser.epochMs += 2 * DUE_MS;
-        const restored = await later.createCluster({ app: 'test', from: await follower.export() });
-        withActions(restored, RULES);
-        await tabs.sleep(5000);
-        expect(new Map((await restored.entries()).map(({ key, value }) => [key, value]))).toEqual(expected);
-      },
-      { seed },
-    )(),
+      const later = tabs.openTab();
+      later.browser.epochMs += 2 * DUE_MS;
+      const restored = await later.createCluster({ app: 'test', from: await follower.export() });
+      withActions(restored, RULES);
+      await tabs.sleep(5000);
+      expect(new Map((await restored.entries()).map(({ key, value }) => [key, value]))).toEqual(expected);
+    },
+    { seed },
+  )(),
 );

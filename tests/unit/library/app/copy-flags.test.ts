@@ -22,7 +22,7 @@ const inNewTab = (tabs: SimTabs, { tab }: OpenTab): Promise<OpenTab> => tabs.ope
 
 describe('a member whose browser has lost its databases', () => {
   it(
-    'reports that once, if it gets the data again',
+    'reports the loss once if it recovers the data',
     inTabs(async (tabs) => {
       const [, , member] = await tabs.openThree();
       await evict(member);
@@ -35,7 +35,7 @@ describe('a member whose browser has lost its databases', () => {
   );
 
   it(
-    'reports that in each tab while it has no data',
+    'reports the loss in each tab while it has no data',
     inTabs(async (tabs) => {
       const [only] = await tabs.gather('K');
       await evict(only);
@@ -48,7 +48,7 @@ describe('a member whose browser has lost its databases', () => {
   );
 
   it(
-    'reports that if it founds a new room in place of its last one',
+    'reports the loss if it creates a new room in place of its last one',
     inTabs(async (tabs) => {
       const [only] = await tabs.gather('a');
       await evict(only);

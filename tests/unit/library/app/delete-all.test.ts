@@ -48,7 +48,7 @@ it(
 );
 
 it.each(['create a replica', 'write a batch', 'remember a room'])(
-  'signing out ends another tab’s restore that is slow to %s',
+  'signing out aborts another tab’s restore that is slow to %s',
   (step) =>
     inScene(async (scene, second) => {
       signOutAt(scene, step);
@@ -59,7 +59,7 @@ it.each(['create a replica', 'write a batch', 'remember a room'])(
 );
 
 it(
-  'signing out ends a call that has yet to start its node',
+  'signing out aborts a call that has not started its node yet',
   inScene(async (scene, second) => {
     await scene.create(scene.host);
     const steps = signOutAt(scene, 'reorder the rooms');
@@ -85,7 +85,7 @@ it(
 );
 
 it(
-  'signing out hands over the vote of each open room',
+  'signing out hands over the member’s vote in each open room',
   inScene(async (scene, second) => {
     const rooms = [await scene.restore(scene.tab, 'one'), await scene.restore(second, 'two')];
     const others = await Promise.all(rooms.map(({ invitation }) => scene.open(scene.host, invitation)));
@@ -125,7 +125,7 @@ it(
 );
 
 it(
-  'a slow call spares the room if it was opened again after the sign-out',
+  'a slow, aborted open call does not delete a room that was reopened after the sign-out',
   inScene(async (scene, second) => {
     await scene.create(scene.host);
     signOutAt(scene, 'reorder the rooms');
@@ -142,7 +142,7 @@ it(
 );
 
 it(
-  'a call that has just begun spares the room if it is opened again directly after the sign-out',
+  'a call that has just started does not delete a room reopened right after the sign-out',
   inScene(async (scene, second) => {
     await scene.create(scene.host);
     const refused = expect(scene.open(second)).rejects.toMatchObject(CLOSED);

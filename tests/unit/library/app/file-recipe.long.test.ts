@@ -67,7 +67,7 @@ async function startUpload(tabs: SimTabs, old: MemoryBlob) {
 }
 
 test(
-  'the crash of an uploading page keeps the old file, and the next page load removes its chunks',
+  'a page crash during an upload keeps the old file, and the next page load removes the partial upload',
   inTabs(async (tabs) => {
     const old = blobOf('old', 100_000);
     const { uploader, files, keyCount } = await startUpload(tabs, old);

@@ -4,7 +4,7 @@ import { inTabs, votersIn } from '../../../support/sim-tabs.ts';
 const PAIRS = [0, 1, 2, 3, 4].flatMap((a, _, all) => all.slice(a + 1).map((b) => [a, b]));
 
 describe.each(['fixed', 'dynamic'] as const)('five voters with a %s quorum', (quorum) => {
-  it.each(PAIRS)('keep their data and write after the browsers %i and %i crash together', (a, b) =>
+  it.each(PAIRS)('keep their data and accept writes after browsers %i and %i crash together', (a, b) =>
     inTabs(async (tabs) => {
       tabs.policy = { quorum, voters: 5 };
       const all = await tabs.gather('ABCDE');

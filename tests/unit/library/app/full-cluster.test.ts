@@ -17,7 +17,7 @@ async function openReady(tabs: SimTabs, count: number): Promise<OpenTab[]> {
   return all;
 }
 
-it.each([1, 3, 4])('absent members make room for newcomers that arrive together, with seed %i', (seed) =>
+it.each([1, 3, 4])('absent members are removed to admit tabs that join at the same time (seed %i)', (seed) =>
   inTabs(
     async (tabs) => {
       await tabs.openThree();
@@ -32,7 +32,7 @@ it.each([1, 3, 4])('absent members make room for newcomers that arrive together,
 );
 
 it(
-  'an observer that has left does not keep the next one from a free place',
+  'an observer that has left does not block the next one from taking a free member slot',
   inTabs(
     async (tabs) => {
       await tabs.open();

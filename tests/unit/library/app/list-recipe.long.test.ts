@@ -53,21 +53,21 @@ test('an insert, a move and a delete at the same time all take effect', async ()
   expect((await agreed()).join('')).toBe('ebxcd');
 });
 
-test('a deleted item stays deleted, and an item that was to precede it goes to the end', async () => {
+test('a deleted item stays deleted, and an item placed before it ends up last', async () => {
   const { lists, agreed } = await openThree('abc');
   await lists[0].deleteItem('a');
   await Promise.all([lists[1].moveItem('a', 'c'), insert(lists[2], 'x', 'a'), lists[0].deleteItem('a')]);
   expect((await agreed()).join('')).toBe('bcx');
 });
 
-test('a repeated insert, and a move of an item in front of itself, change nothing', async () => {
+test('repeating an insert or moving an item before itself changes nothing', async () => {
   const { lists, agreed } = await openThree('abc');
   await insert(lists[1], 'a');
   await lists[2].moveItem('b', 'b');
   expect((await agreed()).join('')).toBe('abc');
 });
 
-test('300 inserts of three tabs at one place keep their order', async () => {
+test('300 inserts from three tabs at the same position keep their order', async () => {
   const { lists, agreed } = await openThree('az');
   const idsOf = (tab: number) => Array.from({ length: 100 }, (_, at) => `${tab}-${at}`);
   await Promise.all(
@@ -80,7 +80,7 @@ test('300 inserts of three tabs at one place keep their order', async () => {
   for (const tab of lists.keys()) expect(ids.filter((id) => id.startsWith(`${tab}-`))).toEqual(idsOf(tab));
 });
 
-test('the list holds 1,680 UUIDs, and a further insert changes nothing', async () => {
+test('the list holds 1,680 UUIDs, and another insert changes nothing', async () => {
   const network = createTestNetwork();
   onTestFinished(() => network.close());
   const [{ cluster }] = await network.openTabs(1, { app: 'list' });
@@ -93,7 +93,7 @@ test('the list holds 1,680 UUIDs, and a further insert changes nothing', async (
   expect(await cluster.get(`list/item/${uuidOf(1680)}`)).toBeNull();
 });
 
-test('faults and crashed pages neither lose nor double an item', async () => {
+test('faults and page crashes neither lose nor duplicate an item', async () => {
   const ROUNDS = 8;
   const idsOf = (tab: number) => Array.from({ length: ROUNDS }, (_, round) => `${tab}-${round}`);
   await explore(

@@ -13,7 +13,7 @@ it.each([
   ['a leader', 'abc', 0],
   ['a follower', 'abc', 1],
   ['a learner', 'ab', 1],
-] as const)('the tab in front reads and writes while %s of its browser is suspended', (_, letters, at) =>
+] as const)('the foreground tab reads and writes while %s of its browser is suspended', (_, letters, at) =>
   inTabs(async (tabs) => {
     const first = (await tabs.gather(letters))[at] ?? expect.fail();
     const view = first.cluster.live({ key: 'count' });
@@ -36,7 +36,7 @@ it.each([
 );
 
 it(
-  'a hidden tab gives up its member and its locks at once, and stays paused although its timers run',
+  'a hidden tab releases its member and locks immediately, and stays paused even if its timers run',
   inTabs(async (tabs) => {
     const [laptop, phone] = await tabs.gather('ab');
     const held = phone.cluster.locks.request('oven', () => tabs.sleep(60_000)).catch(String);
@@ -58,7 +58,7 @@ it(
 );
 
 it(
-  'a call that cannot end delays the pause by half a second, counted from the last time that the tab was hidden',
+  'a stuck call delays pausing until half a second after the tab was last hidden',
   inTabs(async (tabs) => {
     const [, phone] = await tabs.gather('ab');
     phone.tab.browser.isOffline = true;
@@ -79,7 +79,7 @@ it(
 );
 
 it.each([0, 20, 100, 200])(
-  'a tab that is hidden %i ms after a return or a crash frees its member',
+  'a tab that is hidden %i ms after resuming or crashing releases its member',
   (afterMs) =>
     inTabs(async (tabs) => {
       const [phone] = await tabs.gather('a');
@@ -110,7 +110,7 @@ it(
 );
 
 it.each(['a', 'aa', 'ab'] as const)(
-  'a tab that was stopped too soon keeps its member, and the tab in front says so (%s)',
+  'a tab suspended before it can release its member is reported by the foreground tab (%s)',
   (letters) =>
     inTabs(async (tabs) => {
       const [first, other] = await tabs.gather(letters);
@@ -128,7 +128,7 @@ it.each(['a', 'aa', 'ab'] as const)(
 );
 
 it(
-  'a tab does not blame a silent tab of its browser whose return would not help',
+  'a tab does not blame an unresponsive tab in its browser if resuming that tab would not help',
   inTabs(async (tabs) => {
     const [laptop, first, second] = await tabs.gather('abb');
     first.tab.suspend(0);
@@ -155,7 +155,7 @@ it(
 );
 
 it(
-  'a paused page no longer polls for the end of its calls',
+  'a paused page stops polling for its calls to finish',
   inTabs(async (tabs) => {
     const { page } = tabs.openTab();
     const life = new PageLife({ clock: page, supervisor: { run: null }, waits: { isIdle: false } } as never);

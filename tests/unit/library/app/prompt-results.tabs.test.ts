@@ -93,7 +93,7 @@ describe.each([
   { letters: 'abcde', voters: 3 },
   { letters: 'abcde', voters: 5 },
 ] as const)(
-  'in the room $letters with up to $voters voters, no heartbeat is needed until',
+  'in the room $letters with up to $voters voters, without waiting for a heartbeat,',
   ({ letters, voters }) => {
     async function gather(tabs: SimTabs): Promise<OpenTab[]> {
       tabs.policy = { voters };
@@ -113,7 +113,7 @@ describe.each([
     );
 
     it(
-      'the leader’s write shows everywhere, which takes no further round trip after its commit',
+      'the leader’s write is visible everywhere with no extra round trip after its commit',
       inTabs(
         async (tabs) => {
           const [actor, ...others] = (await gather(tabs)).map(({ cluster }) => cluster);
@@ -132,7 +132,7 @@ describe.each([
     );
 
     it(
-      'an action of each member shows at a guest',
+      'each member’s action becomes visible to a guest',
       inTabs(async (tabs) => {
         const all = await gather(tabs);
         assert(all[0]);

@@ -32,7 +32,7 @@ describe('rooms', () => {
   );
 
   it(
-    'that are deleted close in all tabs of the browser, leave nothing there, and go on elsewhere',
+    'that are deleted are closed and erased in this browser, but continue in other browsers',
     inTabs(async (tabs) => {
       const [first, second, guest] = await tabs.gather('aab');
       await second.cluster.put('here', 'v', { ephemeral: true });
@@ -49,7 +49,7 @@ describe('rooms', () => {
   );
 
   it(
-    'do not come back with a frozen tab, nor through the cluster that they were started anew from',
+    'that are deleted are not revived by a frozen tab or by their startAnew() predecessor',
     inTabs(async (tabs) => {
       const [host, guest, frozen] = await tabs.gather('abb');
       const resume = frozen.tab.freeze();
@@ -64,7 +64,7 @@ describe('rooms', () => {
   );
 
   it(
-    'are ready once they can write, and the wait can be ended',
+    'are ready once they accept writes, and the wait can be aborted',
     inTabs(async (tabs) => {
       const [host] = await tabs.gather('a');
       host.tab.browser.isOffline = true;
@@ -150,7 +150,7 @@ describe('a backup', () => {
     ['line 3: the key "plain" comes twice', LINES.with(1, LINES[2] ?? '').join('\n')],
     ['line 2: value: expected a string', LINES.with(1, '{"key":"k","value":null}').join('\n')],
     ['line 6: there is more after the last line', TEXT + TEXT],
-  ])('is rejected, and leaves nothing: %s', (cause, content) =>
+  ])('is rejected without storing anything: %s', (cause, content) =>
     inTabs(async (tabs) => {
       const tab = tabs.openTab();
       await expect(tab.createCluster({ ...APP, from: new Blob([content]) })).rejects.toMatchObject({

@@ -91,7 +91,7 @@ it.each(SEEDS)(
 it.each([
   ['main', 'ready'],
   ['staff', 'no-quorum'],
-])('a device of an existing room that gets the role %s is %s when it opens alone', (role, phase) =>
+])('a device given the role %s in an existing room is %s when it opens alone', (role, phase) =>
   inTabs(async (tabs) => {
     const desk = tabs.openTab();
     const { invitation } = await desk.openCluster(OPTIONS);

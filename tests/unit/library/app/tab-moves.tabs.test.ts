@@ -89,7 +89,7 @@ it(
 );
 
 it(
-  'a taken link follows the move, unless the app names the old room or the user opens the link again',
+  'a takeLink() link opens the successor, unless the app names the old room or the user reopens the link',
   inTabs(async (tabs) => {
     const { tab, cluster, old, successor } = await fork(tabs, { takesLink: true });
     await cluster.joinOtherSide();
@@ -105,7 +105,7 @@ it(
 );
 
 it(
-  'leaving the joined room after a reload forgets the old link, and its record no longer applies',
+  'leaving the joined room after a reload clears the old link and its redirect',
   inTabs(async (tabs) => {
     const { tab, cluster, old } = await fork(tabs, { takesLink: true });
     await cluster.joinOtherSide();
@@ -119,7 +119,7 @@ it(
 );
 
 it(
-  'a move does not replace the room that the page has opened later',
+  'moving to a successor does not replace a room that the page opened later',
   inTabs(async (tabs) => {
     const { tab, cluster, old, successor } = await fork(tabs);
     const later = await tab.createCluster(OPTIONS);
@@ -130,7 +130,7 @@ it(
 );
 
 it(
-  'the old link follows several moves, even if the browser has forgotten the room in between',
+  'an old link redirects through several successors, even if the browser forgot the intermediate room',
   inTabs(async (tabs) => {
     const { tab, cluster, sibling, old, host } = await fork(tabs);
     await cluster.joinOtherSide();
@@ -163,7 +163,7 @@ function afterUnlistedMove(check: (scene: Scene, successor: Cluster) => Promise<
   return scene.tabs.time.run(run());
 }
 
-it('a tab keeps the secret of its successor only until the catalog has space for it', () =>
+it('a tab keeps the successor room’s secret only until the catalog has space for it', () =>
   afterUnlistedMove(async ({ tab, tabs, steps }, successor) => {
     await tab.deleteCluster({ ...OPTIONS, invitation: `#c=${'A'.repeat(22)}` });
     expect(await roomAfterReload(tab)).toBe(successor.roomId);

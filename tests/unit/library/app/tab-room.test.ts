@@ -54,7 +54,7 @@ it(
 );
 
 it(
-  'an id opens its room in a browser that has it, and asks any other for the link',
+  'a room id opens the room in a browser that stores it, and other browsers need the link',
   inTabs(async (tabs) => {
     const { roomId, invitation } = await tabs.openTab().createCluster(OPTIONS);
     const device = tabs.openTab();
@@ -75,7 +75,7 @@ it(
 );
 
 it(
-  'beside an id, a taken link counts the first time, and always for its own room',
+  'a takeLink() link overrides roomId on first use, and later applies only to its own room',
   inTabs(async (tabs) => {
     const founder = tabs.openTab();
     const { roomId, invitation } = await founder.createCluster(OPTIONS);
@@ -95,7 +95,7 @@ it(
 );
 
 it(
-  'the id of a room leads to its successor, and self.id stays without localStorage',
+  'a room id opens the room’s successor, and self.id is stable without localStorage',
   inTabs(async (tabs) => {
     const [first, { tab, cluster }] = await tabs.gather('AB');
     const { roomId, self } = cluster;
@@ -254,7 +254,7 @@ it(
   }),
 );
 
-it('an id that two rooms have opens neither', async () => {
+it('an id shared by two rooms opens neither', async () => {
   const platform = {
     browserStorage: { getItem: () => null },
     tabStorage: { getItem: () => null },
@@ -266,7 +266,7 @@ it('an id that two rooms have opens neither', async () => {
 });
 
 it(
-  'create: false stores nothing for a stranger, and admits invited and returning members',
+  'create: false stores nothing for an uninvited visitor, and admits invited and returning members',
   inTabs(async (tabs) => {
     const tab = tabs.openTab();
     const { localStorage, selfIds } = tab.browser;

@@ -53,7 +53,7 @@ test('a provider creates one cluster under StrictMode, Activity and hot reload',
   expect(await rooms()).toEqual([own.invitation, cluster.invitation].sort());
 });
 
-test('the children keep their state when the app passes the invitation, and the next creation is another cluster', async () => {
+test('children keep their state when the app passes the invitation, and creating again makes a new cluster', async () => {
   const { show, rooms, invitations, child } = setUp();
   await show({ create: true });
   const first = child();

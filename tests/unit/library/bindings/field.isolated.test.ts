@@ -52,7 +52,7 @@ async function setUp(more: object = {}) {
   return { network, host, tab, cluster: tab.cluster, sleep, type, stored, show: createScreen() };
 }
 
-test('the predicting hooks show a plain write at once, without actions', async () => {
+test('the optimistic hooks show a plain write immediately, without actions', async () => {
   const { cluster, sleep, show } = await setUp();
   const { Probe, last } = probe(() => [usePredictedKey('done'), usePredictedEntries('')]);
   show(h(ClusterProvider, { cluster }, h(Probe)));
@@ -67,7 +67,7 @@ test('the predicting hooks show a plain write at once, without actions', async (
   expect(last()).toMatchObject([{ value: 'yes', pending: false }, { pending: false }]);
 });
 
-test('a field stores what is typed with one write at a time, and then follows the key', async () => {
+test('a field saves typed text one write at a time, and then tracks the stored value', async () => {
   const { host, cluster, sleep, type, stored, show } = await setUp();
   const put = vi.spyOn(cluster, 'put');
   const { Probe, last, results } = probe(() => useField('title'));
@@ -86,7 +86,7 @@ test('a field stores what is typed with one write at a time, and then follows th
   expect(last().value).toBe('of the host');
 });
 
-test('a write that fails gives the stored text back with its error, until the next one', async () => {
+test('a failed write restores the stored text, and shows its error until the next write', async () => {
   const { network, tab, host, cluster, sleep, type, stored, show } = await setUp();
   await host.put('title', 'a');
   const { Probe, last } = probe(() => useField('title'));
@@ -106,7 +106,7 @@ test('a write that fails gives the stored text back with its error, until the ne
   expect(await stored()).toBe('again');
 });
 
-test('only the failure of the last write counts, and the console gets it after an unmount', async () => {
+test('only the last write’s failure is reported, and it is logged to the console after unmounting', async () => {
   const { cluster, sleep, type, show } = await setUp();
   const save = async (text: string) => {
     await cluster.put('tried', text);
@@ -161,7 +161,7 @@ test('a provider that unmounts keeps its cluster open until the fields are saved
   expect(await stored()).toBe('party');
 });
 
-test('a field keeps its text while an input method composes', async () => {
+test('a field keeps its text during IME composition', async () => {
   const { host, cluster, sleep, show } = await setUp();
   const { Probe, last } = probe(() => useField('title'));
   show(h(ClusterProvider, { cluster }, h(Probe)));
@@ -183,7 +183,7 @@ test('a field keeps its text while an input method composes', async () => {
   expect([last().value, (await host.get('title'))?.value]).toEqual(['二', '二']);
 });
 
-test('a guest saves through an action, and is told so if it has none', async () => {
+test('a guest’s field saves through an action, and reports an error without one', async () => {
   const { network, host, sleep, type, stored, show } = await setUp();
   withActions(host, RULES);
   const invitation = await host.invite({ read: ['title'], actions: ['rename'] });
@@ -206,7 +206,7 @@ test('a guest saves through an action, and is told so if it has none', async () 
   expect(forbidden.last().error).toMatchObject({ code: 'forbidden' });
 });
 
-test('a field names a second argument that is no function', () => {
+test('a field rejects a second argument that is not a function', () => {
   expect(() => useField('title', 'rename' as never)).toThrow('useField: expected a function');
   expect(() => useField('title', { save: 'rename' as never })).toThrow('save: expected a function');
   expect(() => useField('title', { path: 'a..b' })).toThrow('path: expected');
@@ -238,7 +238,7 @@ test('fields edit properties of one object, and create it if it is absent', asyn
   ]);
 });
 
-test('a field reports a value that is not text, and does not overwrite it', async () => {
+test('a field reports a non-string value, and does not overwrite it', async () => {
   const { host, cluster, sleep, stored, show } = await setUp(TYPED);
   const value = { title: 'Pay', votes: 1, tags: [] };
   await host.put('card', value as never);
@@ -298,7 +298,7 @@ test.each(['its schema', 'its save function'])(
   },
 );
 
-test('close() stores the text that still waits for an earlier write', async () => {
+test('close() saves text that is queued behind an earlier write', async () => {
   const { cluster, type, stored, show } = await setUp();
   const { Probe, last } = probe(() => useField('title'));
   show(h(ClusterProvider, { cluster }, h(Probe)));
@@ -307,7 +307,7 @@ test('close() stores the text that still waits for an earlier write', async () =
   expect(await stored()).toBe('ab');
 });
 
-test('the console gets the writes of hooks that close() has abandoned', async () => {
+test('hook writes abandoned by close() are logged to the console', async () => {
   const { network, tab, cluster, sleep, show } = await setUp();
   const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   const { Probe, last } = probe(() => ({ field: useField('title'), rename: useAction('rename') }));
@@ -325,7 +325,7 @@ test('the console gets the writes of hooks that close() has abandoned', async ()
 });
 
 test.each([false, true])(
-  'writes and open views follow the schemas of a hot reload (actions: %s)',
+  'writes and open views use the new schemas after a hot reload (actions: %s)',
   async (hasActions) => {
     const { network, sleep, show } = await setUp();
     network.openTab().makeCurrent();

@@ -41,7 +41,7 @@ async function setUp() {
   return { hooks, members, host, link, settle, show: createScreen() };
 }
 
-test('a provider opens what its link names, and loads the library only for a member', async () => {
+test('a provider opens a guest or member depending on the link, and loads the library only for a member', async () => {
   const { hooks, members, host, link, settle, show } = await setUp();
   const { Probe, last } = probe(() => hooks.useClient());
   const open = async (invitation: string) => {
@@ -58,7 +58,7 @@ test('a provider opens what its link names, and loads the library only for a mem
   expect(await open(host.invitation)).toMatchObject({ invitation: host.invitation });
 });
 
-test('a guest’s link decides once, and then yields to the id of a room that the browser has', async () => {
+test('a guest link takes priority on first use, and after that a stored room’s id does', async () => {
   const { hooks, host, link, settle, show } = await setUp();
   const own = await library.createCluster(options);
   const platform = testHook()?.simulated?.platform;
@@ -79,7 +79,7 @@ test('a guest’s link decides once, and then yields to the id of a room that th
   expect(await open(null)).toMatchObject(guest);
 });
 
-test.each(['guest', 'member'])('an anchor or a route leaves a %s in its room', async (kind) => {
+test.each(['guest', 'member'])('an anchor or route change keeps a %s in its room', async (kind) => {
   const { hooks, host, link, settle, show } = await setUp();
   const { Probe, results } = probe(() => hooks.useClient());
   const own = kind === 'guest' ? link : host.invitation;
@@ -155,7 +155,7 @@ test.each(['member', 'guest'])(
   },
 );
 
-test('the hooks work in a guest, and show its revocation as their errors', async () => {
+test('the hooks work for a guest, and return an error once it is revoked', async () => {
   const { hooks, host, link, settle, show } = await setUp();
   const heard: unknown[] = [];
   let name = 'Bob';
@@ -193,7 +193,7 @@ test('the hooks work in a guest, and show its revocation as their errors', async
 });
 
 test.each(['before', 'after'])(
-  'a hook that mounts %s the guest knows its rights returns what is forbidden',
+  'a hook without permission returns `forbidden` if it mounts %s the guest’s permissions load',
   async (when) => {
     const { hooks, host, settle, show } = await setUp();
     const guest = await openGuest({ ...options, invitation: await host.invite({ read: ['seen/'] }) });
@@ -214,7 +214,7 @@ test.each(['before', 'after'])(
   },
 );
 
-test('tabraft/react takes an open guest, and its useCluster says that it is for members', async () => {
+test('tabraft/react accepts an open guest, but useCluster reports that it is for members only', async () => {
   const { link, show } = await setUp();
   const cluster = await openGuest({ ...options, invitation: link });
   const client = probe(() => useClient());
@@ -224,7 +224,7 @@ test('tabraft/react takes an open guest, and its useCluster says that it is for 
   expect(() => show(h(ClusterProvider, { cluster }, member))).toThrow('useCluster is for members');
 });
 
-test('without members, a provider says why it opens no member', async () => {
+test('without the members prop, a provider explains why it cannot open a member', async () => {
   const { host, settle, show } = await setUp();
   const errorFallback = vi.fn(({ message }: Error) => message);
   show(h(ClusterProvider, { options: { ...options, invitation: host.invitation }, errorFallback }));

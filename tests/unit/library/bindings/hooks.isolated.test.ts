@@ -111,7 +111,7 @@ test('useChannel calls the latest listener once for each valid value, until it u
   expect(answers).toMatchObject([{ from: guest.self.id, value: 'thanks' }]);
 });
 
-test('useCountdown counts by its interval, follows a later end, and reaches 0 on time', async () => {
+test('useCountdown ticks at its interval, follows an extended deadline, and reaches 0 on time', async () => {
   let endsAt: number | null = null;
   const { network, guest, show, results, last } = await inGuest(() => hooks.useCountdown(endsAt, 700));
   endsAt = guest.now() + 2000;
@@ -127,7 +127,7 @@ test('useCountdown counts by its interval, follows a later end, and reaches 0 on
   expect(results).toEqual([null, 2100, 1400, 2100, 1400, 700, 0]);
 });
 
-test('the hooks of the clock wait until the time is known, and read it no more after they unmount', async () => {
+test('the clock hooks wait until the time is known, and stop reading it after unmounting', async () => {
   const network = createNetwork();
   const start = network.now;
   let reads = 0;
@@ -148,7 +148,7 @@ test('the hooks of the clock wait until the time is known, and read it no more a
   expect(reads).toBe(before);
 });
 
-test('the hooks of data, channels and the clock need only those parts of a cluster', async () => {
+test('the data, channel and clock hooks need only the matching parts of a cluster', async () => {
   const network = createNetwork();
   const [{ cluster }] = await network.openTabs(1, options);
   const parts = (['live', 'presence', 'channel', 'now'] as const).map((name) => [
@@ -176,7 +176,7 @@ test.each<[string, () => unknown, object?]>([
   ['useCountdown: endsAt', () => useCountdown(NaN)],
   ['actions must return the result of withActions', () => null, { actions: () => undefined }],
   ['create needs options', () => null, { create: true }],
-])('a wrong use throws "%s"', (message, useHook, props) => {
+])('incorrect usage throws "%s"', (message, useHook, props) => {
   const provider = h(ClusterProvider, { cluster: CLUSTER, ...props }, h(probe(useHook).Probe));
   expect(() => createScreen()(provider)).toThrow(message);
 });
@@ -186,7 +186,7 @@ test.each([
   [{ app: 'a' }, 'expected options, actions and channels, received app'],
   [{ options, actions: { bid: () => 1 } }, 'actions: expected a function'],
   [{ options, channels: { cheers: 'string' } }, 'channels: expected a Standard Schema'],
-])('createHooks rejects the wrong configuration %#', (config, message) => {
+])('createHooks rejects an invalid configuration (case %#)', (config, message) => {
   expect(() => createHooks(config as never)).toThrow(message);
 });
 
@@ -200,7 +200,7 @@ test('useInvitations follows the invitations that another member makes and revok
   await network.until(() => last().invitations.length === 0);
 });
 
-test('the hooks of a key show the cache of a guest whose host is closed', async () => {
+test('the key hooks show a guest’s cached data while its host is closed', async () => {
   const network = createNetwork();
   const [{ cluster: host }] = await network.openTabs(1, options);
   await host.put('price', 5);

@@ -78,7 +78,7 @@ describe.each(FRAMEWORKS)('the %s recipe', (framework) => {
   );
 
   it(
-    'closes its view, so a guest can mount it more often than its limit of views',
+    'closes its view, so repeated mounts do not exhaust a guest’s view limit',
     inTabs(async (tabs) => {
       const { mount, find } = await setUp(tabs, 'guest', ['shift/']);
       for (let mounts = 0; mounts < 70; mounts += 1) {

@@ -63,19 +63,16 @@ test.each([
   ['/', '/assets/worker', '/assets/worker'],
   ['/quiz/', '/quiz/assets/worker', '/quiz/assets/worker'],
   ['./', './assets/worker', '../assets/worker'],
-])(
-  'with the base %s, a page that imports the library preloads its worker, and no other',
-  async (base, top, deep) => {
-    expect(await hintsOf({ base })).toEqual([[top], [deep], []]);
-  },
-);
+])('with the base %s, only pages that import the library preload its worker', async (base, top, deep) => {
+  expect(await hintsOf({ base })).toEqual([[top], [deep], []]);
+});
 
-test('a page has no hint if the app declines it, or makes its URLs itself', async () => {
+test('a page gets no preload hint if the app opts out or builds its own URLs', async () => {
   const experimental = { renderBuiltUrl: (file: string) => `https://cdn.test/${file}` };
   expect([await hintsOf({}, { hints: false }), await hintsOf({ experimental })].flat(2)).toEqual([]);
 });
 
-describe('a page with a guest’s code', () => {
+describe('a page with guest code', () => {
   const LAZY =
     "onclick = async () => (await import('/library.js')).start(); onblur = () => import('/own.js');";
   const EAGER = "import { start } from '/library.js'; start();";
@@ -113,28 +110,31 @@ describe('a page with a guest’s code', () => {
     { signaling: './signaling', code: '', member: [], guest: ['wss://app.test/quiz/signaling'] },
     { signaling: '//other.test/signaling', code: EAGER, member: ['/assets/worker'], guest: [] },
     { signaling: 'wss://other.test/signaling', code: '', member: [], guest: [] },
-  ])('starts $member for a member, and $guest for a guest', async ({ signaling, code, member, guest }) => {
-    const input = join(root, 'roles.html');
-    const script = `import { open } from '/guest.js'; open({ signaling: '${signaling}' }); ${code}`;
-    writeFileSync(input, `<head><script type="module">${script}</script></head>`);
-    await build({
-      root,
-      configFile: false,
-      logLevel: 'error',
-      plugins: [tabraft()],
-      build: { rolldownOptions: { input } },
-    });
-    const html = readFileSync(join(root, 'dist/roles.html'), 'utf8');
-    expect(html).not.toContain('<link');
-    expect(html.includes(' async')).toBe(member.length + guest.length > 0);
-    expect(effectsOf(html, '')).toEqual(member);
-    const link = `#g=${'a'.repeat(87)}`;
-    expect(effectsOf(html, link)).toEqual(guest);
-    expect(effectsOf(html, '#/route', link)).toEqual(guest);
-    expect(effectsOf(html, `#c=${'a'.repeat(22)}`, link)).toEqual(
-      member.length > 0 ? [...member, ...guest] : [],
-    );
-  });
+  ])(
+    'preloads $member for a member, and connects early to $guest for a guest',
+    async ({ signaling, code, member, guest }) => {
+      const input = join(root, 'roles.html');
+      const script = `import { open } from '/guest.js'; open({ signaling: '${signaling}' }); ${code}`;
+      writeFileSync(input, `<head><script type="module">${script}</script></head>`);
+      await build({
+        root,
+        configFile: false,
+        logLevel: 'error',
+        plugins: [tabraft()],
+        build: { rolldownOptions: { input } },
+      });
+      const html = readFileSync(join(root, 'dist/roles.html'), 'utf8');
+      expect(html).not.toContain('<link');
+      expect(html.includes(' async')).toBe(member.length + guest.length > 0);
+      expect(effectsOf(html, '')).toEqual(member);
+      const link = `#g=${'a'.repeat(87)}`;
+      expect(effectsOf(html, link)).toEqual(guest);
+      expect(effectsOf(html, '#/route', link)).toEqual(guest);
+      expect(effectsOf(html, `#c=${'a'.repeat(22)}`, link)).toEqual(
+        member.length > 0 ? [...member, ...guest] : [],
+      );
+    },
+  );
 });
 
 describe.each([
@@ -145,7 +145,7 @@ describe.each([
     { steps: ['script', 'library'], states: [1] },
     { steps: ['library', 'script'], states: [1] },
     { steps: ['script'], states: [3] },
-  ])('leaves only a used socket open after $steps', ({ steps, states }) => {
+  ])('leaves a socket open after $steps only if it is in use', ({ steps, states }) => {
     onTestFinished(() => void Reflect.deleteProperty(globalThis, Symbol.for(name)));
     const sockets: Socket[] = [];
     class Socket {

@@ -35,13 +35,13 @@ describe.each(['server', 'preview'] as const)('the plugin in Vite’s %s', (kind
     return vite.httpServer?.address() as AddressInfo;
   }
 
-  test('serves signaling and the relay beneath the base, and at the root', async () => {
+  test('serves signaling and the relay under the base path and at the root', async () => {
     const site = await start('/quiz/', []);
     for (const path of ['/quiz/signaling', '/signaling'])
       expect(await (await sendJoin(site, ALICE, { path })).next()).toMatchObject({ circuits: true });
   });
 
-  test('passes its options on', async () => {
+  test('forwards its options', async () => {
     const iceServers = [{ urls: 'stun:192.0.2.7' }];
     const site = await start('./', [], { signaling: { relay: false, iceServers } });
     expect(await (await sendJoin(site, ALICE)).next()).toEqual({
@@ -51,7 +51,7 @@ describe.each(['server', 'preview'] as const)('the plugin in Vite’s %s', (kind
     });
   });
 
-  test('admits a page of another origin with the option that its rejection advises', async () => {
+  test('accepts a cross-origin page with the option that its rejection message suggests', async () => {
     const page = { origin: 'capacitor://app.example' };
     const { reason } = await (await sendJoin(await start('/', []), ALICE, page)).nextOf('refused');
     const origins = [adviceIn(reason, /add "(\S+)" to .* signaling\.origins of tabraft\/vite/)];
@@ -59,7 +59,7 @@ describe.each(['server', 'preview'] as const)('the plugin in Vite’s %s', (kind
     expect(await (await sendJoin(site, ALICE, page)).next()).toMatchObject({ type: 'joined' });
   });
 
-  test('admits only the host names that Vite allows', async () => {
+  test('accepts only the host names that Vite allows', async () => {
     const site = await start('/', ['one.example', '.all.example']);
     for (const host of ['localhost', '192.0.2.7', 'one.example', 'all.example', 'sub.all.example'])
       expect(await responseOf(site, host)).toMatchObject({ type: 'joined' });
@@ -73,7 +73,7 @@ describe.each(['server', 'preview'] as const)('the plugin in Vite’s %s', (kind
 });
 
 test.each(['configureServer', 'configurePreviewServer'] as const)(
-  '%s admits the host names that Vite 6 lists separately',
+  '%s accepts the host names that Vite 6 lists separately',
   async (hook) => {
     const httpServer = createHttpServer();
     const hosts = { allowedHosts: ['listed.example'] };
@@ -93,7 +93,7 @@ test.each(['configureServer', 'configurePreviewServer'] as const)(
   },
 );
 
-test('the warning for Vite as middleware ends with the option that it advises', async () => {
+test('the warning about Vite’s middleware mode is silenced by the option that it suggests', async () => {
   const root = await mkdtemp(join(tmpdir(), 'tabraft-'));
   onTestFinished(() => rm(root, { recursive: true }));
   const warningsWith = async (options: PluginOptions): Promise<string[]> => {

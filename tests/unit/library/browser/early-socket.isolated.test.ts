@@ -11,7 +11,7 @@ it.each([
   { readyState: 0, isUsed: true },
   { readyState: 1, isUsed: true },
   { readyState: 2, isUsed: false },
-])('an early socket in the state $readyState is used at most once', ({ readyState, isUsed }) => {
+])('a preopened socket in the state $readyState is used at most once', ({ readyState, isUsed }) => {
   const early = { url: 'wss://app.test/signaling', readyState, OPEN: 1, close: vi.fn() };
   vi.stubGlobal(Symbol.for(NAME), early);
   const web = withEarlySocket(WEB, NAME);
@@ -19,7 +19,7 @@ it.each([
   expect(sockets).toEqual([isUsed ? early : 'new', 'new']);
 });
 
-it('an early socket to another URL is closed', () => {
+it('a preopened socket to another URL is closed', () => {
   const early = { url: 'wss://app.test/signaling', readyState: 1, OPEN: 1, close: vi.fn() };
   vi.stubGlobal(Symbol.for(NAME), early);
   expect(withEarlySocket(WEB, NAME).openSocket('wss://app.test/other')).toBe('new');

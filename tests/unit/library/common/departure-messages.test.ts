@@ -14,7 +14,7 @@ function presence({ ballot = [voters(1)], stored = 1 }) {
   };
 }
 
-describe('the presence of another tab', () => {
+describe('another tab’s presence message', () => {
   it.each([
     ['characters in a name', 64, (size: number) => presence({ ballot: [voters(1, 'n'.repeat(size))] })],
     ['voters in a set', MAX_PAGES, (size: number) => presence({ ballot: [voters(size)] })],
@@ -24,7 +24,7 @@ describe('the presence of another tab', () => {
       (size: number) => presence({ ballot: Array.from({ length: size }, () => voters(1)) }),
     ],
     ['stored members', MAX_PAGES, (stored: number) => presence({ stored })],
-  ])('has a limit of %s: %i', (_, limit, messageWith) => {
+  ])('limits the number of %s to %i', (_, limit, messageWith) => {
     expect(parseDeparture(messageWith(limit))).toEqual(messageWith(limit));
     expect(parseDeparture(messageWith(limit + 1))).toBe('damaged');
   });

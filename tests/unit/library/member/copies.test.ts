@@ -53,9 +53,9 @@ const isRenewing = ({ cluster }: OpenTab) =>
 
 afterEach(() => vi.restoreAllMocks());
 
-describe('a disk that has gone back', () => {
+describe('a browser whose disk was reverted', () => {
   it(
-    'catches up as a new member if it is a sole voter, and sells no seat meanwhile',
+    'catches up as a new member if it is the sole voter, and does not sell a seat twice meanwhile',
     inTabs(async (tabs) => {
       const { backup, bobsTab } = await yesterday(tabs);
       const ada = await tabs.open(laptopWith(tabs, backup));
@@ -82,7 +82,7 @@ describe('a disk that has gone back', () => {
   );
 
   it(
-    'takes its lease out of the goodbye that it has prepared, because the other history may use that number',
+    'removes its lease id from its prepared goodbye, because the other history may reuse that id',
     inTabs(async (tabs) => {
       const { backup, bobsTab } = await yesterday(tabs);
       const prepared = vi.spyOn(Mesh.prototype, 'setLastWords');
@@ -97,7 +97,7 @@ describe('a disk that has gone back', () => {
   );
 
   it(
-    'becomes a new member if it has forgotten entries that it had acknowledged',
+    'becomes a new member if it has lost entries that it acknowledged',
     inTabs(async (tabs) => {
       const [ada, bob] = await tabs.gather('abc');
       const backup = bob.tab.browser.backUp();
@@ -129,7 +129,7 @@ describe('a disk that has gone back', () => {
   );
 
   it(
-    'keeps its copy and warns if the newer one leaves too early, until that returns',
+    'keeps its replica if the newer replica’s tab leaves too early, and warns until that tab returns',
     inTabs(async (tabs) => {
       const { backup, bobsTab } = await yesterday(tabs);
       const ada = await tabs.open(laptopWith(tabs, backup));
@@ -145,7 +145,7 @@ describe('a disk that has gone back', () => {
   );
 
   it(
-    'keeps its copy, and stops with the cause, if it cannot store the newer one',
+    'keeps its replica and stops with the error if it cannot store the newer replica',
     inTabs(async (tabs) => {
       const { backup, bobsTab } = await yesterday(tabs);
       vi.spyOn(Adoption.prototype, 'replaceOwn').mockRejectedValue(new Error('No space.'));
@@ -158,7 +158,7 @@ describe('a disk that has gone back', () => {
   );
 
   it(
-    'does not take the start of an executor or a deploy for a write of its own',
+    'does not count an executor start or a deployment as a divergent write',
     inTabs(async (tabs) => {
       const first = await openWith(tabs, { version: 1, actions: { add } });
       await first.run('add', 'n');
@@ -182,7 +182,7 @@ describe('two browsers with one identity', () => {
     ['abc', 0],
     ['abc', 1],
     ['abcdefghij', 9],
-  ])('become two members: in %s, number %i is copied while it is open', (letters, at) =>
+  ])('become two members (browsers %s, browser %i cloned while open)', (letters, at) =>
     inTabs(async (tabs) => {
       const all: OpenTab[] = await tabs.gather(letters);
       const original = all[at] ?? expect.unreachable();
@@ -197,7 +197,7 @@ describe('two browsers with one identity', () => {
   );
 
   it(
-    'end without a closed copy of a member that the other one runs',
+    'do not keep a closed replica of a member that the other browser runs',
     inTabs(async (tabs) => {
       const [first] = await tabs.gather('aa');
       const profile = first.tab.browser.backUp();
@@ -209,9 +209,9 @@ describe('two browsers with one identity', () => {
   );
 });
 
-describe('histories that have parted', () => {
+describe('diverged histories', () => {
   it(
-    'are a fork on both sides, also after a reload alone, and each keeps its data',
+    'are reported as a fork on both sides, even after reloading alone, and each side keeps its data',
     inTabs(async (tabs) => {
       const { ada, bob } = await fork(tabs);
       const heard = vi.fn();
@@ -238,7 +238,7 @@ describe('histories that have parted', () => {
   );
 
   it(
-    'are a fork also if a tab has called close() just after its write',
+    'are reported as a fork even if a tab called close() right after its write',
     inTabs(async (tabs) => {
       const [ada, bob] = await tabs.gather('ab');
       const backup = ada.tab.browser.backUp();
@@ -255,7 +255,7 @@ describe('histories that have parted', () => {
   it.each([
     ['ada', '0,1,3'],
     ['bob', '0,2,3'],
-  ] as const)('end when %s takes the other side', (who, keys) =>
+  ] as const)('converge when %s joins the other side', (who, keys) =>
     inTabs(async (tabs) => {
       const both = await fork(tabs);
       const { cluster } = both[who];
@@ -269,7 +269,7 @@ describe('histories that have parted', () => {
   );
 
   it(
-    'stay as they are if both sides give up at once',
+    'are unchanged if both sides try to join each other at the same time',
     inTabs(async (tabs) => {
       const { ada, bob } = await fork(tabs);
       const results = await Promise.allSettled(
@@ -281,7 +281,7 @@ describe('histories that have parted', () => {
   );
 
   it(
-    'stay as they are, with a warning, if the other side cannot send its copy',
+    'are unchanged, with a warning, if the other side cannot send its replica',
     inTabs(async (tabs) => {
       const { bob } = await fork(tabs);
       vi.spyOn(ReplicaTransfer.prototype, 'logCopy').mockResolvedValue(null);
@@ -294,7 +294,7 @@ describe('histories that have parted', () => {
   );
 
   it(
-    'are still reported by a tab that could not store the other side',
+    'are still reported by a tab that could not store the other side’s replica',
     inTabs(async (tabs) => {
       const { ada, bob } = await fork(tabs);
       vi.spyOn(Adoption.prototype, 'replaceOwn').mockImplementation(() => {
@@ -309,7 +309,7 @@ describe('histories that have parted', () => {
   );
 
   it(
-    'let the side without a majority found a cluster from its own copy',
+    'let the side without a majority create a cluster from its own replica',
     inTabs(async (tabs) => {
       const { ada, bob } = await fork(tabs);
       for (const key of '345') await ada.cluster.put(key, 'x');
@@ -319,7 +319,7 @@ describe('histories that have parted', () => {
     }),
   );
 
-  it.each([1, 12])('do not mix in the view of a guest who comes from a side with %i writes', (count) =>
+  it.each([1, 12])('are not mixed in the view of a guest that switches from a side with %i writes', (count) =>
     inTabs(async (tabs) => {
       const [host] = await tabs.gather('a');
       const { guest } = await visit(tabs, await host.cluster.invite({ read: [''] }));
@@ -340,7 +340,7 @@ describe('histories that have parted', () => {
   );
 
   it(
-    'are reported once if one is only in a closed copy, which dismissFork() does not delete',
+    'are reported once if one exists only in a closed replica, which dismissFork() does not delete',
     inTabs(async (tabs) => {
       const { ada, bob } = await fork(tabs);
       await close(tabs, ada, bob);
@@ -371,7 +371,7 @@ describe('histories that have parted', () => {
   );
 
   it(
-    'accept no write on one side that was read on the other, although the revisions are equal',
+    'reject a write based on a read from the other side, even if the revisions are equal',
     inTabs(async (tabs) => {
       const [first] = await tabs.gather('a');
       await close(tabs, first);
@@ -405,7 +405,7 @@ describe('histories that have parted', () => {
 });
 
 it(
-  'a view follows its tab to the other side, although a read takes longer than a second',
+  'a view follows its tab to the other side of a fork, even if a read takes over a second',
   inTabs(async (tabs) => {
     const { ada, bob } = await fork(tabs);
     const view = bob.cluster.live({ prefix: '' });

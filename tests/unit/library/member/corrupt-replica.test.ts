@@ -115,7 +115,7 @@ describe('a browser whose replica is corrupt', () => {
   );
 
   it(
-    'says so if it was the only member, and never shows an empty room',
+    'reports the corruption if it was the only member, and never shows an empty room',
     inTabs(async (tabs) => {
       let [only] = await tabs.gather('a');
       await only.cluster.put('seat', 'taken');
@@ -140,7 +140,7 @@ describe('a browser whose replica is corrupt', () => {
   );
 
   it(
-    'starts anew from another browser’s replica if it had the only vote',
+    'recovers with startAnew() from another browser’s replica if it was the sole voter',
     inTabs(async (tabs) => {
       const [ada, bob] = await tabs.gather('ab');
       await bob.cluster.put('seat', 'taken');
@@ -201,7 +201,7 @@ describe('a browser whose replica is corrupt', () => {
   );
 
   it(
-    'stops if the new replica is corrupt too, instead of storing more',
+    'stops instead of creating more replicas if the new one is also corrupt',
     inTabs(async (tabs) => {
       const [, , voter] = await tabs.openThree();
       voter.tab.closeWithGoodbye();
@@ -217,7 +217,7 @@ describe('a browser whose replica is corrupt', () => {
 });
 
 it(
-  'a closed connection is no reason to replace a member',
+  'a member is not replaced just because its storage connection closed',
   inTabs(async (tabs) => {
     const [, , voter] = await tabs.openThree();
     const { members, repair } = damage(voter, failingLoad(takenAway()));

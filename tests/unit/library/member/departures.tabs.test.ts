@@ -36,7 +36,7 @@ describe('votes', () => {
     ['abcd', 3, 'ABC'],
     ['abcd', 5, 'ABC'],
     ['aabcdef', 5, 'ACDEF'],
-  ] as const)('of the browsers %s with at most %i voters go to %s', (letters, voters, expected) =>
+  ] as const)('in browsers %s, with at most %i voters, are assigned to %s', (letters, voters, expected) =>
     inTabs(async (tabs) => {
       tabs.policy = { voters };
       const all: OpenTab[] = await tabs.gather(letters);
@@ -45,7 +45,7 @@ describe('votes', () => {
   );
 
   it(
-    'follow the policy of the founder, also after snapshots and restarts',
+    'follow the creator’s policy, even after snapshots and restarts',
     inTabs(async (tabs) => {
       tabs.policy = { quorum: 'dynamic', voters: 5 };
       const [founder] = await tabs.gather('a');
@@ -62,7 +62,7 @@ describe('votes', () => {
   it.each([
     ['said goodbye', 500, ({ tab }: OpenTab) => tab.closeWithGoodbye()],
     ['is silent', 7000, ({ tab }: OpenTab) => tab.crash()],
-  ])('leave a voter that %s within %i ms', (_, limitMs, end) =>
+  ])('are reassigned from a voter that %s, within %i ms', (_, limitMs, end) =>
     inTabs(async (tabs) => {
       const [a, b, c, , , f] = await tabs.gather('abcdef');
       for (const voter of [b, a]) {
@@ -78,7 +78,7 @@ describe('votes', () => {
   );
 
   it(
-    'of a fixed quorum stay with three browsers, any two of which can write tomorrow',
+    'in a fixed quorum stay with three browsers, any two of which can write the next day',
     inTabs(async (tabs) => {
       const [a, b, c] = await tabs.gather('abc');
       await c.cluster.close();
@@ -93,7 +93,7 @@ describe('votes', () => {
   );
 
   it(
-    'outlast a host with two tabs',
+    'are placed so that the room survives the loss of a browser with two tabs',
     inTabs(async (tabs) => {
       const [first, second, guest] = await tabs.gather('aabcd');
       for (const { tab } of [first, second]) tab.crash();
@@ -101,17 +101,19 @@ describe('votes', () => {
     }),
   );
 
-  it.each(['closeWithGoodbye', 'crash'] as const)('of a dynamic quorum follow the last tab (%s)', (end) =>
-    inTabs(async (tabs) => {
-      tabs.policy = DYNAMIC;
-      const [host, ...guests] = await tabs.gather('abc');
-      for (const { tab } of guests) {
-        tab[end]();
-        await tabs.sleep(10_000);
-      }
-      await host.cluster.put('k', 'v');
-      expect(votersIn(host)).toBe('A');
-    })(),
+  it.each(['closeWithGoodbye', 'crash'] as const)(
+    'in a dynamic quorum shrink to the last open tab (%s)',
+    (end) =>
+      inTabs(async (tabs) => {
+        tabs.policy = DYNAMIC;
+        const [host, ...guests] = await tabs.gather('abc');
+        for (const { tab } of guests) {
+          tab[end]();
+          await tabs.sleep(10_000);
+        }
+        await host.cluster.put('k', 'v');
+        expect(votersIn(host)).toBe('A');
+      })(),
   );
 
   it.each([
@@ -120,7 +122,7 @@ describe('votes', () => {
     ['dynamic', 'abc', 3],
     ['fixed', 'aaa', 3],
   ] as const)(
-    'of a %s quorum of %s move at most %i times while a voter reloads again and again',
+    'in a %s quorum of browsers %s move at most %i times while a voter reloads repeatedly',
     (quorum, letters, most) =>
       inTabs(async (tabs) => {
         tabs.policy = { quorum };
@@ -155,8 +157,8 @@ describe('votes', () => {
   );
 });
 
-describe('a goodbye', () => {
-  it.each([1, 2, 3, 4, 5])('of the leader brings the next write within 300 ms (seed %i)', (seed) =>
+describe('a goodbye message', () => {
+  it.each([1, 2, 3, 4, 5])('from the leader lets the next write complete within 300 ms (seed %i)', (seed) =>
     inTabs(
       async (tabs) => {
         const [a, b, c] = await tabs.gather('abc');
@@ -168,21 +170,23 @@ describe('a goodbye', () => {
     )(),
   );
 
-  it.each([0, 1])('of tab %i frees its ephemeral key at once, although its data channels lose it', (at) =>
-    inTabs(async (tabs) => {
-      const all = await tabs.gather('abc');
-      const { tab, cluster } = all[at] ?? expect.unreachable();
-      await cluster.put('here', 'v', { ephemeral: true });
-      await tabs.sleep(3000);
-      tabs.links.paths.blockDirect(tab.browser);
-      tab.closeWithGoodbye();
-      const isFree = async () => (await all[2].cluster.get('here')) === null;
-      expect(await timeOf(tabs, tabs.until(isFree))).toBeLessThan(1000);
-    })(),
+  it.each([0, 1])(
+    'from tab %i deletes its ephemeral key immediately, even if the data channels drop the message',
+    (at) =>
+      inTabs(async (tabs) => {
+        const all = await tabs.gather('abc');
+        const { tab, cluster } = all[at] ?? expect.unreachable();
+        await cluster.put('here', 'v', { ephemeral: true });
+        await tabs.sleep(3000);
+        tabs.links.paths.blockDirect(tab.browser);
+        tab.closeWithGoodbye();
+        const isFree = async () => (await all[2].cluster.get('here')) === null;
+        expect(await timeOf(tabs, tabs.until(isFree))).toBeLessThan(1000);
+      })(),
   );
 
   it(
-    'that comes after its tab has reloaded changes nothing',
+    'that arrives after its tab has reloaded has no effect',
     inTabs(async (tabs) => {
       const [a, b] = await tabs.gather('abcd');
       const changes = changesIn(a);
@@ -198,7 +202,7 @@ describe('a goodbye', () => {
 });
 
 describe('a voter without a leader', () => {
-  it.each([1, 2, 3, 4, 5])('writes within 300 ms after it meets a returning voter (seed %i)', (seed) =>
+  it.each([1, 2, 3, 4, 5])('can write within 300 ms of connecting to a returning voter (seed %i)', (seed) =>
     inTabs(
       async (tabs) => {
         const [a, b, c] = await tabs.gather('abc');
@@ -213,7 +217,7 @@ describe('a voter without a leader', () => {
   );
 
   it(
-    'hurries an election once for each page of another voter, and not for itself or a learner',
+    'starts an early election once per page load of another voter, but not for itself or a learner',
     inTabs(async (tabs) => {
       tabs.policy = { voters: 5 };
       const all = await tabs.gather('abcdef');
@@ -238,7 +242,7 @@ describe('a voter without a leader', () => {
   );
 });
 
-describe('locks and ephemeral keys go within a second', () => {
+describe('locks and ephemeral keys are released within a second', () => {
   async function own({ cluster }: OpenTab): Promise<AbortSignal> {
     await cluster.put('here', 'yes', { ephemeral: true });
     return new Promise((held) => {
@@ -266,7 +270,7 @@ describe('locks and ephemeral keys go within a second', () => {
   );
 
   it(
-    'when a tab crashes beside another one of its browser',
+    'when a tab crashes while another tab is open in its browser',
     inTabs(async (tabs) => {
       const [, b, , second] = await tabs.gather('abcc');
       await own(second);
@@ -292,25 +296,28 @@ describe('close()', () => {
     ['abc', [0, 1], 2],
     ['abc', [1, 2], 0],
     ['abcde', [0, 1, 2, 3], 4],
-  ] as const)('hands a dynamic quorum of %s from %j to tab %i', async (letters, closing, stays) => {
-    for (let seed = 1; seed <= SEEDS; seed += 1)
-      await inTabs(
-        async (tabs) => {
-          tabs.policy = DYNAMIC;
-          const all: OpenTab[] = await tabs.gather(letters);
-          await all[0]?.cluster.put('before', '1');
-          const closed = closing.map((at) =>
-            tabs.sleep(tabs.time.draw([0, 10 * seed - 10])).then(() => all[at]?.cluster.close()),
-          );
-          await Promise.all(closed);
-          expect(await all[stays]?.cluster.get('before'), `seed ${seed}`).toMatchObject({ value: '1' });
-        },
-        { seed },
-      )();
-  });
+  ] as const)(
+    'hands over a dynamic quorum (browsers %s) from tabs %j to tab %i',
+    async (letters, closing, stays) => {
+      for (let seed = 1; seed <= SEEDS; seed += 1)
+        await inTabs(
+          async (tabs) => {
+            tabs.policy = DYNAMIC;
+            const all: OpenTab[] = await tabs.gather(letters);
+            await all[0]?.cluster.put('before', '1');
+            const closed = closing.map((at) =>
+              tabs.sleep(tabs.time.draw([0, 10 * seed - 10])).then(() => all[at]?.cluster.close()),
+            );
+            await Promise.all(closed);
+            expect(await all[stays]?.cluster.get('before'), `seed ${seed}`).toMatchObject({ value: '1' });
+          },
+          { seed },
+        )();
+    },
+  );
 
   it(
-    'keeps the only vote of a fixed quorum, so the host can write alone tomorrow',
+    'keeps the sole vote in a fixed quorum, so the host can write alone the next day',
     inTabs(async (tabs) => {
       const [host, guest] = await tabs.gather('ab');
       await host.cluster.close();
@@ -324,7 +331,7 @@ describe('close()', () => {
 
 describe('leave()', () => {
   it(
-    'does not leave the vote to a stand-in while a guest is there that cannot take it yet',
+    'rejects instead of handing the vote to a stand-in while another browser’s tab has not caught up',
     inTabs(async (tabs) => {
       // These tabs leave three voters behind. The guest never announces its presence, so it never counts as caught up.
       tabs.options.ignoresDepartures = true;
@@ -343,7 +350,7 @@ describe('leave()', () => {
     ['abc', [1, 2], 0],
     ['aab', [0, 1], 2],
   ] as const)(
-    'hands a fixed quorum of %s from %j to tab %i, and deletes the copies',
+    'hands over a fixed quorum (browsers %s) from tabs %j to tab %i, and deletes the replicas',
     (letters, leaving, stays) =>
       inTabs(async (tabs) => {
         const all: OpenTab[] = await tabs.gather(letters);
@@ -358,7 +365,7 @@ describe('leave()', () => {
       })(),
   );
 
-  it.each([0, 1])('shows tab %i no message but the one that it is closed', (at) =>
+  it.each([0, 1])('shows no status message in tab %i except that it is closed', (at) =>
     inTabs(async (tabs) => {
       const { cluster } = (await tabs.gather('ab'))[at] ?? expect.unreachable();
       const shown: unknown[] = [];
@@ -381,7 +388,7 @@ describe('leave()', () => {
   );
 
   it(
-    'ends an observer, which has nothing to hand over',
+    'closes an observer, which has nothing to hand over',
     inTabs(
       async (tabs) => {
         const [, , , observer] = await tabs.gather('abcd');
@@ -419,7 +426,7 @@ describe('leave()', () => {
   );
 
   it(
-    'says in bounded time that it could not hand over, and close() does not wait',
+    'reports a failed handover in bounded time, and close() does not wait',
     inTabs(async (tabs) => {
       const [a, b, c] = await tabs.gather('abc');
       for (const { tab } of [a, b, c]) tab.browser.isOffline = true;
@@ -441,7 +448,7 @@ describe('the status', () => {
     ['ab', [true, false]],
     ['aab', [false, false, false]],
     ['abc', [false, false, false]],
-  ])('of %s says which tabs the others need: %j', (letters, expected) =>
+  ])('in browsers %s reports which tabs are essential: %j', (letters, expected) =>
     inTabs(async (tabs) => {
       const all: OpenTab[] = await tabs.gather(letters);
       expect(all.map(({ cluster }) => cluster.status.isEssential)).toEqual(expected);
@@ -449,7 +456,7 @@ describe('the status', () => {
   );
 
   it(
-    'tells a tab that is cut off from one whose peers have left',
+    'distinguishes a disconnected tab from one whose peers have left',
     inTabs(async (tabs) => {
       const [a, b, c] = await tabs.gather('abc');
       c.tab.browser.isOffline = true;

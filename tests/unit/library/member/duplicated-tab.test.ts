@@ -74,7 +74,7 @@ describe('a tab gets its own member back', () => {
   );
 });
 
-describe('the lock of an open tab', () => {
+describe('the Web Lock that marks a tab as open', () => {
   it(
     'is requested once, however often the status changes',
     inTabs(async (tabs) => {
@@ -89,15 +89,17 @@ describe('the lock of an open tab', () => {
   it.each([
     ['visible', true],
     ['departing', false],
-  ] as const)('after the event %s, in a page whose node keeps running, is held: %s', (event, isHeld) =>
-    inTabs(
-      async (tabs) => {
-        const [{ tab }] = await tabs.gather('a');
-        tab.dispatch(event);
-        await tabs.sleep(5);
-        expect(tab.browser.locks.query().held.some(isOpenTabLock)).toBe(isHeld);
-      },
-      { ignoresDepartures: true },
-    )(),
+  ] as const)(
+    'is held or released after the %s event while the node keeps running (held: %s)',
+    (event, isHeld) =>
+      inTabs(
+        async (tabs) => {
+          const [{ tab }] = await tabs.gather('a');
+          tab.dispatch(event);
+          await tabs.sleep(5);
+          expect(tab.browser.locks.query().held.some(isOpenTabLock)).toBe(isHeld);
+        },
+        { ignoresDepartures: true },
+      )(),
   );
 });

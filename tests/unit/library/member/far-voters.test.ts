@@ -14,9 +14,9 @@ async function roundTripsOf({ time }: SimTabs, work: Promise<unknown>): Promise<
 describe.each([
   { role: 'the leader', at: 0, showsAfter: 0.5 },
   { role: 'a follower', at: 1, showsAfter: 1 },
-] as const)('the writes of $role', ({ at, showsAfter }) => {
+] as const)('writes by $role', ({ at, showsAfter }) => {
   it(
-    `show at another voter after ${showsAfter} round trips, and make no read slower`,
+    `are visible on another voter after ${showsAfter} round trips, and do not slow down reads`,
     inTabs(async (tabs) => {
       const all = await tabs.gather('ABCD');
       const [leader, , voter, learner] = all;
@@ -51,7 +51,7 @@ describe.each([
 });
 
 it.each([1, 2, 3, 4, 5, 6, 7, 8])(
-  'one election replaces a leader that is lost in silence, with seed %i',
+  'a single election replaces a leader that fails silently (seed %i)',
   (seed) =>
     inTabs(
       async (tabs) => {

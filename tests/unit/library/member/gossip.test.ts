@@ -43,7 +43,7 @@ function createTabs() {
   return { clock, tabs, spread };
 }
 
-it('each tab passes on the news of two successors once, and again only later', () => {
+it('each tab forwards two successor announcements once, and suppresses duplicates for a while', () => {
   const messages = [FIRST, SECOND].map((secret): Message => ({
     type: 'successor',
     secret,

@@ -4,7 +4,7 @@ import type { PageMesh } from '../../../../src/tab/supervisor/platform.ts';
 import { Topics } from '../../../../src/tab/supervisor/topics.ts';
 
 // Simulated tabs greet as they connect. Real ones greet later, and a third page may name their member before that.
-it('a browser that does not know the time asks a page as soon as that has greeted', () => {
+it('a browser without the cluster time requests it as soon as a peer’s greeting arrives', () => {
   let hasGreeted = false;
   const asked: string[] = [];
   const mesh = {

@@ -18,7 +18,7 @@ async function removeVisitor(tabs: SimTabs) {
 }
 
 it(
-  'a rejoining tab can start anew if its leader is lost before any entry arrives',
+  'a rejoining tab can call startAnew() if its leader is lost before any entry arrives',
   inTabs(async (tabs) => {
     const { host, visitor } = await removeVisitor(tabs);
     const nodes: Raft[] = [];

@@ -21,7 +21,7 @@ describe.runIf(hasReleases())('among tabs of 0.4.0', () => {
     [1, 'A', 'B', 'A'],
     [2, 'ABC', 'C', 'A'],
     [3, 'ABC', 'D', 'ABC'],
-  ])('a keeper takes the votes from %i of them, and gives them back', (count, before, name, after) =>
+  ])('a keeper replaces %i of them as voters, and later hands the votes back', (count, before, name, after) =>
     inTabs(async (tabs) => {
       const leader = await openEarlier(tabs);
       for (let opened = 1; opened < count; opened += 1) await openEarlier(tabs);

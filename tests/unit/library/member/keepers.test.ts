@@ -10,7 +10,7 @@ const storedIn = ({ tab }: OpenTab) => tab.worker?.replica?.values.get(KEEPERS_K
 
 describe.each(['fixed', 'dynamic'] as const)('in a %s room', (quorum) => {
   it(
-    'a keeper takes all votes, writes alone, and then writes with any person',
+    'a keeper becomes the sole voter and writes alone, and a returning user can write too',
     inTabs(async (tabs) => {
       tabs.policy = { quorum };
       const [a, b, c, keeper] = await tabs.gather('abcK');
@@ -24,7 +24,7 @@ describe.each(['fixed', 'dynamic'] as const)('in a %s room', (quorum) => {
   );
 
   it(
-    'the first of two keepers keeps its vote when it closes, and leave() hands the votes on',
+    'the first of two keepers remains a voter when it closes, and leave() hands over its vote',
     inTabs(async (tabs) => {
       tabs.policy = { quorum };
       const [first, second, person] = await tabs.gather('KLabc');
@@ -65,21 +65,23 @@ describe.each(['fixed', 'dynamic'] as const)('in a %s room', (quorum) => {
 });
 
 describe('a keeper’s browser', () => {
-  it.each(['closes', 'leaves'])('keeps the room with any of its tabs when the first one %s', (way) =>
-    inTabs(async (tabs) => {
-      const [keeper, person] = await tabs.gather('Kab');
-      await tabs.open(tabs.openTab(keeper.tab.browser));
-      await tabs.sleep(1000);
-      if (way === 'closes') keeper.tab.close();
-      else await keeper.cluster.leave();
-      await tabs.sleep(25_000);
-      await person.cluster.put('dish', 'soup');
-      expect([votersIn(person), keepersIn(person)]).toEqual(['D', 'D']);
-    })(),
+  it.each(['closes', 'leaves'])(
+    'keeps the room available through any other tab when the first tab %s',
+    (way) =>
+      inTabs(async (tabs) => {
+        const [keeper, person] = await tabs.gather('Kab');
+        await tabs.open(tabs.openTab(keeper.tab.browser));
+        await tabs.sleep(1000);
+        if (way === 'closes') keeper.tab.close();
+        else await keeper.cluster.leave();
+        await tabs.sleep(25_000);
+        await person.cluster.put('dish', 'soup');
+        expect([votersIn(person), keepersIn(person)]).toEqual(['D', 'D']);
+      })(),
   );
 
   it(
-    'is no keeper after its last open tab has left, although it has a closed copy',
+    'stops being a keeper after its last open tab leaves, even if it still has a closed replica',
     inTabs(async (tabs) => {
       const [keeper, sibling, person] = await tabs.gather('KKa');
       sibling.tab.crash();
@@ -106,7 +108,7 @@ describe('a keeper’s browser', () => {
 
 describe('while the keeper is down', () => {
   it(
-    'a tab that has reloaded names it, and tells tabs that have never met it',
+    'a reloaded tab reports the missing keeper, and informs tabs that never connected to it',
     inTabs(async (tabs) => {
       const [person, early] = await tabs.gather('ab');
       early.tab.closeWithGoodbye();
@@ -123,7 +125,7 @@ describe('while the keeper is down', () => {
     }),
   );
 
-  it.each(['person', 'new keeper'])('startAnew() of a %s recovers the room with its guests’ links', (who) =>
+  it.each(['person', 'new keeper'])('startAnew() by a %s recovers the room and its guest links', (who) =>
     inTabs(async (tabs) => {
       const [keeper, person] = await tabs.gather('Ka');
       await person.cluster.put('dish', '"soup"');
@@ -169,7 +171,7 @@ it(
 );
 
 it(
-  'a person who is offline does not blame the keeper',
+  'an offline user’s status does not report the keeper as down',
   inTabs(async (tabs) => {
     const [, { tab, cluster }] = await tabs.gather('Ka');
     tab.browser.isOffline = true;
@@ -179,7 +181,7 @@ it(
 );
 
 it(
-  'a person stays a member beside a keeper for longer than other learners',
+  'an absent learner stays a member for longer in a room with a keeper',
   inTabs(
     async (tabs) => {
       const [, person] = await tabs.gather('Ka');
@@ -194,7 +196,7 @@ it(
 );
 
 it(
-  'a backup has no marks, and createCluster takes the option',
+  'a backup omits the keeper list, and createCluster accepts the keeper option',
   inTabs(async (tabs) => {
     const [keeper] = await tabs.gather('K');
     const backup = await keeper.cluster.export();
@@ -210,7 +212,7 @@ it(
 );
 
 it(
-  'newcomers that know no voter blame no keeper',
+  'new tabs that know of no voter do not report a missing keeper',
   inTabs(async (tabs) => {
     const [founder] = await tabs.gather('a');
     await founder.cluster.close();

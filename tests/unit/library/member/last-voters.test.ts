@@ -22,7 +22,7 @@ async function leaveWithoutThird(tabs: SimTabs) {
 }
 
 it.each([1, 2, 3])(
-  'the third voter learns from a leaver who is needed, and remembers it, with seed %i',
+  'the third voter learns from a departed member which voter is needed, and remembers it (seed %i)',
   (seed) =>
     inTabs(
       async (tabs) => {
@@ -51,7 +51,7 @@ it.each([1, 2, 3])(
 );
 
 it(
-  'a tab learns of a voter that it has never met, from the leaver that left last',
+  'a tab learns about an unknown voter from the member that left last',
   inTabs(async (tabs) => {
     const [a, b, c] = await tabs.gather('abc');
     await close(tabs, c);
@@ -69,7 +69,7 @@ it(
 );
 
 it(
-  'the hint does not keep a tab from starting anew with its own copy',
+  'the last-voters hint does not prevent startAnew() from using the tab’s own replica',
   inTabs(async (tabs) => {
     const { gone, c } = await leaveWithoutThird(tabs);
     const third = await reopen(tabs, c);
@@ -81,7 +81,7 @@ it(
   }),
 );
 
-it.each(['{', '{"lastTerm":99,"lastIndex":99}'])('the damaged hint %s is ignored', (text) =>
+it.each(['{', '{"lastTerm":99,"lastIndex":99}'])('the corrupt hint %s is ignored', (text) =>
   inTabs(async (tabs) => {
     const { gone, c } = await leaveWithoutThird(tabs);
     const { localStorage } = gone.tab.browser;

@@ -44,7 +44,7 @@ function forHours(body: (tabs: SimTabs) => Promise<void>): Promise<void> {
 
 describe('after an interrupted rejoin', () => {
   it.each(['ada', 'bob'] as const)(
-    'local reads use the old replica, also after a reload (%s wrote)',
+    'local reads use the old replica, even after a reload (%s wrote)',
     (writer) =>
       forHours(async (tabs) => {
         const { bob } = await interruptRejoin(tabs, writer);
@@ -61,7 +61,7 @@ describe('after an interrupted rejoin', () => {
       }),
   );
 
-  it('views and watches continue on the new replica without going back', () =>
+  it('views and watches continue on the new replica without showing older data', () =>
     forHours(async (tabs) => {
       const { ada, bob } = await interruptRejoin(tabs, 'ada');
       const view = bob.cluster.live({ prefix: 'seat' });
@@ -108,7 +108,7 @@ it(
 );
 
 it(
-  'a tab that returns to an older member in an outage reads the browser’s newest replica',
+  'a tab that reopens an older member during an outage reads the browser’s newest replica',
   inTabs(async (tabs) => {
     const [ada, older, newer] = await tabs.gather('abb');
     older.tab.closeWithGoodbye();
@@ -161,7 +161,7 @@ it.each<[string, (cluster: Cluster) => Promise<unknown>]>([
     'runTransaction',
     (cluster) => cluster.runTransaction(async (tx) => tx.put('seat', `${(await tx.get('seat'))?.value}!`)),
   ],
-])('%s does not build on a replica from the other side of a fork', (_, append) =>
+])('%s does not use a replica from the other side of a fork', (_, append) =>
   inTabs(async (tabs) => {
     const { older } = await revertVoter(tabs, false);
     const { cluster } = await tabs.open(older.tab);

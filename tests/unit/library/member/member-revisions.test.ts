@@ -22,7 +22,7 @@ function createBrowser() {
   };
 }
 
-it('a successor’s revisions are ambiguous only in its twins, and in rooms with unknown ancestors', () => {
+it('a successor’s revisions are ambiguous only in sibling successors and rooms with unknown ancestors', () => {
   const run = createBrowser();
   const last = REVISION_GAP + 9;
   run('ab', { appliedIndex: last }).note(last - 1);

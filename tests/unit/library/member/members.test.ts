@@ -18,7 +18,7 @@ describe('a learner', () => {
   it.each([
     ['the leader', 0],
     ['a follower', 1],
-  ] as const)('takes the place of %s that is lost, which comes back as a learner', (_, at) =>
+  ] as const)('is promoted when %s crashes, and the crashed member returns as a learner', (_, at) =>
     inTabs(async (tabs) => {
       const lost = (await tabs.openThree())[at];
       const fourth = await tabs.open();
@@ -42,7 +42,7 @@ describe('a learner', () => {
   );
 
   it(
-    'that was removed while it was cut off or closed joins as a new member',
+    'that was removed while disconnected or closed rejoins as a new member',
     inTabs(async (tabs) => {
       const [leader] = await tabs.openThree();
       let fourth = await tabs.open();
@@ -73,7 +73,7 @@ describe('a learner', () => {
 it.each([
   ['the leader', 0],
   ['a follower', 1],
-] as const)('%s goes on as a new member if another tab claims its member during a restart', (_, at) =>
+] as const)('%s continues as a new member if another tab claims its member during a restart', (_, at) =>
   inTabs(async (tabs) => {
     const first = (await tabs.openThree())[at];
     const { tab, cluster } = first;
@@ -111,7 +111,7 @@ it.each([
 );
 
 it(
-  'a node that stops again and again is given up, says so, and has its data after a reload',
+  'a repeatedly failing node is no longer restarted, reports this, and has its data after a reload',
   inTabs(async (tabs) => {
     const { tab, cluster } = await tabs.open();
     await cluster.put('before', 'closing');

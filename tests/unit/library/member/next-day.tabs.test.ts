@@ -12,12 +12,12 @@ async function timeOf(tabs: SimTabs, work: Promise<unknown>): Promise<number> {
   return tabs.time.now - start;
 }
 
-describe('any two of three browsers write on the next day', () => {
+describe('any two of three browsers can write the next day', () => {
   const cases = [0, 5, 12, 25, 50, 100].flatMap((gapMs) =>
     [0, 1, 2].map((absent) => [gapMs, absent] as const),
   );
 
-  it.each(cases)('after a window whose tabs closed %i ms apart, without browser %i', (gapMs, absent) =>
+  it.each(cases)('after a window’s tabs closed %i ms apart (browser %i absent)', (gapMs, absent) =>
     inTabs(
       async (tabs) => {
         const [ada, bob, cleo, second] = await tabs.gather('abcc');
@@ -37,7 +37,7 @@ describe('any two of three browsers write on the next day', () => {
   );
 });
 
-it('three of the six pairs of four people can write after they have closed their tabs in turn', async () => {
+it('after four users close their tabs in turn, three of the six possible pairs can write', async () => {
   const writing: string[] = [];
   for (const pair of ['01', '02', '03', '12', '13', '23'])
     await inTabs(async (tabs) => {
@@ -58,7 +58,7 @@ it('three of the six pairs of four people can write after they have closed their
 });
 
 it(
-  'the copies of a window with many tabs take turns until the one with the vote has run',
+  'a browser with many closed replicas runs them in turn until it reaches the voter',
   inTabs(async (tabs) => {
     const all = await tabs.gather('aaaaaaaaaa');
     const [first] = all;
@@ -81,7 +81,7 @@ it(
 );
 
 it(
-  'a tab keeps the newest status of its node if a report overtakes an older response',
+  'a tab keeps its node’s newest status if an older response arrives after it',
   inTabs(async (tabs) => {
     const [host, { tab, cluster }] = await tabs.gather('ab');
     host.tab.closeWithGoodbye();
@@ -98,9 +98,9 @@ it(
   }),
 );
 
-describe('the outage', () => {
+describe('the outage status', () => {
   it(
-    'follows the newer log of another tab',
+    'is based on another tab’s log if that log is newer',
     inTabs(async (tabs) => {
       const all = await tabs.gather('abcd');
       for (const { tab } of all) {
@@ -121,7 +121,7 @@ describe('the outage', () => {
   );
 
   it(
-    'is an election for six timeouts, and then names the leader’s path, if the tab has lost only that',
+    'changes from election to leader-unreachable after six timeouts if only the leader link is down',
     inTabs(async (tabs) => {
       const [leader, , { tab, cluster }] = await tabs.gather('abc');
       tab.browser.blocked.add(leader.tab.browser);
@@ -157,7 +157,7 @@ describe('the outage', () => {
 
 describe('a tab without a quorum', () => {
   it(
-    'shows nothing rather than less, if another tab has taken its member',
+    'fails local reads instead of showing incomplete data if another tab has claimed its member',
     inTabs(async (tabs) => {
       const [host, guest] = await tabs.gather('ab');
       await guest.cluster.put('k', 'v');
@@ -177,7 +177,7 @@ describe('a tab without a quorum', () => {
   );
 
   it(
-    'takes a copy from a stand-in, and a tab for which no copy is left does not show an empty store',
+    'takes over a stand-in’s replica, and fails local reads if no replica is left',
     inTabs(async (tabs) => {
       const all = await tabs.gather('abb');
       await all[0].cluster.put('k', 'v');
@@ -192,7 +192,7 @@ describe('a tab without a quorum', () => {
   );
 
   it(
-    'gets the copy of the tab that its browser closed last',
+    'gets the replica of its browser’s most recently closed tab',
     inTabs(async (tabs) => {
       const [host, ...guests] = await tabs.gather('abbb');
       for (const { tab } of guests.slice(0, 2)) tab.closeWithGoodbye();
@@ -206,7 +206,7 @@ describe('a tab without a quorum', () => {
 });
 
 it.each([1, 2, 3, 4, 5])(
-  'the others keep their ephemeral keys when the leader’s tab closes on a slow network (seed %i)',
+  'other tabs keep their ephemeral keys when the leader’s tab closes on a slow network (seed %i)',
   (seed) =>
     inTabs(
       async (tabs) => {
@@ -221,7 +221,7 @@ it.each([1, 2, 3, 4, 5])(
     )(),
 );
 
-describe('a hand-over', () => {
+describe('a handover', () => {
   it.each([400, 800, 1500])('by close() succeeds at a round trip of %i ms', (roundTripMs) =>
     inTabs(
       async (tabs) => {
@@ -236,7 +236,7 @@ describe('a hand-over', () => {
     )(),
   );
 
-  it('of the only voter leaves one of two able to write, unless the page ends within its one write', async () => {
+  it('by the sole voter leaves one of two tabs able to write, unless the page closes mid-write', async () => {
     const stuck: number[] = [];
     for (let afterMs = 0; afterMs <= 320; afterMs += 10)
       await inTabs(
@@ -261,20 +261,22 @@ describe('a hand-over', () => {
     (['fixed', 'dynamic'] as const).flatMap((quorum) =>
       ['aa', 'ab', 'abc', 'aabc', 'abcdef'].map((letters) => [letters, quorum] as const),
     ),
-  )('lets all tabs of %s leave a %s quorum together, and one keeps the data', (letters, quorum) =>
-    inTabs(async (tabs) => {
-      tabs.policy = { quorum };
-      const all: OpenTab[] = await tabs.gather(letters);
-      await all[0]?.cluster.put('k', 'v');
-      const leaving = all.map(({ cluster }) =>
-        tabs.sleep(tabs.time.draw([0, 40])).then(() => cluster.leave()),
-      );
-      expect(await timeOf(tabs, Promise.all(leaving))).toBeLessThan(1500);
-      const keepers = all.filter(({ tab }) => tab.browser.storage.members.length > 0);
-      expect(new Set(keepers.flatMap(({ tab }) => tab.browser.storage.members)).size).toBe(1);
-      const { cluster } = await newTab(tabs, keepers[0] ?? expect.unreachable());
-      expect(await cluster.get('k')).toMatchObject({ value: 'v' });
-    })(),
+  )(
+    'lets all tabs of browsers %s leave a %s quorum concurrently, and one of them keeps the data',
+    (letters, quorum) =>
+      inTabs(async (tabs) => {
+        tabs.policy = { quorum };
+        const all: OpenTab[] = await tabs.gather(letters);
+        await all[0]?.cluster.put('k', 'v');
+        const leaving = all.map(({ cluster }) =>
+          tabs.sleep(tabs.time.draw([0, 40])).then(() => cluster.leave()),
+        );
+        expect(await timeOf(tabs, Promise.all(leaving))).toBeLessThan(1500);
+        const keepers = all.filter(({ tab }) => tab.browser.storage.members.length > 0);
+        expect(new Set(keepers.flatMap(({ tab }) => tab.browser.storage.members)).size).toBe(1);
+        const { cluster } = await newTab(tabs, keepers[0] ?? expect.unreachable());
+        expect(await cluster.get('k')).toMatchObject({ value: 'v' });
+      })(),
   );
 
   it.each([
@@ -293,7 +295,7 @@ describe('a hand-over', () => {
   );
 
   it(
-    'lets two voters leave together just after the third has fallen silent',
+    'lets two voters leave concurrently just after the third stops responding',
     inTabs(async (tabs) => {
       const [a, b, c] = await tabs.gather('abc');
       c.tab.crash();

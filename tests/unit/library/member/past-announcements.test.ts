@@ -8,40 +8,45 @@ async function returnAsPerson(tabs: SimTabs, { tab: { browser } }: OpenTab): Pro
   await tabs.sleep(20_000);
 }
 
-describe.each([1, 2, 3])('a keeper’s browser that has left returns as a person (seed %i)', (seed) => {
-  it.each([0, 5000])('although it had crashed with two tabs, %i ms before', (waitMs) =>
-    inTabs(
-      async (tabs) => {
-        const [person, first, second] = await tabs.gather('aKK');
-        for (const { tab } of [first, second]) tab.close();
-        const last = await tabs.open(tabs.openTab(first.tab.browser));
-        await last.cluster.ready();
-        await tabs.sleep(waitMs);
-        await last.cluster.leave();
-        await returnAsPerson(tabs, last);
-        expect([votersIn(person), keepersIn(person)]).toEqual(['A', '']);
-      },
-      { seed },
-    )(),
-  );
+describe.each([1, 2, 3])(
+  'a keeper’s browser that has left rejoins as an ordinary member (seed %i)',
+  (seed) => {
+    it.each([0, 5000])('even if its two tabs crashed %i ms before it left', (waitMs) =>
+      inTabs(
+        async (tabs) => {
+          const [person, first, second] = await tabs.gather('aKK');
+          for (const { tab } of [first, second]) tab.close();
+          const last = await tabs.open(tabs.openTab(first.tab.browser));
+          await last.cluster.ready();
+          await tabs.sleep(waitMs);
+          await last.cluster.leave();
+          await returnAsPerson(tabs, last);
+          expect([votersIn(person), keepersIn(person)]).toEqual(['A', '']);
+        },
+        { seed },
+      )(),
+    );
 
-  it.each(['close', 'closeWithGoodbye'] as const)('although it had no vote to hand over, after %s', (end) =>
-    inTabs(
-      async (tabs) => {
-        const [person, , first, second] = await tabs.gather('aLKK');
-        second.tab[end]();
-        await tabs.sleep(1000);
-        await first.cluster.leave();
-        await returnAsPerson(tabs, first);
-        expect([votersIn(person), keepersIn(person)]).toEqual(['B', 'B']);
-      },
-      { seed },
-    )(),
-  );
-});
+    it.each(['close', 'closeWithGoodbye'] as const)(
+      'even if it had no vote to hand over (its other tab ended with %s)',
+      (end) =>
+        inTabs(
+          async (tabs) => {
+            const [person, , first, second] = await tabs.gather('aLKK');
+            second.tab[end]();
+            await tabs.sleep(1000);
+            await first.cluster.leave();
+            await returnAsPerson(tabs, first);
+            expect([votersIn(person), keepersIn(person)]).toEqual(['B', 'B']);
+          },
+          { seed },
+        )(),
+    );
+  },
+);
 
 it(
-  'a keeper stays one, although its tab has crashed in leave() and its browser is closed',
+  'a keeper remains a keeper if its tab crashes during leave() and its browser is closed',
   inTabs(async (tabs) => {
     const [person, , first, second] = await tabs.gather('aLKK');
     const told = vi.spyOn(Roster.prototype, 'onAnnouncement');
@@ -62,7 +67,7 @@ it(
 );
 
 it(
-  'the only voter waits for learners on a slow network, if all leave at once',
+  'the sole voter waits for learners on a slow network if all tabs leave concurrently',
   inTabs(async (tabs) => {
     const all = await tabs.gather('KKab');
     for (const { tab } of all.slice(2)) tab.browser.extraDelayMs = 2500;

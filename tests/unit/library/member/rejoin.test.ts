@@ -68,7 +68,7 @@ async function returnAfterRemoval(tabs: SimTabs, absence: keyof typeof ABSENCES,
 }
 
 describe.each(Object.keys(ABSENCES) as (keyof typeof ABSENCES)[])('a removed member that %s', (absence) => {
-  it.each([2, 4])('does all calls once and in their order, among %i browsers', (browsers) =>
+  it.each([2, 4])('executes all calls once and in order (%i browsers)', (browsers) =>
     inTabs(
       async (tabs) => {
         const all = await tabs.gather(browsers === 4 ? 'abcd' : 'ab');
@@ -148,7 +148,7 @@ it(
   ),
 );
 
-describe.each(['removed', 'starting', 'joining'])('a tab that joins again, in the phase %s,', (phase) => {
+describe.each(['removed', 'starting', 'joining'])('a rejoining tab in the %s phase', (phase) => {
   async function interrupt(tabs: SimTabs) {
     const all = await tabs.gather('ab');
     const { laptop, phone } = await returnAfterRemoval(tabs, 'was closed', all);
@@ -175,7 +175,7 @@ describe.each(['removed', 'starting', 'joining'])('a tab that joins again, in th
   );
 
   it(
-    'keeps the deadlines of its calls when it is cut off',
+    'still enforces call deadlines when it is disconnected',
     inTabs(
       async (tabs) => {
         const { laptop, phone, write, calledAt, browser } = await interrupt(tabs);
@@ -192,7 +192,7 @@ describe.each(['removed', 'starting', 'joining'])('a tab that joins again, in th
 });
 
 it(
-  'a removed member finishes the backups of its copy, and is then replaced without delay',
+  'a removed member finishes its pending backups, and is then replaced immediately',
   inTabs(
     async (tabs) => {
       const all = await tabs.gather('ab');
@@ -215,7 +215,7 @@ it(
 );
 
 it(
-  'a tab that only closes does not wait for its backup',
+  'a tab that closes normally does not wait for its pending backup',
   inTabs(async (tabs) => {
     const [{ cluster }] = await tabs.gather('a');
     await fill(cluster);

@@ -81,7 +81,7 @@ describe.each(['close', 'crash'] as const)('after a %s', (end) => {
   );
 });
 
-test('a restored voter without writes of its own gets the write back', async () => {
+test('a restored voter without divergent writes recovers the lost write', async () => {
   const { network, bob, visit, restore } = await start(1);
   await bob.cluster.put('seat', 'Bob');
   await network.sleep(50);
@@ -133,7 +133,7 @@ describe('a write that never reached the tab’s own disk', () => {
       expect(status).toMatchObject({ phase: 'ready', isForked: false });
   });
 
-  test('is no fork if the room has it', async () => {
+  test('is not reported as a fork if the room has it', async () => {
     const { network, ada, bob, visit } = await startAndLose();
     await ada.reload();
     const again = await visit(bob.browser);
@@ -142,27 +142,30 @@ describe('a write that never reached the tab’s own disk', () => {
   });
 });
 
-test.each(SEEDS)('a write that a crashed voter never stored is no fork (seed %i)', async (seed) => {
-  const { network, ada, bob, visit } = await start(seed);
-  let hangs = false;
-  hangAtWrite(() => hangs);
-  await ada.reload();
-  await bob.cluster.put('first', 'x');
-  hangs = true;
-  void bob.cluster.put('seat', 'Bob');
-  await network.sleep(200);
-  for (const tab of [ada, bob]) await tab.crash();
-  await (await visit(ada.browser)).put('later', 'x');
-  const again = await visit(bob.browser);
-  await network.sleep(15_000);
-  expect([await has(again, 'seat'), again.status]).toMatchObject([
-    false,
-    { phase: 'ready', isForked: false },
-  ]);
-});
+test.each(SEEDS)(
+  'a write that a crashed voter never stored is not reported as a fork (seed %i)',
+  async (seed) => {
+    const { network, ada, bob, visit } = await start(seed);
+    let hangs = false;
+    hangAtWrite(() => hangs);
+    await ada.reload();
+    await bob.cluster.put('first', 'x');
+    hangs = true;
+    void bob.cluster.put('seat', 'Bob');
+    await network.sleep(200);
+    for (const tab of [ada, bob]) await tab.crash();
+    await (await visit(ada.browser)).put('later', 'x');
+    const again = await visit(bob.browser);
+    await network.sleep(15_000);
+    expect([await has(again, 'seat'), again.status]).toMatchObject([
+      false,
+      { phase: 'ready', isForked: false },
+    ]);
+  },
+);
 
 test.each([true, false])(
-  'a write that only a closed second tab has seen is reported (its disk has it: %s)',
+  'a lost write is reported even if only a closed second tab saw it (stored on its disk: %s)',
   async (isStored) => {
     const { network, ada, bob, options, visit } = await start(1);
     let hangs = false;
@@ -187,7 +190,7 @@ test.each([true, false])(
 );
 
 test(
-  'a tab notes each write once and no presence, and its notes end with their copies',
+  'a tab records each seen write once, ignores presence, and deletes the record with its replica',
   inTabs(async (tabs) => {
     const [ada, bob, second] = await tabs.gather('abb');
     const note = vi.spyOn(SeenWrites.prototype, 'note');

@@ -17,14 +17,14 @@ const ENDS = [
 const workersOf = ({ tab }: OpenTab) =>
   tab.browser.locks.query().held.filter((name) => /^tabraft\/(?!page\/)/.test(name));
 
-describe.each(ENDS)('one browser writes after its tabs are %s', (_, end) => {
+describe.each(ENDS)('a single browser can write after its other tabs are %s', (_, end) => {
   it.each([
     ['aa', 1],
     ['aaa', 0],
     ['aaa', 1],
     ['aaa', 2],
     ['aaaaa', 4],
-  ])('of %s, only tab %i stays', (letters, stays) =>
+  ])('with tabs %s, of which only tab %i stays open', (letters, stays) =>
     inTabs(async (tabs) => {
       const all: OpenTab[] = await tabs.gather(letters);
       await all[0]?.cluster.put('before', '1');
@@ -44,8 +44,8 @@ describe.each(ENDS)('one browser writes after its tabs are %s', (_, end) => {
   );
 });
 
-describe('a tab that comes back alone', () => {
-  it.each([0, 1, 2])('writes as the member of tab %i, after all three were closed together', (at) =>
+describe('a tab that reopens alone', () => {
+  it.each([0, 1, 2])('can write as tab %i’s member after all three tabs closed together', (at) =>
     inTabs(async (tabs) => {
       const all = await tabs.gather('aaa');
       await all[1].cluster.put('yesterday', '1');
@@ -58,7 +58,7 @@ describe('a tab that comes back alone', () => {
   );
 
   it(
-    'finds the votes in copies of which its own log knows nothing',
+    'finds voters among stored replicas that its own log does not mention',
     inTabs(async (tabs) => {
       const [first, second] = await tabs.gather('aa');
       crash(second);
@@ -88,7 +88,7 @@ describe('a tab that comes back alone', () => {
     }),
   );
 
-  it('writes in a cluster that tabs without stand-ins have left without a quorum', async () => {
+  it('can write in a cluster that lost its quorum when tabs without stand-ins closed', async () => {
     const options = { ignoresDepartures: true };
     const tabs = new SimTabs(options);
     await tabs.time.run(
@@ -107,17 +107,19 @@ describe('a tab that comes back alone', () => {
 });
 
 describe('a member', () => {
-  it.each([0, 50, 150, 300, 500, 800, 3000])('goes back to its tab if that reloads within %i ms', (awayMs) =>
-    inTabs(async (tabs) => {
-      const [first, second] = await tabs.gather('aa');
-      close(first);
-      await tabs.sleep(awayMs);
-      const back = await tabs.open(first.tab);
-      await Promise.all([back, second].map(({ cluster }) => cluster.put('k', 'v')));
-      expect(back.cluster.status.name).toBe('A');
-      await tabs.sleep(3000);
-      expect(workersOf(back)).toHaveLength(2);
-    })(),
+  it.each([0, 50, 150, 300, 500, 800, 3000])(
+    'is returned to its tab if the tab reloads within %i ms',
+    (awayMs) =>
+      inTabs(async (tabs) => {
+        const [first, second] = await tabs.gather('aa');
+        close(first);
+        await tabs.sleep(awayMs);
+        const back = await tabs.open(first.tab);
+        await Promise.all([back, second].map(({ cluster }) => cluster.put('k', 'v')));
+        expect(back.cluster.status.name).toBe('A');
+        await tabs.sleep(3000);
+        expect(workersOf(back)).toHaveLength(2);
+      })(),
   );
 
   it(
@@ -138,7 +140,7 @@ describe('a member', () => {
   );
 
   it(
-    'is not removed while its tab only hangs',
+    'is not removed while its tab is merely unresponsive',
     inTabs(async (tabs) => {
       const [first, second] = await tabs.gather('aa');
       second.tab.worker?.thread.freeze();
@@ -150,7 +152,7 @@ describe('a member', () => {
 });
 
 describe('a stand-in whose worker does not start', () => {
-  it('reports each failure without news from the node, and counts as broken after the second', () => {
+  it('reports each failure without a node status update, and is marked broken after the second', () => {
     const clock = new ManualClock();
     const reports: unknown[] = [];
     const standIns: StandIns = new StandIns({

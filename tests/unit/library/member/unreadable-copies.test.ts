@@ -18,7 +18,7 @@ async function breakCopy(tabs: SimTabs, error: Error) {
 }
 
 it.each([new Error('I/O error'), corrupt('a checksum is wrong'), takenAway()])(
-  'a closed copy that cannot be read is kept, reported once and left alone: %s',
+  'an unreadable closed replica is kept, reported once and then skipped: %s',
   (error) =>
     inTabs(async (tabs) => {
       const { bob, browser, member, open } = await breakCopy(tabs, error);
@@ -33,7 +33,7 @@ it.each([new Error('I/O error'), corrupt('a checksum is wrong'), takenAway()])(
 );
 
 it(
-  'a reload reads the copy again, and deletes it once it is compared',
+  'a reload retries the unreadable replica, and deletes it after comparing it',
   inTabs(async (tabs) => {
     const { bob, browser, member, open } = await breakCopy(tabs, new Error('I/O error'));
     await tabs.sleep(90_000);
@@ -46,7 +46,7 @@ it(
 );
 
 it(
-  'one failed read is no reason for a warning',
+  'a single failed read does not trigger a warning',
   inTabs(async (tabs) => {
     const { bob, browser, member, open } = await breakCopy(tabs, new Error('I/O error'));
     await tabs.until(() => open.mock.calls.length > 0);

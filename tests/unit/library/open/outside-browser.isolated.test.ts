@@ -25,7 +25,7 @@ describe.each([
   ['jsdom that claims a secure context', { ...JSDOM, isSecureContext: true }],
   ['happy-dom that denies a secure context', { ...HAPPY_DOM, isSecureContext: false }],
 ])('in %s', (_name, globals) => {
-  it('all four functions point to tabraft/testing', async () => {
+  it('the entry functions reject with an error that suggests tabraft/testing', async () => {
     stub(globals);
     const app = 'seats';
     const calls = [
@@ -46,12 +46,15 @@ describe.each([
 it.each([
   [true, /^This browser lacks Worker, navigator.locks, indexedDB: it may be too old.$/],
   [false, /^http:\/\/localhost:3000 is not secure/],
-])('a real browser says what it lacks (secure: %s)', async (isSecureContext, message) => {
-  stub({ ...BROWSER, isSecureContext });
-  await expect(openCluster({ app: 'seats' })).rejects.toThrow(message);
-});
+])(
+  'in a real browser, the error names the missing feature (secure: %s)',
+  async (isSecureContext, message) => {
+    stub({ ...BROWSER, isSecureContext });
+    await expect(openCluster({ app: 'seats' })).rejects.toThrow(message);
+  },
+);
 
-it('a browser that is too old is not said to block storage', async () => {
+it('an outdated browser is not reported as blocking storage', async () => {
   stub({ ...BROWSER, isSecureContext: true, indexedDB: {} });
   await expect(openCluster({ app: 'seats' })).rejects.toThrow(
     /lacks .*indexedDB.databases: it may be too old/,

@@ -64,7 +64,7 @@ async function keepersReport(tabs: SimTabs) {
 
 describe('a room without its majority', () => {
   it(
-    'advises to wait for a reload, and then to start anew, and the other survivor to join',
+    'advises waiting, then startAnew(), and then advises the other survivor to join',
     inTabs(async (tabs) => {
       const [ada, bob] = await tabs.gather('ab');
       close(ada);
@@ -85,7 +85,7 @@ describe('a room without its majority', () => {
   );
 
   it(
-    'sends a person to the owner of its keeper, and lets only a new keeper start anew',
+    'refers users to the keeper’s owner, and lets only a new keeper start anew',
     inTabs(async (tabs) => {
       const [keeper, person] = await tabs.gather('Ka');
       close(keeper);
@@ -96,7 +96,7 @@ describe('a room without its majority', () => {
   );
 
   it(
-    'sends a newcomer who finds nobody to the owner',
+    'advises a new tab that finds no peers to ask the owner',
     inTabs(async (tabs) => {
       close(...(await tabs.gather('a')));
       const { cluster } = await tabs.open();
@@ -111,7 +111,7 @@ describe('a room without its majority', () => {
   );
 
   it(
-    'does not advise again to join a successor that has not answered, although another tab still names it',
+    'stops advising a tab to join an unresponsive successor, even if another tab still reports it',
     inTabs(async (tabs) => {
       const [ada, bob, cleo, dan, eve] = await tabs.gather('abcde');
       const old = tabs.invitation;
@@ -128,7 +128,7 @@ describe('a room without its majority', () => {
   );
 
   it(
-    'advises to wait for half a minute after a call has failed, and then gives that advice again',
+    'advises waiting for 30 seconds after a failed recovery call, and then repeats the earlier advice',
     inTabs(async (tabs) => {
       const { founder, back } = await fork(tabs, 'ab');
       const [ada] = back;
@@ -146,7 +146,7 @@ describe('a room without its majority', () => {
   );
 
   it(
-    'is called by a successor whose only voter has never seen it',
+    'is contacted by a successor whose sole voter was never in the old room',
     inTabs(async (tabs) => {
       const [ada, bob, cleo] = await tabs.gather('abc');
       const old = tabs.invitation;
@@ -163,7 +163,7 @@ describe('a room without its majority', () => {
   );
 
   it(
-    'founds no further room beside its predecessor, which has never heard of it',
+    'does not create another successor while its predecessor is open, even one that is unaware of it',
     inTabs(async (tabs) => {
       const [ada, bob] = await tabs.gather('ab');
       const old = tabs.invitation;
@@ -184,9 +184,9 @@ describe('a room without its majority', () => {
   );
 });
 
-describe('advice without a majority', () => {
+describe('the recovery advice without a majority', () => {
   it(
-    'reaches a second tab whose browser has the only copy',
+    'is shown in a second tab of the browser that has the only replica',
     inTabs(async (tabs) => {
       const [ada, bob] = await tabs.gather('ab');
       close(ada);
@@ -199,7 +199,7 @@ describe('advice without a majority', () => {
   );
 
   it(
-    'is to ask the owner if only other newcomers are there',
+    'is to ask the owner if all connected tabs are new',
     inTabs(async (tabs) => {
       const [ada] = await tabs.gather('a');
       close(ada);
@@ -248,7 +248,7 @@ describe.each([600, 1500, 3000])('at a delay of %i ms in each direction', (delay
     }, slow),
   );
 
-  it.each([0, 20_000])('two tabs that start anew %i ms apart found one room', (gapMs) =>
+  it.each([0, 20_000])('two tabs that call startAnew() %i ms apart create a single room', (gapMs) =>
     inTabs(async (tabs) => {
       const [ada, ...survivors] = await tabs.gather('Kab');
       close(ada);
@@ -261,9 +261,9 @@ describe.each([600, 1500, 3000])('at a delay of %i ms in each direction', (delay
   );
 });
 
-describe('a fork after a fresh start', () => {
+describe('a fork after startAnew()', () => {
   it(
-    'can be left for a predecessor that has lost a write of this browser’s old copy',
+    'can be resolved by joining a predecessor that lost a write stored in this browser’s old replica',
     inTabs(async (tabs) => {
       const [ada, bob] = await tabs.gather('ab');
       const old = tabs.invitation;
@@ -286,7 +286,7 @@ describe('a fork after a fresh start', () => {
   );
 
   it(
-    'costs a restored voter no write, although its log is older than the successor’s start',
+    'loses none of a restored voter’s writes, even if its log predates the successor',
     inTabs(async (tabs) => {
       const [ada, bob] = await tabs.gather('ab');
       const old = tabs.invitation;
@@ -309,7 +309,7 @@ describe('a fork after a fresh start', () => {
   );
 
   it(
-    'is not advised to be dismissed in a tab that has just been reloaded',
+    'does not produce the dismiss-fork advice in a tab that has just reloaded',
     inTabs(async (tabs) => {
       const { founder } = await fork(tabs, 'abc');
       close(founder);
@@ -345,7 +345,7 @@ describe('a fork after a fresh start', () => {
   );
 
   it(
-    'is still reported on both sides after a week, if they keep meeting',
+    'is still reported on both sides after a week if the sides keep connecting',
     inTabs(async (tabs) => {
       const { founder, back, old } = await fork(tabs, 'ab');
       let both = [founder, back[0]];
@@ -360,7 +360,7 @@ describe('a fork after a fresh start', () => {
   );
 
   it(
-    'is reported by the eighth successor in a row',
+    'is reported by the eighth successor in a chain',
     inTabs(async (tabs) => {
       const [first] = await tabs.gather('a');
       const old = tabs.invitation;
@@ -379,7 +379,7 @@ describe('a fork after a fresh start', () => {
   );
 
   it.each(['joinOtherSide', 'startAnew'] as const)(
-    'ends if the old side calls %s ten seconds apart',
+    'is resolved if the old side’s tabs call %s ten seconds apart',
     (call) =>
       inTabs(async (tabs) => {
         const { founder, back } = await fork(tabs, 'abc');
@@ -394,7 +394,7 @@ describe('a fork after a fresh start', () => {
   );
 
   it(
-    'advises to drop writes only once a join was refused, also after a reload',
+    'produces the drop-writes advice only after a refused join, and keeps it across a reload',
     inTabs(async (tabs) => {
       const { founder, back, old } = await fork(tabs, 'ab');
       await founder.cluster.put('new', '1');
@@ -414,7 +414,7 @@ describe('a fork after a fresh start', () => {
   );
 
   it(
-    'does not take a tab back on the second half of a double click, but on a later call',
+    'does not switch a tab back on a double click, but does on a later joinOtherSide() call',
     inTabs(async (tabs) => {
       const { founder, back, old } = await fork(tabs, 'abcd');
       const [mover] = back;
@@ -430,7 +430,7 @@ describe('a fork after a fresh start', () => {
   );
 
   it(
-    'can end on the old side, if the founder chooses that against the advice',
+    'can be resolved in favor of the old side if the successor’s creator overrides the advice',
     inTabs(async (tabs) => {
       const { founder, back } = await fork(tabs, 'ab');
       await founder.cluster.put('new', '1');
@@ -448,7 +448,7 @@ describe('a fork after a fresh start', () => {
   );
 
   it(
-    'tells exactly one of two successors to move',
+    'advises exactly one of two successors to join the other',
     inTabs(async (tabs) => {
       const { founder, back } = await fork(tabs, 'abc');
       close(back[1]);
@@ -466,7 +466,7 @@ describe('a fork after a fresh start', () => {
 
 describe('dismissFork()', () => {
   it(
-    'ends the report for a member that was closed, and for one that opens on the next day',
+    'clears the warning for a member that was closed, and for one that opens the next day',
     inTabs(async (tabs) => {
       const { founder, back } = await fork(tabs, 'ab');
       const { invitation } = founder.cluster;
@@ -507,7 +507,7 @@ describe('dismissFork()', () => {
   );
 
   it(
-    'ends a report that only the keeper has seen, also for its guests',
+    'clears a warning that only the keeper has seen, including for its guests',
     inTabs(async (tabs) => {
       const { keeper, guest } = await keepersReport(tabs);
       const person = await open(tabs, keeper.cluster.invitation);
@@ -520,28 +520,30 @@ describe('dismissFork()', () => {
     }),
   );
 
-  it.each(['dismissFork', 'ignore'])('founds nothing while the keeper restarts, as %s and twice', (call) =>
-    inTabs(async (tabs) => {
-      const { keeper } = await keepersReport(tabs);
-      const { invitation } = keeper.cluster;
-      const person = await open(tabs, invitation);
-      await tabs.until(() => person.cluster.status.advice === 'dismiss-fork');
-      close(keeper);
-      await tabs.sleep(1000);
-      if (call === 'ignore') {
-        await person.cluster.startAnew({ successor: 'ignore' });
-        await expect(person.cluster.startAnew({ successor: 'ignore' })).rejects.toThrow(
-          'already been dismissed',
-        );
-      } else for (const { cluster } of [person, person]) await cluster.dismissFork();
-      const restarted = await open(tabs, invitation, keeper, true);
-      await tabs.sleep(5000);
-      expectQuiet(restarted, person);
-    })(),
+  it.each(['dismissFork', 'ignore'])(
+    'creates no successor when called twice while the keeper restarts (%s)',
+    (call) =>
+      inTabs(async (tabs) => {
+        const { keeper } = await keepersReport(tabs);
+        const { invitation } = keeper.cluster;
+        const person = await open(tabs, invitation);
+        await tabs.until(() => person.cluster.status.advice === 'dismiss-fork');
+        close(keeper);
+        await tabs.sleep(1000);
+        if (call === 'ignore') {
+          await person.cluster.startAnew({ successor: 'ignore' });
+          await expect(person.cluster.startAnew({ successor: 'ignore' })).rejects.toThrow(
+            'already been dismissed',
+          );
+        } else for (const { cluster } of [person, person]) await cluster.dismissFork();
+        const restarted = await open(tabs, invitation, keeper, true);
+        await tabs.sleep(5000);
+        expectQuiet(restarted, person);
+      })(),
   );
 
   it(
-    'is not needed after a week, although newcomers have learnt of the report',
+    'is not needed after a week, even if new members have received the fork warning',
     inTabs(async (tabs) => {
       const { founder, back } = await fork(tabs, 'ab');
       close(back[0]);
@@ -555,7 +557,7 @@ describe('dismissFork()', () => {
   );
 });
 
-describe('a fork of a copied browser', () => {
+describe('a fork caused by a cloned browser profile', () => {
   /** Ada, the only voter, and her copy have each written. `others` are on Ada's side. */
   async function copied(tabs: SimTabs, letters: 'a' | 'ab') {
     const [ada, ...others] = await tabs.gather(letters);
@@ -572,7 +574,7 @@ describe('a fork of a copied browser', () => {
   }
 
   it(
-    'tells the side with fewer tabs to move, and only with dropWrites',
+    'advises the side with fewer tabs to switch, which requires dropWrites',
     inTabs(async (tabs) => {
       const { ada, others, copy } = await copied(tabs, 'ab');
       expect(adviceOf(ada, ...others, copy)).toEqual(['wait', 'wait', 'drop-writes']);
@@ -586,7 +588,7 @@ describe('a fork of a copied browser', () => {
   );
 
   it(
-    'tells exactly one of two equal sides to move',
+    'advises exactly one of two equal sides to switch',
     inTabs(async (tabs) => {
       const { ada, copy } = await copied(tabs, 'a');
       expect(adviceOf(ada, copy).sort()).toEqual(['drop-writes', 'wait']);
@@ -606,7 +608,7 @@ it.each([
 );
 
 it(
-  'a closed room rejects both calls, and has no advice',
+  'a closed room rejects both recovery calls, and gives no advice',
   inTabs(async (tabs) => {
     const [{ cluster }] = await tabs.gather('a');
     await cluster.close();

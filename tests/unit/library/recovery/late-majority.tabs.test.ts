@@ -20,7 +20,7 @@ async function reaches(tabs: SimTabs, { tab }: OpenTab, link: string, key: strin
 }
 
 it(
-  'startAnew() keeps a write that is acknowledged after it has taken its copy',
+  'startAnew() keeps a write that is acknowledged after it has copied the state',
   inTabs(async (tabs) => {
     const [ada, bob] = await tabs.gather('ab');
     const link = bob.cluster.invitation;

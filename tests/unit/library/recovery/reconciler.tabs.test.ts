@@ -54,7 +54,7 @@ async function split(tabs: SimTabs, act = writeAndRevoke) {
 
 describe('opening a successor’s link', () => {
   it(
-    'saves the browser’s own writes, warns once for each change, and keeps the old room',
+    'saves the browser’s divergent writes, warns once per change, and keeps the old room',
     inTabs(async (tabs) => {
       const { ada, bob, oldLink, newLink } = await split(tabs);
       clearRecord(ada);
@@ -76,7 +76,7 @@ describe('opening a successor’s link', () => {
     ['with all records', 1, () => undefined],
     ['without localStorage', 1, ({ tab }) => tab.browser.localStorage.clear()],
     ['without space for a rollback', 0, failRollbacks],
-  ])('compares a twin, but no unrelated room, %s', (_, rollbacks, lose) =>
+  ])('compares it with a sibling successor but not with an unrelated room, %s', (_, rollbacks, lose) =>
     inTabs(async (tabs) => {
       const { ada, bob } = await createTwins(tabs, writeAndRevoke, async (room) => {
         for (const name of ['leaked', 'shared', 'later']) await room.invite({ name, read: [''] });
@@ -95,7 +95,7 @@ describe('opening a successor’s link', () => {
   );
 
   it(
-    'compares an ancestor once the tab that has it open closes',
+    'compares it with an ancestor room once the tab using that ancestor closes',
     inTabs(async (tabs) => {
       const { ada, oldLink, newLink } = await split(tabs);
       const old = await reload(tabs, ada, oldLink);
@@ -113,7 +113,7 @@ describe('opening a successor’s link', () => {
   );
 
   it(
-    'repeats a later revocation in an ancestor when the tab regains its quorum',
+    'replays an ancestor room’s later revocation when the tab regains its quorum',
     inTabs(async (tabs) => {
       const { ada, bob, oldLink, newLink } = await split(tabs, () => Promise.resolve());
       const { cluster } = await reload(tabs, ada, newLink);
@@ -143,7 +143,7 @@ describe('opening a successor’s link', () => {
   it.each([
     ['QuotaExceededError', 'No rollback could be saved'],
     ['UnknownError', 'could not compare'],
-  ])('warns and still repeats revocations if the rollback fails with %s', (name, warning) =>
+  ])('warns and still replays revocations if the rollback fails with %s', (name, warning) =>
     inTabs(async (tabs) => {
       const { ada, bob, newLink } = await split(tabs);
       failRollbacks(ada, name);
@@ -157,7 +157,7 @@ describe('opening a successor’s link', () => {
 describe.each<[string, (tab: OpenTab) => void]>([
   ['a rollback', failRollbacks],
   ['a record', clearRecord],
-])('dropping writes without %s repeats revocations, and spares the other side’s links', (_, lose) => {
+])('dropping writes without %s replays revocations and keeps the other side’s links', (_, lose) => {
   it(
     'in the original room',
     inTabs(async (tabs) => {
@@ -185,7 +185,7 @@ describe.each<[string, (tab: OpenTab) => void]>([
   );
 
   it(
-    'in a copied browser',
+    'in a cloned browser profile',
     inTabs(async (tabs) => {
       const [first] = await tabs.gather('a');
       for (const name of ['leaked', 'shared']) await invite(first, name);

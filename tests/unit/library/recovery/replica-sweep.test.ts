@@ -40,7 +40,7 @@ async function examine(heldMs: number) {
   return { sweep, attempts: discardClosed.mock.calls.map(([member]) => member) };
 }
 
-it('a sweep examines each replica once, and covers no write of a replica that has recorded none', async () => {
+it('a sweep examines each replica once, and reports seenIndex 0 for one with no recorded writes', async () => {
   const { sweep, attempts } = await examine(0);
   expect(attempts).toEqual(['other']);
   expect(sweep.examined).toEqual(
@@ -48,7 +48,7 @@ it('a sweep examines each replica once, and covers no write of a replica that ha
   );
 });
 
-it('a sweep waits for a worker that is ending, and pauses between its attempts', async () => {
+it('a sweep waits for a terminating worker, and pauses between attempts', async () => {
   const { sweep, attempts } = await examine(1000);
   expect(await sweep.allowsRedirect()).toBe(true);
   expect(attempts.length).toBeLessThanOrEqual(11);

@@ -43,7 +43,7 @@ it.each([1, 30])(
 );
 
 it(
-  'a watch starts over if the room has not reached its revision, but not if only its tab lags',
+  'a watch restarts if the room has not reached its revision, but not if its tab is merely lagging',
   inTabs(async (tabs) => {
     const [host, follower] = await tabs.gather('ab');
     const { guest } = await visit(tabs, await host.cluster.invite({ read: ['order/'] }));
@@ -89,38 +89,40 @@ it(
   }),
 );
 
-it.each(['its link', 'joinOtherSide'])('a watch starts over in a twin that the browser enters by %s', (way) =>
-  inTabs(async (tabs) => {
-    let shared = 0;
-    let saved = 0;
-    const { ada, bob } = await createTwins(
-      tabs,
-      async ({ cluster }) => (saved = await write(cluster, 5)),
-      async (room) => (shared = await write(room, 1)),
-    );
-    const later = await write(bob.cluster, 30);
-    await write(bob.cluster, 1);
-    tabs.invitation = (way === 'its link' ? bob : ada).cluster.invitation;
-    const { cluster } = await tabs.open(ada.tab);
-    if (way === 'joinOtherSide') {
-      await tabs.until(() => cluster.status.isForked);
-      await cluster.joinOtherSide({ dropWrites: true });
-    }
-    await expectResume(cluster, saved, 'state');
-    await cluster.ready();
-    await expectResume(cluster, saved, 'state');
-    for (const revision of [shared, later]) await expectResume(cluster, revision, 'changes');
-    await expectResume(bob.cluster, saved, 'changes');
+it.each(['its link', 'joinOtherSide'])(
+  'a watch restarts in a sibling successor that the browser enters by %s',
+  (way) =>
+    inTabs(async (tabs) => {
+      let shared = 0;
+      let saved = 0;
+      const { ada, bob } = await createTwins(
+        tabs,
+        async ({ cluster }) => (saved = await write(cluster, 5)),
+        async (room) => (shared = await write(room, 1)),
+      );
+      const later = await write(bob.cluster, 30);
+      await write(bob.cluster, 1);
+      tabs.invitation = (way === 'its link' ? bob : ada).cluster.invitation;
+      const { cluster } = await tabs.open(ada.tab);
+      if (way === 'joinOtherSide') {
+        await tabs.until(() => cluster.status.isForked);
+        await cluster.joinOtherSide({ dropWrites: true });
+      }
+      await expectResume(cluster, saved, 'state');
+      await cluster.ready();
+      await expectResume(cluster, saved, 'state');
+      for (const revision of [shared, later]) await expectResume(cluster, revision, 'changes');
+      await expectResume(bob.cluster, saved, 'changes');
 
-    const hasRecord = () => ada.tab.browser.localStorage.has('tabraft/histories/test');
-    await ada.tab.deleteCluster({ app: APP.app, invitation: ada.cluster.invitation });
-    await tabs.sleep(3000);
-    expect(hasRecord()).toBe(way === 'its link');
-  })(),
+      const hasRecord = () => ada.tab.browser.localStorage.has('tabraft/histories/test');
+      await ada.tab.deleteCluster({ app: APP.app, invitation: ada.cluster.invitation });
+      await tabs.sleep(3000);
+      expect(hasRecord()).toBe(way === 'its link');
+    })(),
 );
 
 it(
-  'a guest’s watch starts over if its link now leads to a twin',
+  'a guest’s watch restarts if its link now leads to a sibling successor',
   inTabs(async (tabs) => {
     const tab = tabs.openTab();
     let link = '';
@@ -143,7 +145,7 @@ it(
 );
 
 it(
-  'a watch starts over on the other side of a copied browser, also after a reload',
+  'a watch restarts on the other side of a cloned profile’s fork, even after a reload',
   inTabs(async (tabs) => {
     const [first] = await tabs.gather('a');
     await tabs.sleep(1000);

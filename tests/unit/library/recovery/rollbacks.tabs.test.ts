@@ -65,7 +65,7 @@ function fillDisk({ tab }: OpenTab): void {
 
 describe('a rollback', () => {
   it(
-    'has the dropped writes once, although several tabs drop them, and goes with the last leave()',
+    'stores dropped writes once even if several tabs drop them, and is deleted by the last leave()',
     inTabs(async (tabs) => {
       const { ada, bob } = await fork(tabs);
       const second = await reopen(tabs, ada);
@@ -89,7 +89,7 @@ describe('a rollback', () => {
   );
 
   it(
-    'follows the browser from room to room, among the last three, until the room is deleted',
+    'is kept across room switches while it is among the newest three, until the room is deleted',
     inTabs(async (tabs) => {
       let [ada, bob] = await tabs.gather('ab');
       for (const key of ['1', '2', '3', '4']) {
@@ -119,7 +119,7 @@ describe('a rollback', () => {
   );
 
   it(
-    'keeps the tab in its room if it fails for another reason',
+    'that cannot be saved for another reason keeps the tab in its current room',
     inTabs(async (tabs) => {
       const { ada } = await fork(tabs);
       ada.tab.browser.storage.onRollback = () => {
@@ -175,7 +175,7 @@ describe('a closed replica with a write that the reverted voter has lost', () =>
   );
 
   it(
-    'keeps startAnew() from hiding it on a full disk, and the status says why',
+    'makes startAnew() fail if the disk is too full to back it up, and the status explains why',
     inTabs(async (tabs) => {
       const { ada, bob } = await revert(tabs, true);
       // Without a stand-in, the closed replica is no open side.
@@ -192,7 +192,7 @@ describe('a closed replica with a write that the reverted voter has lost', () =>
   );
 });
 
-describe('the side without writes moves', () => {
+describe('the side of a fork without writes joins the other side', () => {
   const put = (...keys: string[]) => ({ then: keys.map((key) => ({ put: key, value: '2' })) });
 
   it.each<[string, (room: Cluster, link: string) => Promise<unknown>]>([
@@ -279,7 +279,7 @@ it.each([0, 20, 100, 300])('two sides that join each other %i ms apart do not sw
 );
 
 it(
-  'a join is refused for a write that comes between its first comparison and the stop of its node',
+  'a join is refused if a write arrives after the first comparison but before the node stops',
   inTabs(async (tabs) => {
     const [first, bob] = await tabs.gather('ab');
     const ada = await split(tabs, first, bob);
@@ -309,7 +309,7 @@ it(
 );
 
 it(
-  'a tab that has left its sibling’s side of a copied room is not told to return while it connects',
+  'a tab that left its sibling tab’s side of a cloned room is not advised to return while connecting',
   inTabs(async (tabs) => {
     const [ada] = await tabs.gather('Kbc');
     const tab = tabs.openTab();
@@ -350,7 +350,7 @@ describe('a room’s ancestors', () => {
   );
 
   it(
-    'are in no backup, so a restored room tells no earlier one its link',
+    'are excluded from backups, so a restored room cannot reveal its link to them',
     inTabs(async (tabs) => {
       const { ada, bob } = await fork(tabs);
       const text = await tabs.time.holdFor((await bob.cluster.export({ invitations: true })).text());
@@ -366,7 +366,7 @@ describe('a room’s ancestors', () => {
 });
 
 it(
-  'a closed laptop is named first, and the healthy tab’s network is not blamed',
+  'the status names a sleeping laptop’s tab from the start, and never blames the local network',
   inTabs(async (tabs) => {
     const [ada, bob] = await tabs.gather('ab');
     const messages = new Set<string>();

@@ -117,7 +117,7 @@ it(
   }),
 );
 
-it.each(['follower', 'guest'] as const)('close() of a %s waits for its action’s large commit', (name) =>
+it.each(['follower', 'guest'] as const)('close() on a %s waits for its action’s large commit', (name) =>
   inSlowRoom(MOBILE, async (room) => {
     const caller = (await openCallers(room))[name];
     await room.slowDown();
@@ -141,7 +141,7 @@ it(
 );
 
 it(
-  'an import outlasts the default timeout if only the caller’s line is slow',
+  'an import can exceed the default timeout when only the caller’s connection is slow',
   inSlowRoom(MOBILE, async (room) => {
     const { follower } = await openCallers(room);
     await room.slowDown([follower.tab]);

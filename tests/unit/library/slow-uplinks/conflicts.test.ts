@@ -29,7 +29,7 @@ async function contend(tabs: SimTabs, { tab, cluster }: OpenTab, change: () => P
 }
 
 it(
-  'actions do not starve a large transaction of the executor’s tab',
+  'actions do not starve a large transaction from the executor’s tab',
   inTabs(async (tabs) => {
     const [executor, partner] = await tabs.gather('ab');
     const options = { version: 1, actions: { note: (tx: ActionScope<string>) => tx.put('note', 'x') } };

@@ -71,7 +71,7 @@ it.runIf(hasReleases()).each(['0.6.0', '0.7.0'] as const)(
 );
 
 it(
-  'a guest’s default timeout follows its download, and an explicit one does not',
+  'a guest’s default timeout is extended during a download, but an explicit timeout is not',
   inSlowRoom(MOBILE, async (room) => {
     await fillRows(room.members[0].cluster, 40);
     const [guest] = (await openGuests(room, [room.openTab()])) as [Guest];

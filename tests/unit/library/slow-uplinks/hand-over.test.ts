@@ -27,9 +27,9 @@ async function joinSlowly(tabs: SimTabs, source: 'entries' | 'a snapshot'): Prom
 describe.each([
   ['close', 'dynamic'],
   ['leave', 'fixed'],
-] as const)('%s() of the only voter in a %s room', (call, quorum) => {
+] as const)('%s() on the sole voter in a %s room', (call, quorum) => {
   it(
-    'waits until its partner has a large write',
+    'waits until the other member has received a large write',
     inTabs(async (tabs) => {
       tabs.policy = { quorum };
       const [creator, partner] = await tabs.gather('ab');
@@ -41,7 +41,7 @@ describe.each([
   );
 
   it(
-    'waits for a partner whose connection broke during a large write',
+    'waits for a member whose connection broke during a large write',
     inTabs(async (tabs) => {
       tabs.policy = { quorum };
       const [creator, partner] = await tabs.gather('ab');
@@ -54,7 +54,7 @@ describe.each([
     }),
   );
 
-  it.each(['entries', 'a snapshot'] as const)('waits for a partner that is downloading %s', (source) =>
+  it.each(['entries', 'a snapshot'] as const)('waits for a member that is downloading %s', (source) =>
     inTabs(async (tabs) => {
       tabs.policy = { quorum };
       const [creator, partner] = await joinSlowly(tabs, source);
@@ -64,7 +64,7 @@ describe.each([
   );
 
   it(
-    'keeps its vote if its partner closes before it has a large write',
+    'keeps its vote if the other member closes before receiving a large write',
     inTabs(async (tabs) => {
       tabs.policy = { quorum };
       const [creator, partner] = await tabs.gather('ab');
@@ -86,7 +86,7 @@ describe.each([
   );
 
   it.each([100, 20_000])(
-    'moves its vote only with the whole log, while its partner writes %i bytes in loops',
+    'hands over only once the other member, which keeps writing %i bytes, has the whole log',
     (bytes) =>
       inTabs(async (tabs) => {
         tabs.policy = { quorum };
@@ -110,7 +110,7 @@ describe.each([
   );
 
   it(
-    'gives up soon after its partner freezes',
+    'gives up soon after the other member freezes',
     inTabs(async (tabs) => {
       tabs.policy = { quorum };
       const [creator, partner] = await joinSlowly(tabs, 'entries');
@@ -127,7 +127,7 @@ describe.each([
 });
 
 it(
-  'a sole voter keeps writing while the keeper that is to take over cannot store the log',
+  'a sole voter keeps writing while the keeper that should replace it cannot store the log',
   inTabs(async (tabs) => {
     const [creator] = await tabs.gather('a');
     const holder = await hold(creator);

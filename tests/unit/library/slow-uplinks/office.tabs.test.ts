@@ -58,7 +58,7 @@ describe.each(['abc', 'Kab'] as const)('in an office of %s', (letters) => {
   );
 
   it(
-    'a slow local network does not end the pacing for an active member',
+    'a slow local network does not disable pacing for an active member',
     inTabs(async (tabs) => {
       const [leader, , remote] = await openOffice(tabs, letters, 30);
       await hold(remote);
@@ -82,7 +82,7 @@ it.each([
 );
 
 it(
-  'a voter whose line is almost unusable does not set the pace',
+  'a voter with an almost unusable connection does not throttle writes',
   inTabs(async (tabs) => {
     const [leader] = await openOffice(tabs, 'abc');
     leader.tab.browser.uplink.limit = { mbps: 0.04, queueMs: 300 };

@@ -18,7 +18,7 @@ describe('sustained writes on a slow uplink', () => {
     ['Kabcd', 5000, 20_000, 1],
     ['abc', 5000, 50_000, 8],
   ] as const)(
-    'leave room for the other members of %s, with values of %i bytes',
+    'leave bandwidth for the other members (browsers %s, values of %i bytes)',
     (letters, bytes, forMs, loops) =>
       inTabs(async (tabs) => {
         const [writer, ...others] = await tabs.gather(letters);
@@ -27,7 +27,7 @@ describe('sustained writes on a slow uplink', () => {
   );
 
   it(
-    'share the line with a partner’s download',
+    'share bandwidth with another member’s download',
     inTabs(async (tabs) => {
       const [writer] = await tabs.gather('a');
       await fillRows(writer.cluster, 20);
@@ -45,7 +45,7 @@ describe('sustained writes on a slow uplink', () => {
 
 describe('a sole voter', () => {
   it(
-    'waits for a frozen partner only once',
+    'waits for a frozen member only once',
     inTabs(async (tabs) => {
       const [writer, partner] = await tabs.gather('ab');
       partner.tab.browser.sleep();
@@ -87,7 +87,7 @@ describe('a sole voter', () => {
 });
 
 it.each(['ab', 'abc', 'Kab'] as const)(
-  'a write and the others’ locks in %s outlast a drop from 50 to 1 Mbit/s',
+  'a write and other tabs’ locks survive a drop from 50 to 1 Mbit/s (browsers %s)',
   (letters) =>
     inTabs(async (tabs) => {
       const [writer, ...others] = await tabs.gather(letters);
@@ -120,7 +120,7 @@ describe.each([
   it.each([
     ['one transaction', [transactionOf(16)]],
     ['compressed transactions', Array.from({ length: 30 }, (_value, at) => compressible(at))],
-  ])('other tabs’ actions overtake its 1 MB in %s', (_name, transactions) =>
+  ])('other tabs’ actions are not blocked while it uploads 1 MB in %s', (_name, transactions) =>
     inTabs(async (tabs) => {
       const all = (await tabs.gather(letters)) as [OpenTab, OpenTab, OpenTab];
       const { tab, cluster } = all[executorAt];

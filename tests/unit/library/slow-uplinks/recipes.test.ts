@@ -26,7 +26,7 @@ it('this file covers each recipe that uses a room', () => {
   ]);
 });
 
-describe.each(['direct', 'relayed'] as const)('with the leader on the mobile line, %s', (path) => {
+describe.each(['direct', 'relayed'] as const)('with the leader on a mobile connection, %s', (path) => {
   const line = { ...MOBILE, path };
 
   it(

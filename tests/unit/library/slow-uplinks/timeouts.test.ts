@@ -8,7 +8,7 @@ const never = (): Promise<never> => new Promise(() => undefined);
 it.each([
   ['the leader', 0],
   ['a follower', 2],
-] as const)('close() of %s gives up on a stuck update while another tab uploads', (_, at) =>
+] as const)('close() on %s stops waiting for a stuck update while another tab uploads', (_, at) =>
   inSlowRoom(DSL, async (room) => {
     const { tabs, members } = room;
     await room.slowDown([members[0].tab]);
@@ -24,7 +24,7 @@ it.each([
 );
 
 it(
-  'a tab’s upload extends the calls behind it, but not an earlier update that is stuck',
+  'a tab’s upload extends the timeouts of later calls, but not of an earlier stuck update',
   inSlowRoom(MOBILE, async (room) => {
     const { tabs, members } = room;
     const { cluster } = members[1];

@@ -30,7 +30,7 @@ it.each([
   expect([1, 2].flatMap(() => update({}, { phase, message }))).toEqual([{ level, type: 'status', phase }]);
 });
 
-it('retries of commands and restarts of the node are counted', () => {
+it('command retries and node restarts are counted', () => {
   const update = rig();
   const retry = (level: string, of: string, count: number): object => ({ level, type: 'retry', of, count });
   expect(update({ status: nodeStatus() })).toEqual([
@@ -50,7 +50,7 @@ it('retries of commands and restarts of the node are counted', () => {
   ]);
 });
 
-it('failed attempts at the signaling server are counted until one succeeds', () => {
+it('failed connections to the signaling server are counted until one succeeds', () => {
   const update = rig();
   const states = ['connecting', 'lost', 'lost', 'connected', 'lost'];
   const events = states.flatMap((state) => [...update({ signaling: { state } }), ...update({})]);
@@ -64,7 +64,7 @@ it('failed attempts at the signaling server are counted until one succeeds', () 
   ]);
 });
 
-it('a link keeps the name of its tab until it is closed', () => {
+it('connection events include the peer’s tab name until the link closes', () => {
   const update = rig();
   const members = [
     { id: 'other', name: 'A' },

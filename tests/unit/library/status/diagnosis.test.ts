@@ -14,7 +14,7 @@ it(
 );
 
 it(
-  'a follower reports members, current indexes, links and storage, also after a restart',
+  'a follower reports members, current indexes, links and storage, even after a restart',
   inTabs(async (tabs) => {
     const [, { tab, cluster }] = await tabs.openThree();
     for (const bytes of [1000, 2000]) {
@@ -57,7 +57,7 @@ it(
 );
 
 it(
-  'a hung worker delays the diagnosis by a second, and is named as a gap',
+  'a hung worker delays the diagnosis by one second, and is listed as missing information',
   inTabs(async (tabs) => {
     const { tab, cluster } = await tabs.open();
     tab.worker?.thread.freeze();

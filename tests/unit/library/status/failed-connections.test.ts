@@ -15,7 +15,7 @@ const peer = (page: string, more: Partial<PeerView> = {}): PeerView => ({
   ...more,
 });
 
-it('a page of another browser that never greets has failed after ten seconds, and the advice comes once', () => {
+it('a connection to another browser fails after ten seconds without a greeting, with advice shown once', () => {
   const clock = new ManualClock();
   const advice: (string | null)[] = [];
   const failed = new FailedConnections(clock, (text) => advice.push(text));

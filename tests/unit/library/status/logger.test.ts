@@ -25,7 +25,7 @@ function expectEvent({ events }: Pick<Logged, 'events'>, fields: Partial<LogEven
 }
 
 it(
-  'a follower logs members, links and the leader, and nothing more while all is well',
+  'a follower logs members, links and the leader, and nothing else while the cluster is healthy',
   inTabs(async (tabs) => {
     const [, follower] = await openLogged(tabs);
     const members = ['A', 'B', 'C'].map((name) => ({ name, kind: 'voter' as const }));
@@ -60,7 +60,7 @@ it(
 );
 
 it(
-  'a conflict of a transaction is logged as a retry',
+  'a transaction conflict is logged as a retry',
   inTabs(async (tabs) => {
     const [leader, follower] = await openLogged(tabs);
     await follower.cluster.update('seat', async (guest) => {
@@ -74,7 +74,7 @@ it(
 );
 
 it(
-  'the log goes on across a restart of the node, and takes the warnings from the console',
+  'logging continues across a node restart, and warnings go to the logger instead of the console',
   inTabs(async (tabs) => {
     const [, follower] = await openLogged(tabs);
     follower.events.length = 0;
@@ -90,7 +90,7 @@ it(
 );
 
 it(
-  'an object gets the message and the fields at the method of the level',
+  'a logger object receives the message and fields through the method that matches the level',
   inTabs(async (tabs) => {
     const logger = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };
     tabs.policy = { logger };
@@ -104,7 +104,7 @@ it(
   }),
 );
 
-it('a run is the same without a logger, with one, and with one that throws or rejects', async () => {
+it('behavior is identical with no logger, a working logger, and one that throws or rejects', async () => {
   const fail = (): never => {
     throw new Error('The logger is broken.');
   };
@@ -159,7 +159,7 @@ it(
 it.each([
   ['wss://ada:pass@example.org:8443/token?key=a@b does not answer', 'wss://example.org:8443 does not answer'],
   ['at https://example.org#c=secret and ws://[::1]?key=1', 'at https://example.org and ws://[::1]'],
-])('a URL is cut down to its origin: %s', (text, expected) => {
+])('a URL is reduced to its origin: %s', (text, expected) => {
   expect(redact(text)).toBe(expected);
 });
 

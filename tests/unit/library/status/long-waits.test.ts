@@ -14,9 +14,9 @@ async function three() {
   return { network, leader, follower, other };
 }
 
-describe('the status of a member that is ready', () => {
+describe('a member’s ready status', () => {
   test.each(['put', 'get', 'lock', 'presence'] as const)(
-    'explains a %s from two seconds on, until it ends',
+    'reports a slow %s call after two seconds, until the call completes',
     async (kind) => {
       const { network, follower } = await three();
       const { cluster } = follower;
@@ -39,7 +39,7 @@ describe('the status of a member that is ready', () => {
     },
   );
 
-  test('says nothing while a request waits for the holder of its lock', async () => {
+  test('has no message while a lock request waits for the current holder', async () => {
     const { network, follower, other } = await three();
     const messages = new Set<string | null>();
     for (const { cluster } of [follower, other])
@@ -51,7 +51,7 @@ describe('the status of a member that is ready', () => {
     expect(messages).toEqual(new Set());
   });
 
-  test('says nothing under a steady stream of quick calls', async () => {
+  test('has no message during a steady stream of fast calls', async () => {
     const { network, follower } = await three();
     const messages = new Set<string | null>();
     for (let count = 0; count < 400; count += 1) {
@@ -75,7 +75,7 @@ describe('the status of a member that is ready', () => {
     expect(await call).toBe(3);
   });
 
-  test('says that close() waits for the others', async () => {
+  test('reports that close() is waiting for other tabs', async () => {
     const { network, leader } = await three();
     await network.delay(1000);
     await network.sleep(20_000);
@@ -88,7 +88,7 @@ describe('the status of a member that is ready', () => {
     ]);
   });
 
-  test('comes only once the tab knows the time', async () => {
+  test('is reached only once the tab has the cluster time', async () => {
     const { network, leader } = await three();
     const fault = await network.hold({ messages: ['clock'] });
     const cluster = await network
@@ -114,7 +114,7 @@ test('the status shows new voters only when the cluster no longer needs the old 
   });
 });
 
-test('the status of a guest explains a read that waits', async () => {
+test('a guest’s status explains a slow read', async () => {
   const { network, leader } = await three();
   const invitation = await leader.cluster.invite({ read: [''] });
   const guest = await network.openTab().openGuest({ ...OPTIONS, invitation });
@@ -133,7 +133,7 @@ test('the status of a guest explains a read that waits', async () => {
   expect(guest.status.message).toBeNull();
 });
 
-test('a guest’s read does not wait for a write of its member', async () => {
+test('a guest’s read does not wait for its member’s write', async () => {
   const { network, leader, follower, other } = await three();
   const invitation = await leader.cluster.invite({ read: [''] });
   const guest = await follower.browser.openTab().openGuest({ ...OPTIONS, invitation });
@@ -146,7 +146,7 @@ test('a guest’s read does not wait for a write of its member', async () => {
   await write;
 });
 
-test('a guest has the time soon after it has slept together with all members', async () => {
+test('a guest resynchronizes its clock soon after it and all members wake from sleep', async () => {
   const { network, leader, follower, other } = await three();
   const tab = network.openTab();
   const guest = await tab.openGuest({ ...OPTIONS, invitation: await leader.cluster.invite({}) });
@@ -159,7 +159,7 @@ test('a guest has the time soon after it has slept together with all members', a
   expect(Math.abs(guest.now() - leader.cluster.now())).toBeLessThan(500);
 });
 
-test('a call of several steps has its message, although each step is short', async () => {
+test('a slow multi-step call gets a status message even if each step is short', async () => {
   const { network, leader } = await three();
   await network.delay(700);
   await network.sleep(20_000);

@@ -100,7 +100,7 @@ describe('the status of a cluster', () => {
     expect(told(null, { signaling: LOST })).toEqual(expected);
   });
 
-  it('explains the permission for the local network, and does not blame the network', () => {
+  it('explains the local network permission instead of reporting a network failure', () => {
     const messages = (['prompt', 'denied', null] as const).map(
       (permission) => told(JOINING, { permission, failedConnections: 1 }).message,
     );
@@ -118,7 +118,7 @@ describe('the status of a cluster', () => {
     ['A B! C D! E!', true, true, 'leader-unreachable'],
     ['A B! C D! E!', false, true, 'others-left'],
   ])(
-    'of %s (overdue: %s, another has a leader: %s) has the cause %s',
+    'with members %s (election overdue: %s, a peer has a leader: %s) reports the cause %s',
     (text, isElectionOverdue, hearsOfLeader, cause) => {
       expect(
         clusterStatus(sources(leaderless(text), { isElectionOverdue, hearsOfLeader })).outage?.cause,
@@ -132,7 +132,7 @@ describe('the status of a cluster', () => {
     expect(told(node({ room: 'short' }), { signaling: LOST }).message).toContain('nothing can be added');
   });
 
-  it('says nothing of missing tabs while this one has only just started', () => {
+  it('does not report missing tabs right after this tab starts', () => {
     expect(told(JOINING, { isSettled: false })).toMatchObject({ phase: 'joining', message: null });
     expect(told(leaderless('A B! C!'), { isSettled: false })).toMatchObject({
       phase: 'no-quorum',
@@ -156,7 +156,7 @@ describe('the status of a cluster', () => {
     expect(told(JOINING, { signaling: LOST }).message).toBe(`${message} ${UNREACHABLE}`);
   });
 
-  it('is `joining` while others are there and have not added the tab: no server is needed for that', () => {
+  it('is `joining` until connected peers add the tab, which needs no server', () => {
     const message = 'This tab is waiting for the others to add it. A majority of them must be open.';
     expect(told(JOINING, { isLinked: true })).toEqual({ phase: 'joining', message, hasQuorum: false });
     expect(told(JOINING, { isLinked: true, signaling: LOST }).message).toBe(message);
@@ -169,7 +169,7 @@ describe('the status of a cluster', () => {
     ['A B! c d', left('Tab B has', 'it is')],
     ['B! C! a', left('Tabs B and C have', 'they are')],
     ['A B C!', 'The tabs are electing a leader. Until there is one, nothing can be changed.'],
-  ])('is `no-quorum` without a leader, and says what it takes: %s', (text, message) => {
+  ])('is `no-quorum` without a leader, and explains what is needed to recover: %s', (text, message) => {
     expect(told(leaderless(text))).toEqual({ phase: 'no-quorum', message, hasQuorum: false });
   });
 
@@ -181,7 +181,7 @@ describe('the status of a cluster', () => {
     [['A', 'BCD'], 'BCD', 2],
     [['ABCDE', 'ABCDF'], 'BCD', 2],
     [['BCD', 'CDE'], 'CD', 2],
-  ])('asks in the joint configuration %j for any of %s, and for %i of them', (sets, missing, needed) => {
+  ])('in the joint configuration %j lists %s as missing and %i as needed', (sets, missing, needed) => {
     const ballot = sets.map((names) => members(Array.from(names).join(' ')));
     const newestLog = { member: 'member A', lastTerm: 2, lastIndex: 9, ballot };
     expect(clusterStatus(sources(leaderless('A B! C! D! E! F!'), { newestLog })).outage).toEqual({
@@ -191,7 +191,7 @@ describe('the status of a cluster', () => {
     });
   });
 
-  it('counts no stand-in that keeps failing, and asks for a reload only if that may help', () => {
+  it('ignores a stand-in that keeps failing, and suggests a reload only if it may help', () => {
     const causeOf = (failure: 'reload' | 'corrupt') =>
       clusterStatus(
         sources(leaderless('A B! C!'), { standIns: ['member B'], broken: new Map([['member B', failure]]) }),
@@ -199,7 +199,7 @@ describe('the status of a cluster', () => {
     expect([causeOf('reload'), causeOf('corrupt')]).toEqual(['needs-reload', 'others-left']);
   });
 
-  it('blames the network only if this tab reaches no other browser, and a voter may be open', () => {
+  it('reports a network problem only if this tab reaches no other browser and a voter may be open', () => {
     const causeOf = (text: string, others: Partial<StatusSources>) =>
       clusterStatus(sources(leaderless(text), others)).outage?.cause;
     const connected = { signaling: { state: 'connected' } } as const;
@@ -214,24 +214,21 @@ describe('the status of a cluster', () => {
     );
   });
 
-  it.each(['A', 'A B C!'])(
-    'is `ready` where a leader is known, and then tells the user nothing: %s',
-    (text) => {
-      const status = node({ members: members(text) });
-      const ready = { phase: 'ready', message: null, hasQuorum: true };
-      expect(told(status)).toEqual(ready);
-      expect(told(status, { signaling: { state: 'connecting', detail: null } })).toEqual(ready);
-      expect(told(status, { signaling: { state: 'connected' } })).toEqual(ready);
-      const message = `Tabs on other devices cannot join now. ${UNREACHABLE}`;
-      expect(told(status, { signaling: LOST })).toEqual({ ...ready, message });
-      const full = { ...LOST, detail: 'a room has at most 32 peers', refusal: 'full' } as const;
-      expect(told(status, { signaling: full }).message).toContain(
-        'This cluster is full: a room has at most 32',
-      );
-    },
-  );
+  it.each(['A', 'A B C!'])('is `ready`, with no message, when a leader is known: %s', (text) => {
+    const status = node({ members: members(text) });
+    const ready = { phase: 'ready', message: null, hasQuorum: true };
+    expect(told(status)).toEqual(ready);
+    expect(told(status, { signaling: { state: 'connecting', detail: null } })).toEqual(ready);
+    expect(told(status, { signaling: { state: 'connected' } })).toEqual(ready);
+    const message = `Tabs on other devices cannot join now. ${UNREACHABLE}`;
+    expect(told(status, { signaling: LOST })).toEqual({ ...ready, message });
+    const full = { ...LOST, detail: 'a room has at most 32 peers', refusal: 'full' } as const;
+    expect(told(status, { signaling: full }).message).toContain(
+      'This cluster is full: a room has at most 32',
+    );
+  });
 
-  it('is `stopped` with the reason, also if the node has never reported', () => {
+  it('is `stopped` with the reason, even if the node has never reported', () => {
     const stoppedReason = 'Another tab runs this member.';
     const expected = { phase: 'stopped', message: stoppedReason, hasQuorum: false };
     expect(told(node({}), { stoppedReason })).toEqual(expected);
@@ -241,20 +238,20 @@ describe('the status of a cluster', () => {
       expect(clusterStatus(sources(node({}), { stoppedReason, stopAdvice })).advice).toBe(stopAdvice);
   });
 
-  it('is `starting` while a node that has stopped starts again by itself, and says why', () => {
+  it('is `starting`, with the reason, while a stopped node restarts automatically', () => {
     const stoppedReason = 'The storage was closed. The node starts again by itself.';
     const expected = { phase: 'starting', message: stoppedReason, hasQuorum: false };
     expect(told(node({}), { stoppedReason, isRestarting: true })).toEqual(expected);
   });
 
-  it('is `removed` where the cluster goes on without this tab, and says how to come back', () => {
+  it('is `removed` when the cluster continues without this tab, and explains how to rejoin', () => {
     const message = 'This tab is rejoining the cluster as a new member.';
     const stoppedReason = 'This member was removed. Wipe its storage to come back.';
     const status = node({ role: 'stopped', hasQuorum: false, removed: true, stoppedReason });
     expect(told(status, { stoppedReason })).toEqual({ phase: 'removed', message, hasQuorum: false });
   });
 
-  it('names this tab, its leader and the members, and tells how the signaling server stands', () => {
+  it('includes this tab’s name, the leader, the members and the signaling state', () => {
     const all = members('A B c');
     expect(clusterStatus(sources(node({ members: all }), { signaling: LOST }))).toMatchObject({
       name: 'A',
@@ -282,18 +279,18 @@ describe('the phase that the lab shows', () => {
     ['no-quorum', leaderless('A B C'), true, 'No leader is known'],
     ['alone', node({ members: members('A') }), false, null],
     ['ready', node({}), true, null],
-  ])('is `%s`, with what a person should know', (phase, status, isLinked, detail) => {
+  ])('is `%s`, with the details for the user', (phase, status, isLinked, detail) => {
     expect(phaseOf(status, null, isLinked)).toEqual({ phase, detail });
   });
 
-  it('is `removed` rather than `stopped` where the cluster goes on without this tab', () => {
+  it('is `removed` rather than `stopped` when the cluster continues without this tab', () => {
     const reason = 'This member was removed.';
     expect(phaseOf(node({ removed: true }), reason, true)).toEqual({ phase: 'removed', detail: reason });
     expect(phaseOf(node({}), reason, true)).toEqual({ phase: 'stopped', detail: reason });
   });
 });
 
-it('a joining tab says how much of the data it has, for as long as it hears a leader', () => {
+it('a joining tab reports its download progress while a leader is reachable', () => {
   const arriving = { bytes: 99_500_000, percent: 30 };
   const messageOf = (more: Partial<NodeStatus>): string | null =>
     clusterStatus(sources({ ...JOINING, ...more }, { isLinked: true })).message;

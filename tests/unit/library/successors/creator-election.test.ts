@@ -32,7 +32,7 @@ function lonelyTab() {
   return { election, run, time, isAheadOf };
 }
 
-test('a tab that has begun to found the successor is ahead of every other one, until it gives up', async () => {
+test('a tab that has started creating the successor outranks all other candidates until it gives up', async () => {
   const { election, time, isAheadOf } = lonelyTab();
   time.now = 5000;
   await election.agree(() => false, true);
@@ -41,7 +41,7 @@ test('a tab that has begun to found the successor is ahead of every other one, u
   expect(await isAheadOf('z')).toBe(false);
 });
 
-test('a tab joins a successor of which it learns while it reads its own copy', async () => {
+test('a tab joins a successor that it discovers while reading its own replica', async () => {
   const { election, run, time } = lonelyTab();
   const successor = { secret: 'other', base: null };
   run.bootstrapState = () => {

@@ -10,7 +10,7 @@ const OWN: Fingerprint = {
   bases: [],
 };
 
-test('a side that should move keeps the guests whose invitation is newer than its fingerprint', () => {
+test('a side that should switch does not redirect guests invited after its fingerprint was computed', () => {
   const forks = new Forks({ secret: 'own', run: { status: { hasQuorum: true, lastIndex: 12 } } } as never);
   vi.spyOn(forks.fingerprint, 'current', 'get').mockReturnValue(OWN);
   const fingerprint = { ...OWN, digest: 'other', lastWrite: 100 };
@@ -38,7 +38,7 @@ test.each([
   expect(forks.sendsGuestsOn(5)).toBe(sendsOn);
 });
 
-test('a closed run leaves no timer for a restored room that it has met', () => {
+test('closing cancels the timer that was started when a restored room was detected', () => {
   const clock = new ManualClock();
   const onChange = vi.fn();
   const forks = new Forks({ clock, run: { status: null }, onChange } as never);

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { LineageGossip } from '../../../../src/library/successors/lineage-gossip.ts';
 
-test('only a live successor replaces a reported one, and the news goes on as a report', () => {
+test('only a live successor replaces a second-hand one, and both are forwarded as second-hand', () => {
   const send = vi.fn<(page: string, message: object) => boolean>(() => true);
   const lineage = {
     successor: null as object | null,
@@ -29,7 +29,7 @@ test('only a live successor replaces a reported one, and the news goes on as a r
   ]);
 });
 
-test('a report of release 0.5.0 counts only if it differs from this tab’s', () => {
+test('a fork report from release 0.5.0 is applied only if it differs from this tab’s state', () => {
   const lineage = { isForked: true, reportFork: vi.fn(), endFork: vi.fn() };
   const gossip = new LineageGossip({ run: { lineage } } as never, { onAnnouncer: vi.fn() } as never);
   gossip.onMessage('page', { type: 'fork', isOver: false, twin: null });

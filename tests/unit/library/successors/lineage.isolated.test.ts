@@ -20,7 +20,7 @@ function twoTabs(): [Lineage, Lineage] {
   return [open(), open()];
 }
 
-test('a dismissal ends the report that another tab of the browser has stored', () => {
+test('a dismissal clears the fork report stored by another tab in the same browser', () => {
   const [first, second] = twoTabs();
   first.reportFork('started-anew');
   second.endFork();
@@ -35,7 +35,7 @@ test('a room that has new writes no longer counts as behind in another tab of th
   expect(first.hasFailed('other', 'behind')).toBe(false);
 });
 
-test('two browsers agree on the report after concurrent changes, although one has a wrong date', () => {
+test('two browsers agree on the fork report after concurrent changes, even if one has a wrong clock', () => {
   const events = fc.array(fc.tuple(fc.boolean(), fc.constantFrom('report', 'dismiss', 'hear')));
   const converges = fc.property(events, (all) => {
     const one = lineageIn(storageOf(new Map()));

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { OpenSides } from '../../../../src/library/successors/open-sides.ts';
 
-it('keeps an announcer that is open among many that have gone, and forgets those', () => {
+it('the list of sides keeps an open page’s announcement and prunes those of closed pages', () => {
   const sides = new OpenSides();
   const add = (secret: string, isOpen: () => boolean) =>
     sides.add(secret, { secret, base: null, isSuccessor: false }, isOpen);

@@ -49,7 +49,7 @@ async function fork(tabs: SimTabs) {
   return { host, guest, old };
 }
 
-describe('a successor that lacks writes of this browser', () => {
+describe('a successor that lacks some of this browser’s writes', () => {
   it.each([
     ['a put', (ada: Cluster) => ada.put('ledger', 'friday'), 'friday'],
     ['a deletion', (ada: Cluster) => ada.delete('ledger'), undefined],
@@ -70,7 +70,7 @@ describe('a successor that lacks writes of this browser', () => {
   );
 
   it(
-    'is joined by force',
+    'can be joined with the force option',
     inTabs(async (tabs) => {
       const { founder, joiner } = await olderSuccessor(tabs);
       const view = joiner.cluster.live({ key: 'ledger' });
@@ -104,7 +104,7 @@ describe('a successor that lacks writes of this browser', () => {
   );
 
   it(
-    'is ignored even if the tab hears of it only during the call',
+    'is ignored even if the tab discovers it only during the call',
     inTabs(async (tabs) => {
       const { founder, joiner, old } = await olderSuccessor(tabs);
       joiner.tab.closeWithGoodbye();
@@ -129,7 +129,7 @@ describe('a successor that lacks writes of this browser', () => {
   );
 
   it(
-    'is not joined by a tab with an old copy while a closed copy of its browser has the writes',
+    'is not joined by a tab with a stale replica if a closed replica in its browser has the writes',
     inTabs(async (tabs) => {
       const [ada, bob, cleo, second] = await tabs.gather('abca');
       const old = tabs.invitation;
@@ -147,7 +147,7 @@ describe('a successor that lacks writes of this browser', () => {
   );
 
   it(
-    'gives no lock token that the old cluster has given',
+    'never reuses a fencing token issued by the old cluster',
     inTabs(async (tabs) => {
       let highest = 0;
       const { founder } = await olderSuccessor(tabs, async (ada) => {
@@ -158,7 +158,7 @@ describe('a successor that lacks writes of this browser', () => {
   );
 });
 
-describe('a successor of which a tab hears without its base, as from release 0.2.0', () => {
+describe('a successor announced without its base, as by release 0.2.0,', () => {
   it.each([
     [
       'is not joined if it lacks a write',
@@ -184,11 +184,11 @@ describe('a successor of which a tab hears without its base, as from release 0.2
   );
 });
 
-describe('a successor whose founder is gone', () => {
+describe('a successor whose creator has left', () => {
   const unchanged = () => undefined;
 
   it(
-    'is not joined, and the next call founds a cluster from the copy',
+    'is not joined, and the next call creates a cluster from the local replica',
     inTabs(async (tabs) => {
       const { founder, joiner, old } = await olderSuccessor(tabs, unchanged);
       founder.tab.closeWithGoodbye();
@@ -206,7 +206,7 @@ describe('a successor whose founder is gone', () => {
   );
 
   it(
-    'can be joined again once the founder is back',
+    'can be joined again once the creator returns',
     inTabs(async (tabs) => {
       const { founder, joiner, old } = await olderSuccessor(tabs, unchanged);
       founder.tab.closeWithGoodbye();
@@ -219,7 +219,7 @@ describe('a successor whose founder is gone', () => {
   );
 
   it.each([0, 100, 200, 300, 400, 500, 600, 700, 800, 1000])(
-    'leaves a tab its data if its page ends %i ms into the call',
+    'causes no data loss if the joining page closes %i ms into the call',
     (afterMs) =>
       inTabs(async (tabs) => {
         const { founder, joiner, old } = await olderSuccessor(tabs, unchanged);
@@ -234,7 +234,7 @@ describe('a successor whose founder is gone', () => {
   );
 
   it(
-    'has no copy left in a browser that deletes the cluster after an interrupted call',
+    'leaves no replica in a browser that deletes the cluster after an interrupted call',
     inTabs(async (tabs) => {
       const { joiner, old } = await olderSuccessor(tabs, unchanged);
       joiner.cluster.startAnew().catch(() => undefined);
@@ -246,7 +246,7 @@ describe('a successor whose founder is gone', () => {
   );
 
   it(
-    'gives the old copy back to a browser that release 0.2.0 has redirected without data',
+    'lets a browser return to its old replica if release 0.2.0 redirected it without data',
     inTabs(async (tabs) => {
       const { founder, joiner, old } = await olderSuccessor(tabs);
       for (const { tab } of [founder, joiner]) tab.closeWithGoodbye();
@@ -263,7 +263,7 @@ describe('a successor whose founder is gone', () => {
   );
 
   it(
-    'keeps a browser that release 0.2.0 has redirected, and that has got the data',
+    'is still used by a browser that release 0.2.0 redirected and that has received the data',
     inTabs(async (tabs) => {
       const { founder, joiner, old } = await olderSuccessor(tabs, unchanged);
       await joiner.cluster.startAnew();
@@ -277,7 +277,7 @@ describe('a successor whose founder is gone', () => {
   );
 
   it(
-    'keeps a further tab of a browser that has joined it, although that tab has no copy yet',
+    'is still used by a new tab in a browser that joined it, even if that tab has no replica yet',
     inTabs(async (tabs) => {
       const { founder, joiner, old } = await olderSuccessor(tabs, unchanged);
       await joiner.cluster.startAnew();
@@ -294,7 +294,7 @@ describe('a successor whose founder is gone', () => {
   it.each([
     ['has heard', true],
     ['has never heard', false],
-  ])('leads a tab that %s of it on to its own successor', (_, hasHeard) =>
+  ])('is skipped in favor of its own successor by a tab that %s of it', (_, hasHeard) =>
     inTabs(async (tabs) => {
       const [a, b, c, founder, joiner, late] = await tabs.gather('abcdef');
       const old = tabs.invitation;
@@ -320,7 +320,7 @@ describe('a successor whose founder is gone', () => {
 
 describe('a fork', () => {
   it(
-    'is told to both sides, also after reloads, for a week',
+    'is reported on both sides for a week, even after reloads',
     inTabs(async (tabs) => {
       const { host, guest, old } = await fork(tabs);
       for (const { cluster } of [host, guest])
@@ -365,7 +365,7 @@ describe('a fork', () => {
   );
 
   it(
-    'ends when the only tab of the old side joins, if it has written nothing',
+    'is resolved when the old side’s only tab joins, if that tab has written nothing',
     inTabs(async (tabs) => {
       const { host, guest, old } = await fork(tabs);
       await guest.cluster.put('after', '2');
@@ -380,7 +380,7 @@ describe('a fork', () => {
   );
 
   it(
-    'is joined without a search for closed copies, because the old side has a quorum',
+    'is joined without searching for closed replicas, because the old side has a quorum',
     inTabs(async (tabs) => {
       const { host, guest, old } = await fork(tabs);
       const second = await back(tabs, host, old);
@@ -410,7 +410,7 @@ describe('a fork', () => {
   );
 
   it(
-    'keeps the old invitation while another tab of the browser writes to the old side',
+    'does not redirect the old link while another tab in the browser writes to the old side',
     inTabs(async (tabs) => {
       const { host, guest, old } = await fork(tabs);
       const second = await back(tabs, host, old);
@@ -425,7 +425,7 @@ describe('a fork', () => {
   );
 
   it(
-    'gives the old invitation back to a tab that regains its quorum after its sibling has moved',
+    'restores the old link for a tab that regains its quorum after a sibling tab has switched sides',
     inTabs(async (tabs) => {
       const [host, mover, stayer] = await tabs.gather('abb');
       const old = tabs.invitation;
@@ -442,7 +442,7 @@ describe('a fork', () => {
 });
 
 describe('startAnew()', () => {
-  it.each(['founds', 'joins'])('ends the stand-ins of the old cluster when it %s a successor', (how) =>
+  it.each(['founds', 'joins'])('stops the old cluster’s stand-ins when it %s a successor', (how) =>
     inTabs(async (tabs) => {
       const [a, b, other, caller, closed] = await tabs.gather('abcdd');
       for (const { tab } of [closed, a, b]) tab.crash();
@@ -462,7 +462,7 @@ describe('startAnew()', () => {
   );
 
   it(
-    'takes no vote before the tab has moved, so an interrupted call does not stop the successor',
+    'makes the tab a voter only after it has switched, so an interrupted call cannot block the successor',
     inTabs(async (tabs) => {
       tabs.policy = { quorum: 'dynamic' };
       const [host, founder] = await tabs.gather('ab');

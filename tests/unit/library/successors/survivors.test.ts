@@ -21,7 +21,7 @@ async function survivorsOf(tabs: SimTabs): Promise<[OpenTab, OpenTab]> {
 
 describe('startAnew()', () => {
   it(
-    'takes the newest copy, and the other survivor is told and joins by its own call',
+    'uses the newest replica, and the other survivor is notified and joins with its own call',
     inTabs(async (tabs) => {
       const [behind, newest] = await survivorsOf(tabs);
       const old = tabs.invitation;
@@ -63,19 +63,21 @@ describe('startAnew()', () => {
     }),
   );
 
-  it.each([0, 3, 10, 30, 100, 300, 600])('founds one successor if two tabs call it %i ms apart', (gapMs) =>
-    inTabs(async (tabs) => {
-      const both = await survivorsOf(tabs);
-      await Promise.all(
-        both.map(({ cluster }, at) => tabs.sleep(at * gapMs).then(() => cluster.startAnew())),
-      );
-      expect(both[0].cluster.invitation).toBe(both[1].cluster.invitation);
-      expect(await both[1].cluster.entries()).toHaveLength(9);
-    })(),
+  it.each([0, 3, 10, 30, 100, 300, 600])(
+    'creates a single successor if two tabs call it %i ms apart',
+    (gapMs) =>
+      inTabs(async (tabs) => {
+        const both = await survivorsOf(tabs);
+        await Promise.all(
+          both.map(({ cluster }, at) => tabs.sleep(at * gapMs).then(() => cluster.startAnew())),
+        );
+        expect(both[0].cluster.invitation).toBe(both[1].cluster.invitation);
+        expect(await both[1].cluster.entries()).toHaveLength(9);
+      })(),
   );
 
   it(
-    'leads a survivor that comes back later to the successor',
+    'directs a survivor that returns later to the successor',
     inTabs(async (tabs) => {
       const [late, founder] = await survivorsOf(tabs);
       const old = tabs.invitation;
@@ -91,7 +93,7 @@ describe('startAnew()', () => {
   );
 
   it(
-    'neither joins a fork that the cluster has outlived, nor founds a third cluster unasked',
+    'neither joins an outdated fork nor creates a third cluster by default',
     inTabs(async (tabs) => {
       const [a, b, c, forker] = await tabs.gather('abcd');
       forker.tab.browser.isOffline = true;
@@ -150,7 +152,7 @@ describe('startAnew()', () => {
   );
 
   it(
-    'ends when the cluster is closed',
+    'rejects if the cluster is closed during the call',
     inTabs(async (tabs) => {
       const [host, guest] = await tabs.gather('ab');
       await host.cluster.close();

@@ -14,7 +14,7 @@ function listen({ cluster }: OpenTab, name = 'cursor') {
 }
 
 it(
-  'a channel carries values to the other tabs in order, without an entry or a quorum',
+  'a channel delivers values to other tabs in order, without a log entry or a quorum',
   inTabs(async (tabs) => {
     const [a, b, c] = await tabs.openThree();
     const own = listen(b);
@@ -39,7 +39,7 @@ it(
 );
 
 it(
-  'each object of a channel ends its own subscriptions',
+  'each channel object cancels only its own subscriptions',
   inTabs(async (tabs) => {
     const [a, b] = await tabs.gather('AB');
     const kept = listen(b);
@@ -58,7 +58,7 @@ it(
 );
 
 it(
-  'a tab’s channels share a limit of 100 small values a second, and reject what they cannot carry',
+  'a tab’s channels share a limit of 100 small values per second, and reject unsupported values',
   inTabs(async (tabs) => {
     const [a, b] = await tabs.gather('AB');
     const { got } = listen(b);
@@ -79,7 +79,7 @@ it(
   }),
 );
 
-it('a channel keeps neither an object without listeners, nor a listener that has unsubscribed', () => {
+it('a channel does not retain objects without listeners, or unsubscribed listeners', () => {
   const topics = new Topics(
     () => null,
     () => undefined,

@@ -30,7 +30,7 @@ function copyOf(tabs: SimTabs, { tab: { browser } }: OpenTab, hours: number) {
   return tab;
 }
 
-describe('a room keeps its time', () => {
+describe('a room’s clock stays steady', () => {
   it.each([
     ['ABC', 0, 2],
     ['ABC', 0, -2],
@@ -40,7 +40,7 @@ describe('a room keeps its time', () => {
     ['AB', 1, 2],
     ['AKB', 1, 2],
   ] as const)(
-    'in %s, when a copy of tab %i opens with a date that is off by %i hours',
+    'in browsers %s, when a clone of tab %i opens with a system clock that is off by %i hours',
     (letters, at, hours) =>
       inTabs(async (tabs) => {
         const all: OpenTab[] = await tabs.gather(letters);
@@ -56,7 +56,7 @@ describe('a room keeps its time', () => {
 
   // The seed decides whether the copy's page tells its time before a follower's node has set it apart.
   it.each(['ABC', 'AB'].flatMap((letters) => [1, 2, 3, 4].map((seed) => [letters, seed] as const)))(
-    'in %s, when a copy of the leader has been offline for a minute, with the seed %i',
+    'in browsers %s, when a clone of the leader has been offline for a minute (seed %i)',
     (letters, seed) =>
       inTabs(
         async (tabs) => {
@@ -82,7 +82,7 @@ describe('a room keeps its time', () => {
     ['AB', 0, -2],
     ['AK', 1, 2],
   ] as const)(
-    'in %s, when its only voter, tab %i, is restored with a date that is off by %i hours',
+    'in browsers %s, when its sole voter, tab %i, is restored with a clock that is off by %i hours',
     (letters, at, hours) =>
       inTabs(async (tabs) => {
         const all = await tabs.gather(letters);
@@ -96,7 +96,7 @@ describe('a room keeps its time', () => {
   );
 
   it.each([3_600_000, 55_000])(
-    'when its only voter sleeps for a minute, and its date is set back by %i ms',
+    'when its sole voter sleeps for a minute and its system clock is set back by %i ms',
     (backMs) =>
       inTabs(async (tabs) => {
         const [voter, other] = await tabs.gather('AB');
@@ -116,7 +116,7 @@ describe('a room keeps its time', () => {
 });
 
 it(
-  'tabs that open together, and so all guess, take the time of the leader at once',
+  'tabs that open together with only estimated times adopt the leader’s time immediately',
   inTabs(async (tabs) => {
     const [voter, other] = await tabs.gather('AB');
     const movedMs = noteTime(tabs, voter);
@@ -129,7 +129,7 @@ it(
 );
 
 it(
-  'the guess of an only voter becomes the time, once it has reached nobody for 20 seconds',
+  'a sole voter’s estimated time becomes the cluster time after 20 seconds without peers',
   inTabs(async (tabs) => {
     const [voter, other] = await tabs.gather('AB');
     other.tab.browser.isOffline = true;
@@ -144,7 +144,7 @@ it(
 );
 
 it(
-  'a follower that guesses asks only the leader',
+  'a follower with an estimated time queries only the leader',
   inTabs(async (tabs) => {
     const [, keeper, follower] = await tabs.gather('AKB');
     await tabs.until(() => keeper.cluster.status.role === 'leader');

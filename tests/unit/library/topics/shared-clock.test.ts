@@ -34,7 +34,7 @@ function spreadOf(all: readonly OpenTab[]): number {
 
 describe('now()', () => {
   it(
-    'is the founder’s date in all tabs, also under the next leader, and writes no entry',
+    'follows the creator’s clock in all tabs, even after a leader change, and writes no entry',
     inTabs(async (tabs) => {
       const [a, b, c] = await openApart(tabs);
       const lastIndex = async () => (await b.cluster.diagnose()).node?.lastIndex;
@@ -49,7 +49,7 @@ describe('now()', () => {
     }, FAR),
   );
 
-  it.each([0, 1])('counts the sleep of tab %i', (at) =>
+  it.each([0, 1])('includes the time that tab %i spent asleep', (at) =>
     inTabs(async (tabs) => {
       const all = await openApart(tabs);
       all[at]?.tab.browser.sleep();
@@ -65,7 +65,7 @@ describe('now()', () => {
     [0, -2],
     [1, 2],
     [1, -2],
-  ])('ignores that the date of tab %i is set by %i hours, also after a reload', (at, hours) =>
+  ])('ignores a shift of tab %i’s system clock by %i hours, even after a reload', (at, hours) =>
     inTabs(async (tabs) => {
       const all = await openApart(tabs);
       const { tab } = all[at === 0 ? 0 : 1];
@@ -81,7 +81,7 @@ describe('now()', () => {
   );
 
   it(
-    'costs a follower three questions a minute, and leaves no timer after `close`',
+    'makes three requests per minute from a follower, and leaves no timer after `close`',
     inTabs(
       async (tabs) => {
         const [, { tab, cluster }] = await tabs.openThree();
@@ -100,7 +100,7 @@ describe('now()', () => {
   );
 
   it(
-    'counts the sleep of a lone tab at once',
+    'immediately includes the time that a lone tab spent asleep',
     inTabs(async (tabs) => {
       const { tab, cluster } = await tabs.open();
       tab.browser.sleep();
@@ -110,7 +110,7 @@ describe('now()', () => {
     }),
   );
 
-  describe('in a lone tab whose date is set back by 26 days', () => {
+  describe('in a lone tab whose system clock is set back by 26 days', () => {
     const BACK = 26 * 24 * HOUR;
 
     async function setBack(tabs: SimTabs) {
@@ -123,7 +123,7 @@ describe('now()', () => {
       return { ...opened, errorOf };
     }
 
-    it.each([0, -60_000])('ignores the correction, which is off by %i ms', (offMs) =>
+    it.each([0, -60_000])('ignores a later clock correction that is off by %i ms', (offMs) =>
       inTabs(async (tabs) => {
         const opened = await setBack(tabs);
         opened.tab.browser.epochMs += BACK + offMs;
@@ -143,7 +143,7 @@ describe('now()', () => {
       }),
     );
 
-    it.each(['before', 'after'])('ignores a correction %s the page has loaded again', (when) =>
+    it.each(['before', 'after'])('ignores a correction %s a page reload', (when) =>
       inTabs(async (tabs) => {
         const { tab, errorOf } = await setBack(tabs);
         tab.crash();
@@ -154,7 +154,7 @@ describe('now()', () => {
       })(),
     );
 
-    it.each([0, BACK])('counts a sleep during which the date gains %i ms', (gainedMs) =>
+    it.each([0, BACK])('includes a sleep during which the system clock is set forward by %i ms', (gainedMs) =>
       inTabs(async (tabs) => {
         const opened = await setBack(tabs);
         opened.tab.browser.sleep();
@@ -167,7 +167,7 @@ describe('now()', () => {
   });
 
   it(
-    'does not go back at a reload, long after the date was set back for good',
+    'does not go backward on a reload long after the system clock was permanently set back',
     inTabs(async (tabs) => {
       const { tab, cluster } = await tabs.open();
       await cluster.ready();
@@ -180,7 +180,7 @@ describe('now()', () => {
   );
 
   it(
-    'runs at half speed in a tab that has shown too late a time',
+    'runs at half speed in a tab that is ahead of the cluster time',
     inTabs(async (tabs) => {
       const [a, { tab }] = await openApart(tabs);
       tab.crash();
@@ -197,7 +197,7 @@ describe('now()', () => {
   it.each([
     ['waits for an answer', 5000, 0],
     ['takes its own date if none comes', 60_000, HOUR],
-  ])('in a new browser %s, and so does `ready`', (_, lostMs, aheadMs) =>
+  ])('in a new browser %s, before `ready` resolves', (_, lostMs, aheadMs) =>
     inTabs(async (tabs) => {
       const a = await tabs.open();
       const { topics } = partsOf(a.cluster);
@@ -215,7 +215,7 @@ describe('now()', () => {
   );
 
   it(
-    'takes the leader’s date in a cluster that an earlier release has founded',
+    'uses the leader’s clock in a cluster created by an earlier release',
     inTabs(async (tabs) => {
       const { tab, cluster: first } = await tabs.open();
       await first.ready();
@@ -230,7 +230,7 @@ describe('now()', () => {
 });
 
 it(
-  'self.id names a browser in one cluster, and outlasts a reload and `startAnew`, as the time does',
+  'self.id identifies a browser within a cluster, and it and the time survive a reload and `startAnew`',
   inTabs(async (tabs) => {
     const [a, b, c] = await openApart(tabs);
     const sibling = await tabs.open(tabs.openTab(b.tab.browser));
@@ -253,7 +253,7 @@ it(
 );
 
 it(
-  'two tabs of a new browser that open a cluster together have one self.id',
+  'two tabs of a new browser that open a cluster concurrently get the same self.id',
   inTabs(async (tabs) => {
     await tabs.open();
     const first = tabs.openTab();
@@ -263,7 +263,7 @@ it(
 );
 
 it(
-  'now() ignores a response that a sleep has overtaken',
+  'now() ignores a time response if the tab slept while it was in flight',
   inTabs(async (tabs) => {
     const all = await openApart(tabs);
     const { tab, cluster } = all[1];

@@ -37,7 +37,7 @@ const MIXES = RELEASES.flatMap((release) =>
   Object.entries(TABS).map(([part, createTab]) => [part, release, createTab] as const),
 );
 
-describe.skipIf(!hasReleases()).each(MIXES)('if only the %s is of %s', (_, release, createTab) => {
+describe.skipIf(!hasReleases()).each(MIXES)('if only the %s runs %s', (_, release, createTab) => {
   beforeAll(async () => {
     earlier = await loadRelease(release);
   }, 60_000);
@@ -98,20 +98,23 @@ describe.skipIf(!hasReleases()).each(MIXES)('if only the %s is of %s', (_, relea
   );
 });
 
-it.runIf(hasReleases()).each(RELEASES)('a page executes actions through a worker of %s', async (release) => {
-  earlier = await loadRelease(release);
-  await inTabs(async (tabs) => {
-    const { cluster } = await tabs.open(TABS['worker']?.(tabs));
-    const { run } = withActions(cluster, { version: 1, actions: { answer: () => 42 } });
-    // The executor has only a few commits in flight, so it must receive their results to continue.
-    const from = tabs.time.now;
-    for (let count = 0; count < 20; count += 1) expect(await run('answer')).toBe(42);
-    expect(tabs.time.now - from).toBeLessThan(4000);
-  })();
-});
+it.runIf(hasReleases()).each(RELEASES)(
+  'a page executes actions through a worker running %s',
+  async (release) => {
+    earlier = await loadRelease(release);
+    await inTabs(async (tabs) => {
+      const { cluster } = await tabs.open(TABS['worker']?.(tabs));
+      const { run } = withActions(cluster, { version: 1, actions: { answer: () => 42 } });
+      // The executor has only a few commits in flight, so it must receive their results to continue.
+      const from = tabs.time.now;
+      for (let count = 0; count < 20; count += 1) expect(await run('answer')).toBe(42);
+      expect(tabs.time.now - from).toBeLessThan(4000);
+    })();
+  },
+);
 
 it.skipIf(!hasReleases())(
-  'the devtools notice that a worker of 0.7.0 ignores their faults',
+  'the devtools detect that a 0.7.0 worker ignores injected faults',
   async () => {
     earlier = await loadRelease('0.7.0');
     await inTabs(async (tabs) => {

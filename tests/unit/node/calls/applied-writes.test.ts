@@ -42,7 +42,7 @@ it('a node that stops answers each write once', () => {
   expect(answered).toEqual([4, 5, 6]);
 });
 
-it('a failure without an entry is answered at once, also by a node that has applied nothing', () => {
+it('a failure without a log entry is returned immediately, even by a node that has applied nothing', () => {
   const writes = new AppliedWrites(new ManualClock(), { appliedIndex: 0 });
   const outcomes: string[] = [];
   writes.hold(

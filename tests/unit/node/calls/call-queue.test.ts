@@ -28,7 +28,7 @@ function rig(...blockedAtFirst: string[]) {
   return { clock, queue, blocked, events, add };
 }
 
-it('a call that waits holds back later ones, and each starts once with the time that it has left', () => {
+it('a waiting call blocks later calls, and each starts once with its remaining timeout', () => {
   const { clock, queue, blocked, events, add } = rig('b');
   add('a', 50);
   add('b', 100);
@@ -92,7 +92,7 @@ it('a call that resumes the queue while it starts does not start twice', () => {
   expect(events).toEqual(['a starts with 100', 'b starts with 100']);
 });
 
-it('calls without a timeout outlast an expiry of the queue', () => {
+it('calls without a timeout stay queued when the queue expires the other calls', () => {
   const { queue, blocked, events, add } = rig('a');
   add('a', Infinity);
   add('b', 100);

@@ -117,8 +117,8 @@ class Rig {
   }
 }
 
-describe('a lock request at its node', () => {
-  it('waits without a limit unless it is ifAvailable, and each attempt ends with the lease', () => {
+describe('a lock request in the node', () => {
+  it('has no deadline unless it uses ifAvailable, and each attempt times out with the lease', () => {
     const rig = new Rig();
     expect(rig.locks.isUsed).toBe(false);
     rig.request();
@@ -129,7 +129,7 @@ describe('a lock request at its node', () => {
     expect([rig.sent.map(({ timeoutMs }) => timeoutMs), rig.locks.isUsed]).toEqual([[10_000, 3000], true]);
   });
 
-  it('is granted once, when the node applies its entry, also if the response came first', () => {
+  it('is granted once, when the node applies its entry, even if the response arrives first', () => {
     for (const isResponseFirst of [true, false]) {
       const rig = new Rig();
       const { log } = rig.request();
@@ -142,7 +142,7 @@ describe('a lock request at its node', () => {
     }
   });
 
-  it('shares one reading of the queue with the other requests for its lock', () => {
+  it('shares a single queue read with other requests for the same lock', () => {
     const readsWith = (requests: number): number => {
       const rig = new Rig();
       for (let at = 0; at < requests; at += 1) {
@@ -164,7 +164,7 @@ describe('a lock request at its node', () => {
     expect([log, rig.unlocked]).toEqual([['granted 11'], []]);
   });
 
-  it('keeps its place although its response is lost after its entry was applied', () => {
+  it('keeps its queue position if its response is lost after its entry was applied', () => {
     const rig = new Rig();
     rig.other();
     const { log } = rig.request();
@@ -173,7 +173,7 @@ describe('a lock request at its node', () => {
     expect([log, rig.unlocked]).toEqual([['queued'], []]);
   });
 
-  it('with ifAvailable is unavailable only once the response shows that it was not rejected', () => {
+  it('with ifAvailable is reported as unavailable only after a successful response', () => {
     const rig = new Rig();
     rig.other();
     const { log } = rig.request({ ifAvailable: true });
@@ -215,7 +215,7 @@ describe('a lock request at its node', () => {
     [false, {}, 'Somebody else'],
     [false, { ifAvailable: true }, 'Somebody else'],
     [true, {}, 'disconnected for too long'],
-  ])('is lost when its entry is gone (lease expired: %s, %j)', (isLeaseExpired, wish, reason) => {
+  ])('is lost when its entry no longer exists (lease expired: %s, %j)', (isLeaseExpired, wish, reason) => {
     const rig = new Rig();
     const { log } = rig.request(wish);
     const elsewhere = rig.request({}, 'other');
@@ -227,7 +227,7 @@ describe('a lock request at its node', () => {
     expect(elsewhere.log).toEqual(['granted 12']);
   });
 
-  it('is lost or interrupted at the end of the lease, and hears nothing after that', () => {
+  it('is lost or interrupted when the lease ends, and receives no later events', () => {
     const rig = new Rig();
     const all = [rig.request(), rig.request(), rig.request()];
     rig.apply(0);
@@ -238,7 +238,7 @@ describe('a lock request at its node', () => {
     expect(types).toEqual(['granted,lost', 'queued,interrupted', 'interrupted']);
   });
 
-  it('of a lease that has ended is released, unless it was granted', () => {
+  it('whose lease has ended is released, unless it was already granted', () => {
     const rig = new Rig();
     rig.request();
     rig.request();
@@ -250,7 +250,7 @@ describe('a lock request at its node', () => {
   });
 });
 
-describe('a release', () => {
+describe('a lock release', () => {
   it('is repeated every second until the request has left the queue', () => {
     const rig = new Rig();
     const { log, release } = rig.request();
@@ -269,7 +269,7 @@ describe('a release', () => {
     expect([rig.unlocked, rig.clock.pendingTimers]).toEqual([[11, 11], 0]);
   });
 
-  it('waits for the entry of a request in flight, and needs none for a request that has ended', () => {
+  it('waits for an in-flight request’s entry, but not for a request that has ended', () => {
     const rig = new Rig();
     const accepted = rig.request();
     const rejected = rig.request({}, 'other');
@@ -298,7 +298,7 @@ describe('a release', () => {
   });
 
   it.each([false, true])(
-    'follows an entry that comes after its request was given up (by snapshot: %s)',
+    'is sent for an entry that is applied after its request timed out (by snapshot: %s)',
     (bySnapshot) => {
       const rig = new Rig();
       rig.other();
@@ -310,7 +310,7 @@ describe('a release', () => {
     },
   );
 
-  it('of such an entry waits until the responses show which entries are wanted', () => {
+  it('for a late entry waits until the responses identify which entries are still needed', () => {
     const rig = new Rig();
     rig.request();
     rig.request();

@@ -29,7 +29,7 @@ function rig(lastSequence: number) {
   return { clock, session, raft, state, reads, ended, read };
 }
 
-it('a read waits for its confirmation, and ends once', () => {
+it('a read waits for its confirmation, and completes once', () => {
   const { clock, reads, ended, read } = rig(0);
   const confirm = read('a');
   reads.onTurn();
@@ -50,7 +50,7 @@ it('a read waits until the earlier commands of its node are applied', () => {
   expect([ended, clock.pendingTimers]).toEqual([['a'], 0]);
 });
 
-it('a read goes on once earlier commands have ended, and the node has applied what was answered', () => {
+it('a read proceeds once earlier commands have completed and the node has applied their entries', () => {
   const { session, raft, reads, ended, read } = rig(2);
   read('a')();
   session.lowestPending = 2;
@@ -65,7 +65,7 @@ it('a read goes on once earlier commands have ended, and the node has applied wh
   expect(ended).toEqual(['a']);
 });
 
-it('a read that an earlier write blocks fails at its own deadline', () => {
+it('a read blocked by an earlier write fails at its own deadline', () => {
   const { clock, ended, read } = rig(1);
   const confirm = read('a');
   clock.advance(400);
@@ -76,20 +76,20 @@ it('a read that an earlier write blocks fails at its own deadline', () => {
   expect(ended).toEqual([expect.stringMatching(/^a: An earlier write/)]);
 });
 
-it('a read fails with its confirmation, and leaves no timer', () => {
+it('a read fails if its confirmation fails, and leaves no timer', () => {
   const { clock, ended, read } = rig(1);
   read('a')({ outcome: 'failed', code: 'no-leader', reason: 'no leader' });
   expect([ended, clock.pendingTimers]).toEqual([['a: no leader'], 0]);
 });
 
-it('a confirmed read answers the earlier reads first, and no later one', () => {
+it('confirming a read first completes earlier reads, but not later ones', () => {
   const { ended, read } = rig(0);
   const [, confirm] = ['a', 'b', 'c'].map(read);
   confirm?.();
   expect(ended).toEqual(['a', 'b']);
 });
 
-it('a read is answered just before the next command of its node, without a confirmation', () => {
+it('an unconfirmed read completes just before its node’s next command is applied', () => {
   const { session, reads, ended, read } = rig(0);
   read('before');
   session.lastSequence = 1;
@@ -98,7 +98,7 @@ it('a read is answered just before the next command of its node, without a confi
   expect(ended).toEqual(['before']);
 });
 
-it('a read fails if a snapshot has brought a later command', () => {
+it('a read fails if an installed snapshot includes a later command', () => {
   const { state, ended, read } = rig(1);
   const confirm = read('a');
   state.applied = 2;

@@ -10,7 +10,7 @@ const scope = fc.oneof(
   text.map((prefix): KeyScope => ({ prefix })),
 );
 
-it('an index finds what a comparison of all scopes finds, also after deletions', () => {
+it('the scope index returns the same results as a linear scan, even after deletions', () => {
   fc.assert(
     fc.property(fc.array(fc.tuple(scope, fc.boolean())), scope, (added, asked) => {
       const index = new ScopeIndex<number>();
@@ -29,7 +29,7 @@ it('an index finds what a comparison of all scopes finds, also after deletions',
   );
 });
 
-it('scopes without overlaps keep the outermost ones, each once', () => {
+it('removing overlaps keeps only the outermost scopes, without duplicates', () => {
   const scopes = [
     { key: 'a/1' },
     { prefix: 'a/' },

@@ -69,7 +69,7 @@ const responses = (effects: readonly Effect[]): unknown[] =>
     return [message.type === 'appendResponse' ? message.result : message.type];
   });
 
-describe('a large snapshot that arrives', () => {
+describe('a large incoming snapshot', () => {
   it('is stored chunk by chunk, and a chunk is acknowledged once it is durable', () => {
     const follower = new Follower();
     const snapshot = snapshotAt(9);
@@ -83,7 +83,7 @@ describe('a large snapshot that arrives', () => {
     expect(follower.raft.snapshots.incoming?.chunks).toEqual([]);
   });
 
-  it('takes the place of the log once its state is loaded, and is acknowledged once that is durable', () => {
+  it('replaces the log once its state is loaded, and is acknowledged once the replacement is durable', () => {
     const follower = new Follower();
     const snapshot = snapshotAt(9);
     follower.part(snapshot, 0, 9);
@@ -100,7 +100,7 @@ describe('a large snapshot that arrives', () => {
     expect(follower.raft).toMatchObject({ commitIndex: 9, appliedIndex: 9, snapshots: { incoming: null } });
   });
 
-  it('comes from the next leader where the one before has stopped', () => {
+  it('resumes at the same offset after a leader change', () => {
     const follower = new Follower();
     const snapshot = snapshotAt(9);
     follower.part(snapshot, 0, 3);
@@ -110,7 +110,7 @@ describe('a large snapshot that arrives', () => {
     expect(kinds(follower.staged(snapshot, 9))).toContain('loadState');
   });
 
-  it('begins again if its chunks do not fit together', () => {
+  it('restarts if its chunks are inconsistent', () => {
     const follower = new Follower();
     const snapshot = snapshotAt(9);
     const damaged = { ...snapshot, data: bytes(1, 2, 3, 0, 0, 0, 7, 8, 9) };
@@ -122,7 +122,7 @@ describe('a large snapshot that arrives', () => {
     expect(follower.raft.snapshots.incoming).toBeNull();
   });
 
-  it('is given up once entries have come instead, also if its state is loaded already', () => {
+  it('is abandoned if entries arrive instead, even if its state is already loaded', () => {
     const follower = new Follower();
     const snapshot = snapshotAt(3);
     follower.part(snapshot, 0, 9);
@@ -136,7 +136,7 @@ describe('a large snapshot that arrives', () => {
     expect(follower.raft.log.lastIndex).toBe(3);
   });
 
-  it('stops a server that cannot read its cluster version', () => {
+  it('stops a server that does not support its cluster version', () => {
     const follower = new Follower();
     const snapshot = snapshotAt(9);
     follower.part(snapshot, 0, 9);
@@ -146,13 +146,13 @@ describe('a large snapshot that arrives', () => {
   });
 });
 
-describe('the storage of a snapshot that arrives', () => {
+describe('the storage for an incoming snapshot', () => {
   const machine = new SessionMachine(new KeyValueMachine());
   machine.upgrade(CLUSTER_VERSION, 1);
   const snapshot = snapshotAt(9, machine.snapshot());
   const { metadata, data } = snapshot;
 
-  it('gets one write at a time, in order, and none that the core no longer waits for', async () => {
+  it('receives writes one at a time and in order, skipping those that the core no longer needs', async () => {
     const asked: number[] = [];
     const fed: Input[] = [];
     let isComing = true;

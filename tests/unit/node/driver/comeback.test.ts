@@ -29,7 +29,7 @@ it('a leader that has stepped down campaigns once, when a majority of the voters
   expect([respond('BBF'), respond('C'), respond('DE')]).toEqual([0, 1, 1]);
 });
 
-it('responses of another term, and other messages, do not count', () => {
+it('responses from another term and other message types are not counted', () => {
   const { respond, comeback } = steppedDown(3);
   for (const name of 'BCDE')
     comeback.onMessage({ type: 'voteResponse', from: id(name), to: id('A'), term: 3, granted: true });

@@ -56,7 +56,7 @@ describe('batches merged into one', () => {
     expect(merged({ entries: run(5, 1, 1) }, { truncateFrom: 5 })).toBe('');
   });
 
-  it('the merged batch removes older entries from the store, from the lowest truncation on', () => {
+  it('the merged batch truncates the store from the lowest truncation index', () => {
     expect(merged({ truncateFrom: 4, entries: run(4, 2) }, { truncateFrom: 2, entries: run(2, 3) })).toBe(
       'cut 2, 2:3',
     );
@@ -64,14 +64,14 @@ describe('batches merged into one', () => {
     expect(merged({ entries: run(5, 1) }, { truncateFrom: 3, entries: run(3, 2) })).toBe('cut 3, 3:2');
   });
 
-  it('the merged batch keeps the snapshots that were in transfer at its newest snapshot', () => {
+  it('the merged batch keeps the snapshots that were being transferred when its newest snapshot was taken', () => {
     const older = batch({ snapshot: snapshotAt(4, 1), inTransfer: [2] });
     const newer = batch({ snapshot: snapshotAt(6, 1) });
     expect(mergeBatches([older, { ...newer, inTransfer: [4] }, batch({})]).inTransfer).toEqual([4]);
     expect(mergeBatches([older, newer]).inTransfer).toBeUndefined();
   });
 
-  it('the merged batch has the newest snapshot, and compacts as far as any of them', () => {
+  it('the merged batch has the newest snapshot and the highest compaction index', () => {
     const changes = [
       batch({ snapshot: snapshotAt(4, 1), compactTo: 4 }),
       batch({ entries: run(7, 1) }),
@@ -139,7 +139,7 @@ describe('batches merged into one', () => {
     return batch({ hardState, snapshot, compactTo, truncateFrom, entries: run(first, ...terms) });
   }
 
-  it('the merged batch has the same effect as all of them in turn, and keeps the contract of a store', async () => {
+  it('the merged batch is equivalent to writing each batch in turn, and obeys the storage contract', async () => {
     await fc.assert(
       fc.asyncProperty(fc.nat(6), fc.array(arbitraryChange, { maxLength: 8 }), async (stored, changes) => {
         const start = batch({ entries: run(1, ...Array<number>(stored).fill(1)) });
@@ -223,7 +223,7 @@ describe('the disk', () => {
     await vi.waitFor(() => expect(log).toEqual(['durable 1']));
   });
 
-  it('the disk puts all batches that come during a write into the next one', async () => {
+  it('the disk merges all batches that arrive during a write into the next write', async () => {
     const { storage, log, write } = scene();
     for (const sequence of [1, 2, 3, 4]) write(sequence);
     expect([writes(storage), storage.writesInFlight]).toEqual([['1:1'], 1]);
@@ -239,7 +239,7 @@ describe('the disk', () => {
     );
   });
 
-  it('the disk joins no more than half a mebibyte of entries, so that a write never takes long to hand over', async () => {
+  it('the disk merges at most 512 KiB of entries, so that submitting a write stays fast', async () => {
     const { storage, disk } = scene();
     const large = (index: number): WriteBatch => {
       const payload = { kind: 'command', command: new Uint8Array(200_000), timeMs: 0 } as const;
@@ -253,7 +253,7 @@ describe('the disk', () => {
     await vi.waitFor(() => expect(writes(storage).at(-1)).toBe('6:1'));
   });
 
-  it('the disk writes a batch that its own report causes', async () => {
+  it('the disk writes a batch that is submitted from its own completion callback', async () => {
     const storage = new SlowStorage();
     const disk = new Disk(storage, () => undefined);
     const write = (sequence: number): void =>

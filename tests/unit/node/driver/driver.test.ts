@@ -79,7 +79,7 @@ function ask(driver: Driver, timeoutMs: number): OperationResult[] {
   return results;
 }
 
-describe('ticks at which nothing is due', () => {
+describe('idle ticks', () => {
   const heartbeat: RaftMessage = {
     type: 'heartbeat',
     from: id('B'),
@@ -101,7 +101,7 @@ describe('ticks at which nothing is due', () => {
     return { driver, clock, events, turns };
   }
 
-  it('such ticks cause no turn, and the core gets them before the next input', () => {
+  it('do not trigger a turn, and reach the core before the next input', () => {
     const { driver, clock, turns } = following();
     const { ticks } = driver.raft;
     clock.advance(85);
@@ -113,7 +113,7 @@ describe('ticks at which nothing is due', () => {
     expect([driver.raft.ticks, driver.raft.election.leaderHeardAtTick]).toEqual([ticks + 8, ticks + 8]);
   });
 
-  it('such ticks do not delay an election', () => {
+  it('do not delay an election', () => {
     const { driver, clock, events } = following();
     const { timeoutTicks } = driver.raft.election;
     clock.advance(10 * timeoutTicks - 1);
@@ -122,7 +122,7 @@ describe('ticks at which nothing is due', () => {
     expect(events.filter(({ kind }) => kind === 'role')).toMatchObject([{ role: 'preCandidate' }]);
   });
 
-  it('a short stall does not count as silence of a leader whose messages wait', () => {
+  it('do not trigger an election after a short stall while the leader’s messages are queued', () => {
     for (let phase = 0; phase < 100; phase += 1) {
       const { driver, clock, events } = rig();
       for (let passed = 0; passed < 400 + phase; passed += 20) {
@@ -139,7 +139,7 @@ describe('ticks at which nothing is due', () => {
     }
   });
 
-  it('the core gets each tick in time while a client waits', () => {
+  it('are each delivered on time while a client is waiting', () => {
     const { driver, clock, turns } = following();
     ask(driver, 25);
     clock.advance(0);
@@ -150,7 +150,7 @@ describe('ticks at which nothing is due', () => {
 });
 
 describe('durable before visible', () => {
-  it('an acknowledgement leaves only after the write', async () => {
+  it('an acknowledgement is sent only after the write', async () => {
     const { driver, clock, storage, sent } = rig();
     driver.receive(append(2));
     clock.advance(0);
@@ -162,7 +162,7 @@ describe('durable before visible', () => {
     expect(sent).toMatchObject([{ type: 'appendResponse', result: { kind: 'accepted', matchIndex: 2 } }]);
   });
 
-  it('inputs that come during a write go into the next one together', async () => {
+  it('inputs that arrive during a write are batched into the next write', async () => {
     const { driver, clock, storage, sent } = rig();
     driver.receive(append(2));
     clock.advance(0);
@@ -183,7 +183,7 @@ describe('durable before visible', () => {
 });
 
 describe('time', () => {
-  it('a sleep of the tab counts as one tick, however long it was', () => {
+  it('a tab’s sleep counts as one tick, regardless of its duration', () => {
     const { driver, clock, events } = rig();
     clock.advance(10);
     const { ticks } = driver.raft;
@@ -192,7 +192,7 @@ describe('time', () => {
     expect(events).toContainEqual({ kind: 'gap', gapMs: expect.any(Number) as number });
   });
 
-  it('an operation for which no leader was found is certain to have failed, and is answered once', () => {
+  it('an operation that finds no leader is reported as failed, exactly once', () => {
     const { driver, clock } = rig();
     const results = ask(driver, 100);
     clock.advance(50);
@@ -221,7 +221,7 @@ describe('pause and stop', () => {
     expect(events.at(-1)).toEqual({ kind: 'close-failed', reason: 'The file is busy.' });
   });
 
-  it('a paused node keeps a limited number of messages, and answers nothing', () => {
+  it('a paused node buffers a limited number of messages, and does not respond', () => {
     const { driver, clock, events } = rig();
     driver.pause();
     for (let count = 0; count < 5; count += 1) driver.receive(append(2));
@@ -269,7 +269,7 @@ describe('pause and stop', () => {
     expect(driver.stopCode).toBe(code);
   });
 
-  it('an entry of a later cluster version stops the node with a code', () => {
+  it('an entry from a later cluster version stops the node with an error code', () => {
     const { driver, clock } = rig();
     const entries = [{ index: 2, term: 1, payload: { kind: 'level', level: 99 } }];
     driver.receive({ ...append(2), entries } as RaftMessage);
@@ -325,7 +325,7 @@ describe('pause and stop', () => {
     expect(driver.raft.disk.durableIndex).toBe(1);
   });
 
-  it('a write that ends during a pause lets its message leave only after the pause', async () => {
+  it('if a write completes during a pause, its message is sent only after the node resumes', async () => {
     const { driver, clock, storage, sent } = rig();
     driver.receive(append(2));
     clock.advance(0);
@@ -338,7 +338,7 @@ describe('pause and stop', () => {
     expect(sent).toMatchObject([{ type: 'appendResponse', result: { kind: 'accepted', matchIndex: 2 } }]);
   });
 
-  it('a pause is not a gap, and an operation from before it ends after it', async () => {
+  it('a pause is not reported as a timer gap, and a pending operation times out only after resuming', async () => {
     const { driver, clock, storage, events } = rig();
     driver.receive(append(2));
     clock.advance(0);
@@ -357,7 +357,7 @@ describe('pause and stop', () => {
   });
 });
 
-describe('the single answer to an operation', () => {
+describe('an operation’s result', () => {
   const answered = (request: number): RaftMessage => ({
     type: 'forwardResponse',
     from: id('B'),
@@ -377,7 +377,7 @@ describe('the single answer to an operation', () => {
     return made;
   }
 
-  it('an operation gets the leader’s answer once, however often that arrives', async () => {
+  it('is delivered once, even if the leader’s response is duplicated', async () => {
     const { driver, clock, sent } = await follower();
     const first = ask(driver, 1000);
     const second = ask(driver, 1000);
@@ -391,7 +391,7 @@ describe('the single answer to an operation', () => {
     expect([first, second]).toMatchObject([[{ outcome: 'unknown', code: 'timed-out' }], [{ outcome: 'ok' }]]);
   });
 
-  it('an operation stays unknown if the leader’s answer comes after its deadline, or after the node has stopped', async () => {
+  it('stays unknown if the leader’s response arrives after the deadline or after the node has stopped', async () => {
     const { driver, clock } = await follower();
     const results = ask(driver, 50);
     clock.advance(200);

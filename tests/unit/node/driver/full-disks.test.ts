@@ -36,7 +36,7 @@ function rig(): { clock: ManualClock; disks: FullDisks; changes: boolean[] } {
   return { clock, disks, changes };
 }
 
-it('the report of another node counts for three seconds after its last repeat', () => {
+it('another node’s full-disk report expires three seconds after it was last repeated', () => {
   const { clock, disks, changes } = rig();
   disks.receive({ from: id('C') });
   disks.receive({ from: id('B'), isDiskFull: true });
@@ -48,7 +48,7 @@ it('the report of another node counts for three seconds after its last repeat', 
   expect([changes, disks.others]).toEqual([[true, false], []]);
 });
 
-it('only a change of the own disk is announced, and closing cancels all timers', () => {
+it('only changes to the local disk’s state are announced, and closing cancels all timers', () => {
   const { clock, disks, changes } = rig();
   for (const isFull of [false, true, true, false, true]) disks.setOwn(isFull);
   expect(changes).toEqual([true, false, true]);

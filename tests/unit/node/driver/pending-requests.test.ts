@@ -4,7 +4,7 @@ import { PendingRequests } from '../../../../src/node/driver/pending-requests.ts
 const nothing = (): void => undefined;
 
 describe('pending requests', () => {
-  it('requests are due at their deadlines, in any order of arrival, until they are answered', () => {
+  it('expire at their deadlines unless answered, regardless of arrival order', () => {
     const requests = new PendingRequests<string>(7);
     for (const deadline of [300, 100, 200]) requests.add(deadline, nothing);
     expect(requests.due(99)).toEqual([]);

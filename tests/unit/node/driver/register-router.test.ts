@@ -101,7 +101,7 @@ const query = (operation: number): RegisterMessage => ({
 });
 
 describe('operations', () => {
-  it('a replica asks itself without a link, and answers once its own write is durable', async () => {
+  it('a replica handles its own request locally, and responds once its write is durable', async () => {
     const rig = new Rig();
     await rig.begin('A');
     const results = rig.write('1');
@@ -110,7 +110,7 @@ describe('operations', () => {
     expect(results).toMatchObject([{ outcome: 'ok', value: '1' }]);
   });
 
-  it('a replica reports a value only once that is durable', async () => {
+  it('a replica reports a value only once it is durable', async () => {
     const rig = new Rig();
     await rig.begin('AB');
     const register = { key: 'k', tag: { counter: 1, writer: id('B'), operation: 1 }, value: '1' };
@@ -176,7 +176,7 @@ describe('the replica set', () => {
     expect(rig.proposed).toEqual([]);
   });
 
-  it('learns that this replica is ready only once that is durable', async () => {
+  it('marks this replica as ready only once its readiness is durable', async () => {
     const rig = new Rig();
     rig.epoch = { number: 1, replicas: [id('A')], ready: [], previous: null };
     rig.router.onLog();
@@ -188,7 +188,7 @@ describe('the replica set', () => {
 });
 
 describe('a paused node', () => {
-  it('rejects operations, keeps a limited number of messages, and handles those when it resumes', async () => {
+  it('rejects operations, buffers a limited number of messages, and handles them when it resumes', async () => {
     const rig = new Rig();
     await rig.begin('AB');
     rig.router.pause();
@@ -202,7 +202,7 @@ describe('a paused node', () => {
     expect(rig.sent.map(({ type }) => type)).toEqual(Array(3).fill('registerQueryResponse'));
   });
 
-  it('sends the response that waits for a write only after the pause, even if the write ends before', async () => {
+  it('holds a response until it resumes, even if the write completes during the pause', async () => {
     const rig = new Rig();
     await rig.begin('AB');
     const tag = { counter: 1, writer: id('B'), operation: 1 };
@@ -233,7 +233,7 @@ describe('a stopped node', () => {
     expect([rig.sent, rig.errors, rig.clock.pendingTimers]).toEqual([[], [], 0]);
   });
 
-  it('an error in the core is reported', async () => {
+  it('reports an error thrown by the register core', async () => {
     const rig = new Rig();
     await rig.begin('ABC');
     const fault = new Error('a bug');

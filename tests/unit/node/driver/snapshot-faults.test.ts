@@ -18,7 +18,7 @@ import { settled } from '../../../support/held-storage.ts';
 
 const BROKEN = new Error('the disk is broken');
 
-describe('the taker of a snapshot', () => {
+describe('the snapshot taker', () => {
   function rig(
     sizes: number[],
     staging: Partial<StagingStorage> | null,
@@ -49,12 +49,12 @@ describe('the taker of a snapshot', () => {
     return { taker, fed, failures, state };
   }
 
-  it('takes it whole without a storage for chunks, or if it fills exactly one chunk', () => {
+  it('takes a snapshot in one piece if the storage cannot stage chunks or it fills exactly one chunk', () => {
     expect(rig([20], null).fed).toEqual([{ type: 'snapshotTaken', index: 5, data: Uint8Array.of(7) }]);
     expect(rig([4, 6], {}).fed).toEqual([{ type: 'snapshotTaken', index: 5, data: new Uint8Array(10) }]);
   });
 
-  it('stages four times as much as the log has grown, in turns of at most 16 chunks', async () => {
+  it('stages data at four times the log’s growth rate, at most 16 chunks per turn', async () => {
     const turns: string[] = [];
     const grown = [0, 10, 10, 1000, 1000, 1000];
     const stageAll: StagingStorage['stageAll'] = (index, offset, chunks) => {
@@ -67,7 +67,7 @@ describe('the taker of a snapshot', () => {
     expect(fed).toMatchObject([{ type: 'snapshotStaged', index: 5, bytes: 230 }]);
   });
 
-  it('gives a storage without stageAll every chunk, however fast the log grows', async () => {
+  it('writes every chunk to a storage that lacks stageAll, however fast the log grows', async () => {
     const stage = vi.fn<StagingStorage['stage']>().mockResolvedValue(0);
     rig([10, 10, 10], { stage }, { logBytes: () => 1000 });
     await settled();
@@ -93,7 +93,7 @@ describe('the taker of a snapshot', () => {
     expect([stage.mock.calls, fed, state.isCapturing]).toEqual([[], [], false]);
   });
 
-  it('lets go of the state if there is no space, and stops the node if the storage fails', async () => {
+  it('releases the captured state if there is no space, and stops the node if the storage fails', async () => {
     const full = rig([10, 10, 10], { stage: () => Promise.resolve(null) });
     const broken = rig([10, 10, 10], { stage: () => Promise.reject(BROKEN) });
     await settled();
@@ -108,7 +108,7 @@ describe('the taker of a snapshot', () => {
 
 const METADATA = { index: 9, bytes: 30 } as SnapshotMetadata;
 
-describe('the receiver of a snapshot', () => {
+describe('the snapshot receiver', () => {
   function rig(staging: Partial<StagingStorage> | null, inShortTasks?: InShortTasks) {
     const fed: Input[] = [];
     const failures: unknown[] = [];
@@ -139,7 +139,7 @@ describe('the receiver of a snapshot', () => {
     return metadata;
   }
 
-  it('stages a copy of each part as needed, and no part that does not continue its snapshot', async () => {
+  it('stages a copy of each part with isNeeded set, and ignores out-of-sequence parts', async () => {
     const spy = vi.fn<StagingStorage['stage']>().mockResolvedValue(0);
     const { receiver, fed } = rig({ stage: spy });
     const part = new Uint8Array(100).subarray(0, 1);
@@ -165,7 +165,7 @@ describe('the receiver of a snapshot', () => {
     expect(fed).toEqual([1, 2].map((bytes) => ({ type: 'partStaged', metadata: METADATA, bytes })));
   });
 
-  it('joins the chunks that arrive during a write, up to four times the size of a chunk', async () => {
+  it('merges chunks that arrive during a write, up to four times the chunk size', async () => {
     const spy = vi.fn<StagingStorage['stage']>().mockResolvedValue(0);
     const { receiver, fed } = rig({ stage: spy });
     const chunks = [1, 2, 3, 4, 5, 6].map((byte) => new Uint8Array(10).fill(byte));
@@ -182,7 +182,7 @@ describe('the receiver of a snapshot', () => {
     expect(fed).toEqual([10, 50, 60].map((bytes) => ({ type: 'partStaged', metadata: METADATA, bytes })));
   });
 
-  it('stops the node if a chunk cannot be stored, but not if the storage has no chunks', async () => {
+  it('stops the node if a chunk cannot be stored, but not if the storage does not support chunks', async () => {
     const broken = rig({ stage: () => Promise.reject(BROKEN) });
     const without = rig(null);
     for (const { receiver } of [broken, without]) receiver.stage(METADATA, 0, new Uint8Array(5));
@@ -211,7 +211,7 @@ describe('the receiver of a snapshot', () => {
     expect(spy.mock.calls).toEqual([[METADATA.index, 0, first, true]]);
   });
 
-  it('starts anew if the snapshot is sent again', async () => {
+  it('restarts if the snapshot is sent again', async () => {
     const { receiver, restoring, fed } = rig({ stage });
     restoring.add.mockImplementationOnce(() => {
       throw BROKEN;
@@ -234,7 +234,7 @@ describe('the receiver of a snapshot', () => {
     expect(fed.at(-1)).toEqual({ type: 'stateLoaded', metadata, level: CLUSTER_VERSION + 1 });
   });
 
-  it('throws for a state of its own cluster version that it cannot decode', async () => {
+  it('throws if it cannot decode a state with its own cluster version', async () => {
     const { receiver, restoring } = rig({ stage });
     restoring.add.mockImplementation(() => {
       throw BROKEN;
@@ -243,7 +243,7 @@ describe('the receiver of a snapshot', () => {
     expect(() => receiver.load(metadata)).toThrow(BROKEN);
   });
 
-  it('installs a loaded state once, and none that was forgotten', async () => {
+  it('installs a loaded state once, and never installs a discarded one', async () => {
     for (const end of ['install', 'forget'] as const) {
       const { receiver, restoring } = rig({ stage });
       arrive(receiver);
@@ -290,7 +290,7 @@ describe('the receiver of a snapshot', () => {
       expect(fed).toEqual([{ type: 'partStaged', metadata: METADATA, bytes: chunk.length }]);
     });
 
-    it('loads no state between two tasks', async () => {
+    it('does not load the state between two decoding tasks', async () => {
       const { receiver, fed, slices, runTasks } = await afterFirstTask();
       receiver.load({ ...METADATA, bytes: chunk.length });
       expect(fed).toEqual([]);
@@ -299,7 +299,7 @@ describe('the receiver of a snapshot', () => {
     });
   });
 
-  it('loads no state that is no longer coming', async () => {
+  it('does not load a state that the core no longer expects', async () => {
     const { receiver, core, fed } = rig({ stage });
     arrive(receiver);
     core.isComing = false;
@@ -310,7 +310,7 @@ describe('the receiver of a snapshot', () => {
 });
 
 describe('reading a stored state', () => {
-  it('takes the cluster version from the first bytes, and reads ahead by one while it waits for the state', async () => {
+  it('gets the cluster version from the first bytes, and prefetches one read while the state is decoded', async () => {
     const steps: string[] = [];
     const readChunks: StagingStorage['readChunks'] = (index, offset, length) => {
       steps.push(`read ${index} ${offset}+${length}`);
@@ -327,7 +327,7 @@ describe('reading a stored state', () => {
   });
 
   it.each([null, new Uint8Array(), BROKEN])(
-    'fails if a later read gives %j, however slow the state is',
+    'fails if a later read’s result is %j, however slowly the state is decoded',
     async (second) => {
       const read: StagingStorage['read'] = async (_, offset) => {
         if (offset > 0 && second instanceof Error) throw second;

@@ -79,7 +79,7 @@ describe('taking a snapshot', () => {
     expect(scene.pieces).toEqual([]);
   });
 
-  it('a large snapshot shows the state of its moment, whatever is written, deleted or read meanwhile', async () => {
+  it('a large snapshot captures a point-in-time state despite concurrent writes, deletions and reads', async () => {
     const scene = new Scene(100);
     const before = scene.machine.snapshot();
     scene.taker.take(7);
@@ -152,7 +152,7 @@ describe('taking a snapshot', () => {
     expect(changed.length).toBeLessThan(second.size / 4);
   });
 
-  it('a snapshot ends where there is no room for it, or when its state is replaced', async () => {
+  it('a snapshot is aborted if there is no space for it or its state is replaced', async () => {
     const full = new Scene(100);
     full.taker.take(7);
     await full.settle();
@@ -170,7 +170,7 @@ describe('taking a snapshot', () => {
   });
 });
 
-it('a checksum is the same for a text whole, in chunks and from the checksums of its chunks', () => {
+it('a checksum is the same whether computed in one pass, in chunks or from the chunks’ checksums', () => {
   expect(crc32(new TextEncoder().encode('123456789'))).toBe(0xcbf43926);
   const bytes = Uint8Array.from({ length: 300 }, (_, at) => (at * at) % 251);
   for (let from = 0; from < 9; from += 1)
@@ -184,7 +184,7 @@ it('a checksum is the same for a text whole, in chunks and from the checksums of
 });
 
 describe('restoring a snapshot from chunks', () => {
-  it('gives the same state wherever the chunks end, and changes nothing before the last one', () => {
+  it('produces the same state for any chunk boundaries, and changes nothing before the last chunk', () => {
     const { machine } = new Scene(30);
     const open = encodeEnvelope({ kind: 'open', ttlMs: 1000 });
     machine.apply(open, 31, 0);
@@ -204,7 +204,7 @@ describe('restoring a snapshot from chunks', () => {
     }
   });
 
-  it('rejects a snapshot of which a chunk is missing, and keeps its state', () => {
+  it('rejects a snapshot with a missing chunk, and keeps the current state', () => {
     const snapshot = new Scene(30).machine.snapshot();
     for (const length of [0, 1, 20, 500]) {
       const { machine } = new Scene(3);

@@ -32,8 +32,8 @@ class Scene {
   }
 }
 
-describe('if every tick may matter', () => {
-  it('each tick is delivered at its time', () => {
+describe('if no tick can be deferred', () => {
+  it('each tick is delivered on time', () => {
     const { clock, told } = new Scene();
     clock.advance(TICK_MS - 1);
     expect(told).toEqual([]);
@@ -43,7 +43,7 @@ describe('if every tick may matter', () => {
     expect(told).toEqual([1, 1, 1, 1, 1]);
   });
 
-  it('an input finds no tick that waits', () => {
+  it('an input between ticks delivers no tick', () => {
     const { clock, told, ticker } = new Scene();
     clock.advance(TICK_MS - 1);
     ticker.catchUp();
@@ -51,8 +51,8 @@ describe('if every tick may matter', () => {
   });
 });
 
-describe('if some ticks do not matter', () => {
-  it('they are delivered with the first one that does', () => {
+describe('if some ticks can be deferred', () => {
+  it('they are delivered with the first tick that cannot be deferred', () => {
     const { clock, told } = new Scene(3);
     clock.advance(4 * TICK_MS - 1);
     expect(told).toEqual([]);
@@ -60,7 +60,7 @@ describe('if some ticks do not matter', () => {
     expect(told).toEqual([4]);
   });
 
-  it('the ones that have passed are delivered before an input', () => {
+  it('elapsed ticks are delivered before an input', () => {
     const { clock, told, ticker } = new Scene(10);
     clock.advance(3 * TICK_MS + 20);
     expect(ticker.deferred).toBe(3);
@@ -70,7 +70,7 @@ describe('if some ticks do not matter', () => {
     expect([told, ticker.deferred]).toEqual([[3], 0]);
   });
 
-  it('an input uses them up, also before the turn that follows it has ended', () => {
+  it('an input uses up the deferrable ticks, even before the following turn has ended', () => {
     const { clock, told, ticker } = new Scene(3);
     clock.advance(2 * TICK_MS);
     ticker.catchUp();
@@ -91,7 +91,7 @@ describe('if some ticks do not matter', () => {
     expect(told.reduce((sum: number, count) => sum + Number(count), 0)).toBe(11);
   });
 
-  it('the ticker still wakes now and then, and delivers nothing', () => {
+  it('the ticker still wakes periodically without delivering ticks', () => {
     const scene = new Scene(100);
     const askedBefore = scene.asked;
     scene.clock.advance(20 * TICK_MS);
@@ -99,7 +99,7 @@ describe('if some ticks do not matter', () => {
     expect(scene.asked - askedBefore).toBe(4);
   });
 
-  it('a tick that matters after a turn is delivered at its time', () => {
+  it('a tick that is no longer deferrable after a turn is delivered on time', () => {
     const scene = new Scene(100);
     scene.clock.advance(TICK_MS + 10);
     scene.ticker.catchUp();
@@ -113,7 +113,7 @@ describe('if some ticks do not matter', () => {
 });
 
 describe('a tab that sleeps', () => {
-  it('gets one tick for all that it missed, and a report of the gap', () => {
+  it('gets a single tick for the whole sleep, and a gap report', () => {
     const { clock, told } = new Scene();
     clock.sleep(TICK_MS + 10_000);
     expect(told).toEqual(['slept 10000', 1]);
@@ -121,14 +121,14 @@ describe('a tab that sleeps', () => {
     expect(told).toEqual(['slept 10000', 1, 1]);
   });
 
-  it('gets a report of the gap even if the missed ticks do not matter', () => {
+  it('gets a gap report even if the missed ticks were deferrable', () => {
     const { clock, told } = new Scene(3);
     clock.advance(TICK_MS);
     clock.sleep(3 * TICK_MS + 10_000);
     expect(told).toEqual(['slept 10000', 1]);
   });
 
-  it('gets a report of the gap from an input that comes before the timer', () => {
+  it('gets a gap report when an input arrives before the timer fires', () => {
     const { clock, told, ticker } = new Scene(3);
     clock.advance(TICK_MS);
     clock.skip(3 * TICK_MS + 10_000);
@@ -138,14 +138,14 @@ describe('a tab that sleeps', () => {
     expect(told).toHaveLength(2);
   });
 
-  it('for a moment counts as a late timer', () => {
+  it('briefly is treated as having a late timer', () => {
     const { clock, told } = new Scene();
     clock.sleep(9 * TICK_MS);
     clock.advance(TICK_MS);
     expect(told).toEqual([1, 1]);
   });
 
-  it('for a moment misses only the ticks after the time at which the ticker should have woken', () => {
+  it('briefly misses only the ticks after the scheduled wake-up', () => {
     // It wakes after five ticks, though the sixth to tenth would not matter either.
     const { clock, told, ticker } = new Scene(10);
     clock.advance(TICK_MS);
@@ -156,7 +156,7 @@ describe('a tab that sleeps', () => {
     expect(ticker.deferred).toBe(0);
   });
 
-  it('for a moment misses the same ticks if an input wakes it', () => {
+  it('briefly misses the same ticks if an input wakes it', () => {
     const scene = new Scene(10);
     scene.clock.advance(TICK_MS);
     scene.clock.skip(5 * TICK_MS + 8 * TICK_MS);
@@ -183,7 +183,7 @@ describe('a stopped ticker', () => {
     expect([told, ticker.deferred, clock.pendingTimers]).toEqual([[], 0, 0]);
   });
 
-  it('counts from its new start, once, however often it is started', () => {
+  it('counts ticks from its restart, without duplicates if it is started repeatedly', () => {
     const { clock, told, ticker } = new Scene();
     ticker.stop();
     clock.advance(1010);

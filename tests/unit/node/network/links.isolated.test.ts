@@ -57,7 +57,7 @@ async function until(holds: () => boolean): Promise<void> {
 const PATIENCE = { timeout: 20_000 };
 
 describe('a link between two workers', () => {
-  it('is used once the page says so, and what came meanwhile comes then', async () => {
+  it('becomes active on the page’s command, and then delivers its buffered messages', async () => {
     const [a, b] = createPair();
     await vi.waitFor(() => expect(b.heard).toEqual(['linked to A']), PATIENCE);
     expect(b.table.send(ping(1), null)).toBe(true);
@@ -71,7 +71,7 @@ describe('a link between two workers', () => {
     expect(a.table.views(() => 1)).toMatchObject([{ link: 'ab', memberId: id('B') }]);
   });
 
-  it('tells what the other node reads, whenever its page says so', async () => {
+  it('reports the peer’s supported version whenever the page provides it', async () => {
     const a = createWorker('A');
     const b = createWorker('B');
     const reads = (clusterVersion: number): LinkCommand => ({
@@ -88,7 +88,7 @@ describe('a link between two workers', () => {
     await vi.waitFor(() => expect(a.heard.at(-1)).toBe('B reads level 8'), PATIENCE);
   });
 
-  it('tells what the other node reads, also if the page has learnt it before there was a link', async () => {
+  it('reports the peer’s supported version even if the page provided it before the link existed', async () => {
     const a = createWorker('A');
     const b = createWorker('B');
     a.tell({ type: 'reads', link: 'ab', reads: { level: 7, frames: 2 } });
@@ -102,7 +102,7 @@ describe('a link between two workers', () => {
     await vi.waitFor(() => expect(a.heard).toEqual(['B reads level 7', 'linked to B']), PATIENCE);
   });
 
-  it('repeats a join request once if it has overtaken what its sender reads', async () => {
+  it('redelivers a join request once if it arrived before the sender’s supported version was known', async () => {
     const [a, b] = createPair();
     a.table.guard = new GuardedNode('A', []).guard;
     b.table.guard = new GuardedNode('B', []).guard;
@@ -133,14 +133,14 @@ describe('a link between two workers', () => {
     await expectHeard('B reads level 7');
   });
 
-  it('does not wait for a page that says nothing', async () => {
+  it('does not wait indefinitely for an unresponsive page', async () => {
     const [a, b] = createPair();
     await vi.waitFor(() => expect(b.heard).toEqual(['linked to A']), PATIENCE);
     b.table.send(ping(1), null);
     await vi.waitFor(() => expect(a.heard).toEqual(['linked to B', 'ping of B']), PATIENCE);
   });
 
-  it('waits for its page from when it is open, however long that took', async () => {
+  it('starts its timeout for the page’s command only once it is open', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     onTestFinished(() => {
       vi.useRealTimers();
@@ -159,7 +159,7 @@ describe('a link between two workers', () => {
     expect(a.heard).toEqual(['linked to B']);
   });
 
-  it('keeps a thousand messages until it is used, and drops further ones', async () => {
+  it('buffers up to 1,000 messages until it is active, and drops the rest', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
     onTestFinished(() => void vi.useRealTimers());
     const [a, b] = createPair();
@@ -174,7 +174,7 @@ describe('a link between two workers', () => {
     expect(a.heard.filter((event) => event === 'ping of B')).toHaveLength(1000);
   });
 
-  it('is reported as silent if a probe brings no message, and only then', async () => {
+  it('is reported as silent if and only if no message follows a probe', async () => {
     const [a, b] = createPair();
     a.tell({ type: 'use', link: 'ab' });
     await vi.waitFor(
@@ -191,7 +191,7 @@ describe('a link between two workers', () => {
     await vi.waitFor(() => expect(b.reports).toEqual(['taken', 'closed']), PATIENCE);
   });
 
-  it('that ends before it is used was never there', async () => {
+  it('that closes before it is active is never reported to the node', async () => {
     const [a, b] = createPair();
     await vi.waitFor(() => expect(b.heard).toEqual(['linked to A']), PATIENCE);
     b.table.send(ping(1), null);

@@ -59,13 +59,13 @@ it.each([
   [READY, 20_000],
   [{ ...READY, backlogBytes: 3000, bytesInFlight: 4000 }, 13_000],
   [{ ...READY, bytesInFlight: 50_000 }, 10_000],
-])('the lag bound of %o leaves room for %i bytes', (link, bytes) => {
+])('the lag limit for %o allows %i more bytes', (link, bytes) => {
   const { deps } = leaderWith({ B: link });
   const lagsWith = (more: number) => isLagging(deps, link as unknown as Link, id('B'), more);
   expect([lagsWith(bytes), lagsWith(bytes + 1)]).toEqual([false, true]);
 });
 
-it('entries that the core has not sent yet count towards the lag, unless it batches them for a clear link', () => {
+it('unsent entries count towards the lag, unless the core is batching them for an uncongested link', () => {
   const cluster = CoreCluster.ledByA('AB', 'JKL');
   const raft = cluster.raft('A');
   Object.assign(raft.options, { retainedEntries: 100 });

@@ -15,9 +15,9 @@ const sentBy = ({ tab }: OpenTab) => tab.browser.uplink.sentBytes;
 describe.each([
   ['the leader', 0],
   ['a follower', 1],
-] as const)('a large transaction of %s', (_, at) => {
+] as const)('a large transaction from %s', (_, at) => {
   it(
-    'of the largest size delays no other tab at 3 Mbit/s, and keeps its place among its tab’s calls',
+    'at the size limit delays no other tab at 3 Mbit/s, and stays in order with its tab’s calls',
     inTabs(async (tabs) => {
       const all = await slowRoom(tabs, 3);
       const { cluster } = all[at];
@@ -48,7 +48,7 @@ describe.each([
   );
 
   it(
-    'ends at an explicit timeout, and never follows a later write',
+    'respects an explicit timeout, and is never applied after a later write',
     inTabs(async (tabs) => {
       const all = await slowRoom(tabs);
       const { cluster } = all[at];
@@ -88,7 +88,7 @@ describe.each([
   );
 
   it(
-    'completes next to a frozen member, which catches up later',
+    'completes while a member is frozen, and that member catches up later',
     inTabs(async (tabs) => {
       const all = await slowRoom(tabs);
       const writing = all[at].cluster.transact(transactionOf(16));
@@ -104,7 +104,7 @@ describe.each([
 });
 
 it(
-  'a transaction takes effect once if the leader crashes while it distributes it',
+  'a transaction takes effect once if the leader crashes while replicating it',
   inTabs(async (tabs) => {
     const [a, b, c] = await slowRoom(tabs);
     const writing = b.cluster.transact(transactionOf(16));
@@ -156,7 +156,7 @@ it.each([0, 1] as const)('a lock that tab %i regains after a gap is not lost aga
 );
 
 it(
-  'a newcomer shows the progress of a single large entry',
+  'a joining tab reports download progress within a single large entry',
   inTabs(async (tabs) => {
     const [a] = await slowRoom(tabs);
     await a.cluster.transact(transactionOf(16));
@@ -174,7 +174,7 @@ it(
 );
 
 it(
-  'a leader that has lost its links and its term hands its waiting write to the next leader',
+  'a disconnected, deposed leader forwards its queued write to the next leader',
   inTabs(async (tabs) => {
     const [a, b] = await slowRoom(tabs);
     const writing = a.cluster.transact(transactionOf(8), { timeoutMs: 120_000 });

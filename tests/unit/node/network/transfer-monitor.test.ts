@@ -58,7 +58,7 @@ function monitor(self: string, peer: string) {
 
 type MonitoredNode = ReturnType<typeof monitor>['node'];
 
-it('queued data extends a follower’s calls only while the leader acknowledges it', () => {
+it('queued data extends a follower’s call timeouts only while the leader acknowledges it', () => {
   const { isExtended } = monitor('B', 'A');
   expect([isExtended(0), isExtended(1000), isExtended(0)]).toEqual([false, true, false]);
   expect(monitor('B', 'C').isExtended(1000)).toBe(false);
@@ -79,20 +79,23 @@ it('a leader’s calls wait for its own preloads only', () => {
   expect([isExtended(1000), isExtended(0)]).toEqual([true, false]);
 });
 
-it.each([true, false])('another tab’s preload counts only with an older peer (older: %s)', (isOlder) => {
-  const leader = monitor('A', 'B');
-  const follower = monitor('B', 'A');
-  for (const { node } of [leader, follower]) node.capabilities.progress = !isOlder;
-  follower.node.link.unawaitedBytes += 1000;
-  expect([leader.isExtended(1000), follower.isExtended(0)]).toEqual([isOlder, isOlder]);
-  expect([leader.isExtended(0), follower.isExtended(0)]).toEqual([false, false]);
-});
+it.each([true, false])(
+  'another tab’s preload extends timeouts only with a peer on an older release (older: %s)',
+  (isOlder) => {
+    const leader = monitor('A', 'B');
+    const follower = monitor('B', 'A');
+    for (const { node } of [leader, follower]) node.capabilities.progress = !isOlder;
+    follower.node.link.unawaitedBytes += 1000;
+    expect([leader.isExtended(1000), follower.isExtended(0)]).toEqual([isOlder, isOlder]);
+    expect([leader.isExtended(0), follower.isExtended(0)]).toEqual([false, false]);
+  },
+);
 
 it.each<[string, (node: MonitoredNode) => unknown]>([
   ['a retransmission', (node) => (node.sessions[1].resent += 1)],
   ['an election', (node) => (node.raft.term += 1)],
   ['a reconnection', (node) => (node.link = { ...node.link })],
-])('a transfer that keeps starting over after %s extends each call four times', (_, restart) => {
+])('a transfer that keeps restarting after %s extends each call’s timeout four times', (_, restart) => {
   const { node, isExtended } = monitor('B', 'A');
   const attempts = Array.from({ length: 5 }, () => {
     restart(node);
@@ -104,7 +107,7 @@ it.each<[string, (node: MonitoredNode) => unknown]>([
   expect(isExtended(1000)).toBe(true);
 });
 
-it('a leader reports a transfer that blocks its log to the other followers, every second and for four attempts', () => {
+it('a leader notifies other followers of a log-blocking transfer every second, for four attempts', () => {
   const { node, isExtended, cluster, reportProgress } = monitor('A', 'B');
   cluster.input('A', { type: 'links', linked: [id('B'), id('C')] });
   const reportsAfter = (bytes: number): number => {

@@ -62,7 +62,7 @@ function leaderOf(voters: string, learners = '') {
   return { raft, links, clock, admission, admitted, offer, send };
 }
 
-it('a write that fits every link is admitted at once, and counts towards their lag until the next turn', () => {
+it('a write within every link’s capacity is admitted at once, and counts as lag until the next turn', () => {
   const { links, admitted, offer, send } = leaderOf('ABC');
   expect(offer(7000)).toBeNull();
   offer(7001);
@@ -71,7 +71,7 @@ it('a write that fits every link is admitted at once, and counts towards their l
   expect([send(), links.B.events]).toEqual([[7000], ['start']]);
 });
 
-it('a write is preloaded only on the links that it does not fit, and waits for all of them', () => {
+it('a write is preloaded only on links that lack capacity for it, and waits for all of them', () => {
   const { links, offer, send } = leaderOf('ABC', 'D');
   links.B.windowBytes = 1_000_000;
   offer(50_000);
@@ -84,7 +84,7 @@ it.each([
   [80_000, 0, []],
   [60_000, 14_000, []],
 ])(
-  'a write of %i bytes for a clear link with %i bytes pending is admitted only if the lag is harmless',
+  'a %i-byte write on an uncongested link with %i bytes pending is admitted only if the lag stays small',
   (bytes, pendingBytes, expected) => {
     const { links, admitted, offer } = leaderOf('ABC');
     links.B.windowBytes = 1_000_000;
@@ -98,7 +98,7 @@ it.each([
   },
 );
 
-it('a waiting write is preloaded on the link of its sender, even if it fits', () => {
+it('a waiting write is preloaded on its sender’s link, even if that link has capacity', () => {
   const { links, offer } = leaderOf('ABC');
   links.B.windowBytes = 1_000_000;
   offer(50_000, 'B');
@@ -113,7 +113,7 @@ it('a session’s writes keep their order, while another session’s overtake th
   expect([send(), send('B', 'C'), send('B', 'C')]).toEqual([[2001], [2001, 50_000], [2001, 50_000, 2000]]);
 });
 
-it('a write waits for a stalled quorum, although a learner could take it', () => {
+it('a write waits for a stalled quorum, even if a learner could receive it', () => {
   const { links, offer, send } = leaderOf('ABC', 'D');
   links.B.isStalled = links.C.isStalled = true;
   offer(50_000);
@@ -180,7 +180,7 @@ it('writes wait while there is no leader, and are released once another member l
   expect([send(), links.B.events]).toEqual([[50_000], ['start', 'discard']]);
 });
 
-it('forwarded writes end with their link, and do not delay those of the next link', () => {
+it('forwarded writes are dropped when their link closes, and do not delay those on the next link', () => {
   const { links, admitted, offer, send } = leaderOf('ABC');
   offer(50_000, 'B');
   offer(2000, 'B');
@@ -200,7 +200,7 @@ it.each([
   expect(admitted).toEqual([50_000]);
 });
 
-it('a member keeps up only while its link exists, delivers, and has little lag', () => {
+it('a member counts as keeping up only while its link exists, delivers data and has little lag', () => {
   const { links, admission } = leaderOf('ABCD', 'E');
   links.C.isStalled = true;
   links.D.backlogBytes = 2 * WINDOW_BYTES + 1;

@@ -42,7 +42,7 @@ function rig(newer: Partial<NewerData> = {}, shownIndex = 0) {
   return { raft, node, reads, timers, onChange, sourceAfterTurn };
 }
 
-it('local reads use the fallback until the node has applied its index', () => {
+it('local reads use the fallback replica until the node has applied that replica’s index', () => {
   const { raft, sourceAfterTurn } = rig();
   raft.appliedIndex = 9;
   expect(sourceAfterTurn()).toBe('fallback');
@@ -73,7 +73,7 @@ it('a member does not show the other side of a fork', () => {
   expect(sourceAfterTurn()).toBe('own');
 });
 
-it('a linearizable read ends the fallback in a room that is behind it', () => {
+it('a successful linearizable read disables the fallback replica, even if the room is behind it', () => {
   const { raft, reads, timers, onChange, sourceAfterTurn } = rig();
   expect([sourceAfterTurn(), reads.length]).toEqual(['fallback', 0]);
   raft.leader = 'A';

@@ -34,7 +34,7 @@ function rig({ level = CLUSTER_VERSION, isJoining = false } = {}) {
   return { clock, replica, release, subscriptions, events, watch, answer: respond };
 }
 
-it('a lock’s news reach the page while the node runs, and a release is confirmed once', () => {
+it('lock events reach the page while the node runs, and a release is confirmed once', () => {
   const { replica, release, subscriptions, events } = rig();
   const wish = { mode: 'shared', ifAvailable: true, steal: false } as const;
   subscriptions.handle({ type: 'lock', id: 3, name: 'job', wish, timeoutMs: 70 });
@@ -59,7 +59,7 @@ it('a watch from a revision needs no majority', () => {
   expect([watch({ key: 'a', from: 2 }, true)(), replica.calls.read.mock.calls]).toEqual([true, []]);
 });
 
-it('a new watch takes the node’s copy after a second without a majority', () => {
+it('a new watch falls back to the local replica after one second without a majority', () => {
   const { clock, replica, watch, answer } = rig();
   const isFed = watch({ key: 'a' }, false);
   expect(isFed()).toBe(false);
@@ -72,7 +72,7 @@ it.each([
   ['that is resumed', {}, {}, true],
   ['of a joining node', { isJoining: true }, {}, false],
   ['from a revision that the node cannot know yet', { level: FIRST_CLUSTER_VERSION }, { from: 2 }, false],
-])('a watch %s asks for a majority until it has one', (_, options, scope, isResumed) => {
+])('a watch %s retries its quorum read until it succeeds', (_, options, scope, isResumed) => {
   const { clock, replica, watch, answer } = rig(options);
   const isFed = watch({ key: 'a', ...scope }, isResumed);
   answer(NOT_HANDED_OVER);
@@ -82,7 +82,7 @@ it.each([
   expect(isFed()).toBe(true);
 });
 
-it('a node that has stopped feeds no watch', () => {
+it('a stopped node sends no watch updates', () => {
   const { clock, replica, watch, answer } = rig();
   const isFed = watch({ key: 'a' }, false);
   replica.driver.stoppedReason = 'stopped';
@@ -90,7 +90,7 @@ it('a node that has stopped feeds no watch', () => {
   expect([isFed(), clock.pendingTimers]).toEqual([false, 0]);
 });
 
-it('the reads of a waiting watch get longer, up to 30 seconds', () => {
+it('a waiting watch’s read timeout grows to at most 30 seconds', () => {
   const { clock, replica, watch, answer } = rig({ isJoining: true });
   watch({ key: 'a' }, false);
   for (let failures = 0; failures < 6; failures += 1) {
@@ -104,7 +104,7 @@ it('the reads of a waiting watch get longer, up to 30 seconds', () => {
 it.each([
   ['an open', true],
   ['no closed', false],
-])('%s node feeds a view as soon as it has a copy', (_, isOpen) => {
+])('%s node sends data to a view as soon as it has a replica', (_, isOpen) => {
   const { replica, subscriptions, watch } = rig({ level: FIRST_CLUSTER_VERSION });
   const isFed = watch({ key: 'a', standing: 'early' }, false);
   expect(isFed()).toBe(false);

@@ -62,8 +62,8 @@ class Rig {
 
 const MEBI = 1024 * 1024;
 
-describe('the node’s end of a watch', () => {
-  it('lists all changed keys for a reader that asks, unless they are too many, and leaves nothing when it ends', () => {
+describe('the node side of a watch', () => {
+  it('lists all changed keys on request unless there are too many, and cleans up when it ends', () => {
     const rig = new Rig();
     const listing = rig.open({ key: 'own', listsKeys: true });
     const plain = rig.open({ key: 'own' });
@@ -80,7 +80,7 @@ describe('the node’s end of a watch', () => {
     expect(rig.watches.isIdle).toBe(true);
   });
 
-  it('starts over once for a reader of another history, and continues for one of its own', () => {
+  it('restarts once for a reader from a different history, and resumes for one from the same history', () => {
     const rig = new Rig();
     rig.mark = 7;
     rig.set('a', '1');
@@ -98,7 +98,7 @@ describe('the node’s end of a watch', () => {
     }
   });
 
-  it('sends one message for all changes of a task, and the next one only when the reader asks', () => {
+  it('batches a task’s changes into one message, and sends the next only when the reader requests it', () => {
     const rig = new Rig();
     const { take, answer } = rig.open({ prefix: 'a' });
     expect(take()).toEqual(['state 1']);
@@ -114,7 +114,7 @@ describe('the node’s end of a watch', () => {
     expect(take()).toEqual(['changes 5 a3']);
   });
 
-  it('keeps exactly 32 million characters for a busy reader, after each message anew', () => {
+  it('buffers up to 32 million characters for a busy reader, and resets the count after each message', () => {
     const rig = new Rig();
     const { take, answer } = rig.open({ key: 'a' });
     take();
@@ -127,7 +127,7 @@ describe('the node’s end of a watch', () => {
     expect(sent).toEqual(['changes 1 a a', 'changes 1 a a', 'state 1', 'changes 1 a a']);
   });
 
-  it('gives a reader that waits all changes of a task, however large', () => {
+  it('sends a waiting reader all of a task’s changes, regardless of size', () => {
     const rig = new Rig();
     const { take, answer } = rig.open({ key: 'a' });
     take();
@@ -160,7 +160,7 @@ describe('the node’s end of a watch', () => {
     expect(future.take()).toEqual(['changes 5 a5']);
   });
 
-  it('continues through a snapshot with the changes that it has not sent', () => {
+  it('continues after a snapshot is installed, and sends the changes that the reader has not seen', () => {
     const rig = new Rig();
     const leader = new Rig();
     for (const each of [rig, leader]) each.set('a2', '1');
@@ -185,13 +185,13 @@ describe('the node’s end of a watch', () => {
     },
   );
 
-  it('starts with the state in a cluster without revisions, whatever revision is wanted', () => {
+  it('starts with the current state in a cluster without revisions, whichever revision is requested', () => {
     const rig = new Rig(FIRST_CLUSTER_VERSION);
     rig.set('a', '1');
     expect(rig.open({ key: 'a', from: 2 }).take()).toEqual(['state 2 a']);
   });
 
-  it('closes its port and costs nothing once the reader or the node has ended', () => {
+  it('closes its port and does no more work once the reader or the node has stopped', () => {
     const rig = new Rig();
     const left = rig.open({ key: 'a' });
     const stayed = rig.open({ key: 'b' });
@@ -205,7 +205,7 @@ describe('the node’s end of a watch', () => {
   });
 });
 
-it('a node that is behind its reader sends the keys of further scopes only once it has caught up', () => {
+it('a node that is behind its reader sends the keys of additional scopes only after catching up', () => {
   const rig = new Rig();
   rig.set('b', 'old');
   const { messages, answer } = rig.open({ key: 'a', also: [{ key: 'b' }], from: 4 });

@@ -51,13 +51,13 @@ const claim = (
   );
 
 describe('a tab', () => {
-  it('claims the member that it ran before, else any free one, else a new one', async () => {
+  it('claims its previous member, otherwise any free member, otherwise a new one', async () => {
     expect(await claim('B', false, ['A', 'B'])).toMatchObject({ memberId: 'B', isNew: false });
     expect(await claim('B', false, ['A', 'B'])).toMatchObject({ memberId: 'A', isNew: false });
     expect(await claim('B', false, ['A', 'B'])).toMatchObject({ isNew: true });
   });
 
-  it('waits for no lock but that of its own member', async () => {
+  it('waits only for its own member’s lock', async () => {
     held = new Set([lockOf('A'), lockOf('B')]);
     const timeout = vi.spyOn(AbortSignal, 'timeout');
     await claim(null, false, ['A', 'B']);
@@ -66,12 +66,12 @@ describe('a tab', () => {
     expect(timeout).toHaveBeenCalledOnce();
   });
 
-  it('that is new runs the last leader first, which may be the only voter', async () => {
+  it('that is new prefers the last leader’s member, which may be the sole voter', async () => {
     expect(await claim(null, false, ['A', 'B', 'C'], 'C')).toMatchObject({ memberId: 'C' });
     expect(await claim('B', false, ['A', 'B', 'C'], 'A')).toMatchObject({ memberId: 'B' });
   });
 
-  it('whose node starts again by itself claims the same member and no other', async () => {
+  it('whose node restarts automatically claims only the same member', async () => {
     const claimed = await claim('B', true, ['A', 'B']);
     await expect(claim('B', true, ['A', 'B'])).rejects.toMatchObject({ kind: 'blocked' });
     claimed.release();
@@ -81,7 +81,7 @@ describe('a tab', () => {
 });
 
 describe('a stand-in', () => {
-  it('marks the lock of its member, and releases the mark with it', async () => {
+  it('holds a stand-in lock along with its member’s lock, and releases both together', async () => {
     const wanted = { preferredMember: 'B', lastLeader: null, isSameMember: true, isStandIn: true };
     const claimed = await claimMember(BROWSER_WORKER, CLUSTER, wanted, () => Promise.resolve(['A', 'B']));
     expect([...held]).toEqual([lockOf('B'), `stand-in/${lockOf('B')}`]);

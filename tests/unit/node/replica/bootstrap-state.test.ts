@@ -57,7 +57,7 @@ async function founded(
 }
 
 describe('a cluster that starts from one tab’s data', () => {
-  it('has all that the tab had stored, also what it did not know to be committed', async () => {
+  it('contains everything that the tab stored, including entries not known to be committed', async () => {
     const { values } = await founded(seedOf([put('a', '1'), put('b', '2')], 2));
     expect([...values.entries()]).toEqual([
       ['a', '1'],
@@ -65,7 +65,7 @@ describe('a cluster that starts from one tab’s data', () => {
     ]);
   });
 
-  it('has one member, which goes on in the same log at once', async () => {
+  it('has one member, which becomes leader immediately and continues the same log', async () => {
     const { storage } = await founded(seedOf([put('a', '1')], 1));
     const cluster = new CoreCluster();
     const { entries, ...stored } = await storage.load();
@@ -100,7 +100,7 @@ describe('a cluster that starts from one tab’s data', () => {
     expect(writes).toBe(1);
   });
 
-  it('keeps the quorum registers of the tab, which is their only replica now', async () => {
+  it('keeps the tab’s quorum registers, with that tab as their only replica', async () => {
     const replicas: MemberId[] = [id('A'), id('B')];
     const seed = seedOf([epoch({ kind: 'propose', number: 1, replicas })], 1);
     const register = { key: 'r', tag: { counter: 4, writer: id('A'), operation: 1 }, value: 'held' };

@@ -4,7 +4,7 @@ import { MemoryStorage } from '../../../../src/node/storage/memory.ts';
 import { bootstrapCluster } from '../../../../src/node/replica/options.ts';
 import { id } from '../../../support/core-cluster.ts';
 
-it('a founder that ended before it could say so has founded its cluster once', async () => {
+it('bootstrapping a cluster again after an interruption writes the first entry only once', async () => {
   const parsed = parseConfig({});
   if (!parsed.ok) throw new Error(parsed.problems.join('; '));
   const storage = new MemoryStorage();

@@ -62,7 +62,7 @@ afterEach(() => {
   vi.restoreAllMocks();
 });
 
-describe('a node that starts from a snapshot in chunks', () => {
+describe('a node that starts from a chunked snapshot', () => {
   it('applies each committed entry after the snapshot once, and no other', async () => {
     const storage = await filledStorage();
     const clock = new ManualClock();
@@ -86,7 +86,7 @@ describe('a node that starts from a snapshot in chunks', () => {
     await driver.close('The test is over.');
   });
 
-  it('has the state of a snapshot of its own cluster version, also where no committed entry follows', async () => {
+  it('loads a snapshot with its own cluster version, even if no committed entry follows', async () => {
     const { state, ahead } = await loadState(await filledStorage(COMMITTED));
     expect(ahead).toEqual({ appliedIndex: COMMITTED, snapshotVersion: CLUSTER_VERSION });
     expect(state.machine.snapshot()).toEqual(stateAt(COMMITTED));
@@ -100,7 +100,7 @@ describe('a node that starts from a snapshot in chunks', () => {
     await expect(loadState(storage)).rejects.toMatchObject({ kind: 'newer-version' });
   });
 
-  it('lets other tasks run, if each entry takes a millisecond', async () => {
+  it('yields to other tasks if each entry takes a millisecond', async () => {
     const storage = await filledStorage();
     let now = 0;
     vi.spyOn(performance, 'now').mockImplementation(() => (now += 1));

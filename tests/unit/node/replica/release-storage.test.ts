@@ -133,7 +133,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     { op: 'SET', key: 'large', val: LARGE },
   ];
 
-  it('of release 0.1.0 opens, loses its long replies, and matches JSON conditions', async () => {
+  it('from release 0.1.0 opens, drops its long stored replies, and matches JSON conditions', async () => {
     const member = new Member(form);
     const old = await member.start('0.1.0', 3);
     await member.transact(old, [{ op: 'SET', key: 'pawn', val: '{"y":2,"x":1}' }], create);
@@ -156,7 +156,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     ]);
   });
 
-  it('of cluster version 4 is a newer version to release 0.1.0, which leaves it intact', async () => {
+  it('on cluster version 4 is rejected as too new by release 0.1.0, which leaves it intact', async () => {
     const member = new Member(form);
     const node = await member.start('current', 4);
     await member.transact(node, create, create);
@@ -175,7 +175,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     ['0.7.0', 6],
     ['0.8.0', 6],
   ] as const)(
-    'of release %s on cluster version %i opens with its values and revisions',
+    'from release %s on cluster version %i opens with its values and revisions',
     async (release, clusterVersion) => {
       const member = new Member(form);
       const old = await member.start(release, clusterVersion);
@@ -210,7 +210,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     [6, '0.6.0'],
     [6, '0.7.0'],
     [6, '0.8.0'],
-  ] as const)('of cluster version %i opens in release %s', async (clusterVersion, release) => {
+  ] as const)('on cluster version %i opens in release %s', async (clusterVersion, release) => {
     const member = new Member(form);
     const node = await member.start('current', clusterVersion);
     await member.transact(node, create);

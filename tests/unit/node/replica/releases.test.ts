@@ -76,7 +76,7 @@ describe('tabs of release 0.0.1 and of a later release', () => {
     expect(await cluster.lock('C')).toMatchObject({ type: 'granted' });
   });
 
-  it('compress large values once all read them, and not before', async () => {
+  it('compress large values only once all tabs can read them', async () => {
     const cluster = await clusterOf('0.0.1', 2, 3);
     const value = JSON.stringify(Array.from({ length: 1000 }, (_, id) => ({ id, isFree: true })));
     const written: Record<string, string> = {};
@@ -106,7 +106,7 @@ describe('tabs of release 0.0.1 and of a later release', () => {
     for (const name of 'ABC') expect(contents(cluster, name)).toEqual(written);
   });
 
-  it('go on without one that was away while the cluster version rose, which stops and keeps what it has', async () => {
+  it('continue without an old tab that missed a cluster version upgrade, which stops and keeps its data', async () => {
     const cluster = await clusterOf(1, 2, '0.0.1');
     expect(await cluster.put('C', 'a', '1')).toBe('ok');
     cluster.close('C');
@@ -130,16 +130,19 @@ describe('tabs of release 0.0.1 and of a later release', () => {
   it.each<[Release, string]>([
     ['0.0.1', 'an integer is too large'],
     [1, 'This cluster uses a newer version. Reload the page.'],
-  ])('do not let a new tab of %s in above its cluster version, and it stops', async (release, reason) => {
-    const cluster = await clusterOf(2, 2);
-    await cluster.until(() => versionInForce(versionsOf(cluster.tab('B').raft)) === 2);
-    await cluster.open('C', release);
-    await cluster.until(() => cluster.tab('C').stopped !== null);
-    expect(cluster.tab('C').stopped).toBe(reason);
-    expect(membersOf(cluster)).toHaveLength(2);
-    expect((await cluster.stored('C'))?.entries).toEqual([]);
-    expect(await cluster.put('A', 'a', '1')).toBe('ok');
-  });
+  ])(
+    'reject a new tab of release %s that does not support the cluster version, and that tab stops',
+    async (release, reason) => {
+      const cluster = await clusterOf(2, 2);
+      await cluster.until(() => versionInForce(versionsOf(cluster.tab('B').raft)) === 2);
+      await cluster.open('C', release);
+      await cluster.until(() => cluster.tab('C').stopped !== null);
+      expect(cluster.tab('C').stopped).toBe(reason);
+      expect(membersOf(cluster)).toHaveLength(2);
+      expect((await cluster.stored('C'))?.entries).toEqual([]);
+      expect(await cluster.put('A', 'a', '1')).toBe('ok');
+    },
+  );
 });
 
 /** A compare-and-set of the key `k`, as the page encodes it with the JSON codec. */
@@ -161,7 +164,7 @@ describe.each<[Release, number]>([
   ['0.7.0', 6],
   ['0.8.0', 6],
   [4, 4],
-])('a follower of a leader of release %s, on cluster version %i', (release, clusterVersion) => {
+])('a follower whose leader runs release %s, on cluster version %i,', (release, clusterVersion) => {
   const follower = Math.max(4, clusterVersion);
 
   it('keeps the order of its writes when one is lost', async () => {
@@ -178,7 +181,7 @@ describe.each<[Release, number]>([
     expect(versionInForce(versionsOf(cluster.tab('B').raft))).toBe(clusterVersion);
   });
 
-  it('matches equal JSON values, also while its own copy is behind', async () => {
+  it('matches equal JSON values even while its own replica is behind', async () => {
     const cluster = await clusterOf(release, follower, follower);
     const healedAt = cluster.clock.now() + 500;
     cluster.isLost = ({ type, to }) =>
@@ -217,7 +220,7 @@ describe('tabs of release 0.1.0 and of a later one', () => {
       ]);
   });
 
-  it('fail a JSON condition that was never sent, because the read before it timed out', async () => {
+  it('report a JSON conditional write as failed if its preceding read timed out before it was sent', async () => {
     const cluster = await clusterOf('0.1.0', 4, 4);
     expect(await cluster.put('B', 'k', '1')).toBe('ok');
     cluster.isLost = ({ type }) => type === 'readIndexRequest';
@@ -226,7 +229,7 @@ describe('tabs of release 0.1.0 and of a later one', () => {
     expect(await cluster.transact('B', swap(1, 3))).toEqual([true]);
   });
 
-  it('tell a tab of release 0.1.0 to reload if it joins on cluster version 4', async () => {
+  it('prompt a 0.1.0 tab to reload if it joins on cluster version 4', async () => {
     const cluster = await clusterOf(4, 4);
     await cluster.open('C', '0.1.0');
     await cluster.until(() => cluster.tab('C').stopped !== null);
@@ -265,7 +268,7 @@ describe.each<[Release, number]>([
   it.each<[Release, Release]>([
     [old, CLUSTER_VERSION],
     [oldVersion, old],
-  ])('commit by an offer, with a leader of %s and a follower of %s', async (leader, follower) => {
+  ])('use commit offers between a leader running %s and a follower running %s', async (leader, follower) => {
     const cluster = await clusterOf(leader, follower, follower);
     await cluster.pass(1000);
     cluster.isLost = ({ type }) => type === 'appendResponse';
@@ -280,7 +283,7 @@ describe.each<[Release, number]>([
   it.each<[Release, Release]>([
     [old, CLUSTER_VERSION],
     [oldVersion, old],
-  ])('send a snapshot from a leader of %s to a new tab of %s', async (leader, joiner) => {
+  ])('send a snapshot from a leader running %s to a new tab running %s', async (leader, joiner) => {
     const cluster = await clusterOf(leader);
     expect(await cluster.put('A', 'k', 'x'.repeat(20_000))).toBe('ok');
     const { driver, raft } = cluster.tab('A');
@@ -294,7 +297,7 @@ describe.each<[Release, number]>([
   });
 });
 
-it('a voter of release 0.4.0 commits the leader’s write by an offer, and finishes a read by it', async () => {
+it('a 0.4.0 voter uses a commit offer to commit the leader’s write and complete a read', async () => {
   const cluster = await clusterOf(CLUSTER_VERSION, '0.4.0', '0.4.0');
   await cluster.put('A', 'key', 'first');
   cluster.isLost = ({ type }) => type === 'appendResponse';

@@ -10,7 +10,7 @@ import { ManualClock } from '../../../support/manual-clock.ts';
 it.each<[string, Pick<NodeParts, 'rules'>]>([
   ['an app', {}],
   ['the lab', { rules: raftRules }],
-])('a leader of %s rejects a command that no node could decode, once it is not paused', async (_, rules) => {
+])('a paused leader in %s rejects an undecodable command once it resumes', async (_, rules) => {
   const stored = { hardState: null, snapshot: null, entries: logOf(configuration('A', 'B')) };
   const storage = new MemoryStorage();
   await storage.write({ ...stored, compactTo: null, truncateFrom: null });

@@ -40,7 +40,7 @@ describe('pings', () => {
   it.each([
     ['a stall', 0, 50],
     ['a slow link', PERIOD_MS, 10_050],
-  ])('show the typical round trip after %s', (_, apartMs, typicalMs) => {
+  ])('measure the typical round trip after %s', (_, apartMs, typicalMs) => {
     const scene = new Scene();
     scene.pinger.setLinks([id('B')]);
     scene.clock.advance(50);
@@ -53,7 +53,7 @@ describe('pings', () => {
     expect(scene.pinger.typicalMs(id('B'))).toBe(typicalMs);
   });
 
-  it('go to every linked member, at once and then every period', () => {
+  it('are sent to every connected member immediately, and then periodically', () => {
     const scene = new Scene();
     scene.clock.advance(5 * PERIOD_MS);
     expect(scene.sentTo()).toBe('');
@@ -67,7 +67,7 @@ describe('pings', () => {
     expect(scene.sentTo()).toBe('ping C, ping D');
   });
 
-  it('do not answer those of one among many, except for every tenth', () => {
+  it('are sent only every tenth period to a member that sends its own pings, if there are many links', () => {
     const scene = new Scene();
     const pingsInTenPeriods = (names: string): number => {
       scene.pinger.setLinks(Array.from(names, id));
@@ -83,7 +83,7 @@ describe('pings', () => {
     expect(pingsInTenPeriods('BCDEFGHIJ')).toBe(1);
   });
 
-  it('skip members that send other messages, except for every tenth, which measures the round trip', () => {
+  it('are sent only every tenth period to members that send other messages, to measure the round trip', () => {
     const scene = new Scene();
     scene.pinger.setLinks([id('B'), id('C')]);
     scene.sent();
@@ -109,7 +109,7 @@ describe('pings', () => {
     expect(scene.pinger.isReachable(id('B'))).toBe(false);
   });
 
-  it('are answered with their own nonce, to the sender', () => {
+  it('are answered to the sender with the same nonce', () => {
     const scene = new Scene();
     scene.pinger.receive({ type: 'ping', from: id('B'), to: id('A'), nonce: 77 });
     expect(scene.sent()).toEqual([{ type: 'pong', from: id('A'), to: id('B'), nonce: 77 }]);
@@ -117,7 +117,7 @@ describe('pings', () => {
 });
 
 describe('a reachable member', () => {
-  it('has been heard within the allowed silence; a new link counts as heard', () => {
+  it('has sent a message or connected within the silence timeout', () => {
     const scene = new Scene();
     const { pinger, clock } = scene;
     expect(pinger.isReachable(id('B'))).toBe(false);
@@ -130,13 +130,13 @@ describe('a reachable member', () => {
     expect(pinger.isReachable(id('B'))).toBe(true);
   });
 
-  it('needs a link, whatever is heard', () => {
+  it('must have a link, even if its messages are received', () => {
     const { pinger } = new Scene();
     pinger.heard(id('B'));
     expect(pinger.isReachable(id('B'))).toBe(false);
   });
 
-  it('is pinged anew after its link was lost and has returned', () => {
+  it('is pinged again after its link reconnects', () => {
     const scene = new Scene();
     const { pinger, clock } = scene;
     pinger.setLinks([id('B')]);
@@ -190,8 +190,8 @@ describe('round trips', () => {
   });
 });
 
-describe('the typical round trip', () => {
-  it('ignores single long ones, follows a lasting change within three periods, and stretches the allowed silence', () => {
+describe('the typical round-trip time', () => {
+  it('ignores outliers, follows a lasting change within three periods, and extends the silence timeout', () => {
     const scene = new Scene();
     const { pinger, clock } = scene;
     pinger.setLinks([id('B')]);
@@ -210,8 +210,8 @@ describe('the typical round trip', () => {
   });
 });
 
-describe('one ping on demand', () => {
-  it('gives the time to its response, not to another’s', async () => {
+describe('an on-demand ping', () => {
+  it('measures the time to its own response, not another ping’s', async () => {
     const scene = new Scene();
     scene.pinger.setLinks([id('B')]);
     const [periodic] = scene.sent();
@@ -236,13 +236,13 @@ describe('one ping on demand', () => {
     expect(await Promise.all(asked)).toEqual(asked.map(() => 7));
   });
 
-  it('is null without a link, at once, and sends nothing', async () => {
+  it('returns null immediately and sends nothing if there is no link', async () => {
     const scene = new Scene();
     expect(await scene.pinger.ping(id('B'), 5000)).toBeNull();
     expect(scene.sentTo()).toBe('');
   });
 
-  it('is null after its timeout, and a later response does not count', async () => {
+  it('returns null after its timeout, and ignores a late response', async () => {
     const scene = new Scene();
     scene.pinger.setLinks([id('B')]);
     scene.sent();
@@ -277,7 +277,7 @@ describe('one ping on demand', () => {
   });
 });
 
-describe('a silence that ends', () => {
+describe('a peer’s temporary silence', () => {
   /** B has responded at once three times, and is then heard again after `silentMs`. */
   function silentFor(silentMs: number): Scene {
     const scene = new Scene();
@@ -293,12 +293,12 @@ describe('a silence that ends', () => {
   }
   const estimatesOf = ({ pinger }: Scene) => [pinger.typicalMs(id('B')), pinger.cautiousMs(id('B'))];
 
-  it('means nothing if it is as short as the pause between two pings', () => {
+  it('is ignored if it is as short as a normal gap between pings', () => {
     const scene = silentFor(1800);
     expect([estimatesOf(scene), scene.sentTo()]).toEqual([[0, 0], '']);
   });
 
-  it('counts as the round trip until a quick pong refutes it', () => {
+  it('is used as the round-trip estimate until a fast pong arrives', () => {
     const scene = silentFor(2000);
     expect(estimatesOf(scene)).toEqual([0, 2000]);
     scene.clock.advance(30);
@@ -306,7 +306,7 @@ describe('a silence that ends', () => {
     expect(estimatesOf(scene)).toEqual([0, 30]);
   });
 
-  it('counts until the typical round trip has followed slow pongs', () => {
+  it('is used as the estimate until the typical round-trip time has adapted to slow pongs', () => {
     const scene = silentFor(2000);
     scene.pinger.pingAll();
     scene.pinger.pingAll();
@@ -323,7 +323,7 @@ describe('a silence that ends', () => {
     ]);
   });
 
-  it('is forgotten if no pong comes, so that a crash after it delays no election', () => {
+  it('is discarded if no pong arrives, so that a later crash does not delay the election', () => {
     const scene = silentFor(2000);
     scene.clock.advance(5999);
     expect(estimatesOf(scene)).toEqual([0, 2000]);

@@ -2,23 +2,26 @@ import fc from 'fast-check';
 import { expect, it, vi } from 'vitest';
 import { CommandQueue, type Batch } from '../../../../src/node/session/command-queue.ts';
 
-it.each([0, 1])('a batch that is split after %i attempts keeps its place and its bytes', (attempts) => {
-  const queue = new CommandQueue();
-  const commandOf = (bytes: number) => ({ bytes: new Uint8Array(bytes), deadline: 0, onResult: vi.fn() });
-  queue.onSent(queue.add(commandOf(1)));
-  const batch = queue.add(commandOf(10));
-  queue.extend(batch, commandOf(20));
-  queue.onSent(batch);
-  queue.add(commandOf(100));
-  queue.split(batch, attempts);
-  expect(queue.all().map(({ sequence, bytes }) => [sequence, bytes])).toEqual([
-    [1, 1],
-    [2, 10],
-    [3, 20],
-    [4, 100],
-  ]);
-  expect([queue.size, queue.cursor?.sequence, queue.sentBytes]).toEqual([4, 2, 31]);
-});
+it.each([0, 1])(
+  'a batch that is split after %i attempts keeps its queue position and byte count',
+  (attempts) => {
+    const queue = new CommandQueue();
+    const commandOf = (bytes: number) => ({ bytes: new Uint8Array(bytes), deadline: 0, onResult: vi.fn() });
+    queue.onSent(queue.add(commandOf(1)));
+    const batch = queue.add(commandOf(10));
+    queue.extend(batch, commandOf(20));
+    queue.onSent(batch);
+    queue.add(commandOf(100));
+    queue.split(batch, attempts);
+    expect(queue.all().map(({ sequence, bytes }) => [sequence, bytes])).toEqual([
+      [1, 1],
+      [2, 10],
+      [3, 20],
+      [4, 100],
+    ]);
+    expect([queue.size, queue.cursor?.sequence, queue.sentBytes]).toEqual([4, 2, 31]);
+  },
+);
 
 it('a command queue behaves like an array with a cursor', () => {
   const steps = fc.array(fc.tuple(fc.constantFrom('add', 'send', 'remove', 'rewind'), fc.nat(9)), {

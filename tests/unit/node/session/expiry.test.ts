@@ -31,7 +31,7 @@ function rig() {
   return { clock, raft, machine, requests, expiry };
 }
 
-it('the leader logs the time every second once a renewal is overdue, and right after the session’s end', () => {
+it('the leader appends a time entry every second once a renewal is overdue, and right after expiry', () => {
   const { clock, requests } = rig();
   const times: number[] = [];
   for (let ms = 0; ms < 15_000; ms += 1) {
@@ -46,7 +46,7 @@ it('the leader logs the time every second once a renewal is overdue, and right a
   expect(clock.pendingTimers).toBe(0);
 });
 
-it('the leader has one timer or one entry in flight, however many turns it takes', () => {
+it('the leader has only one timer or one entry in flight, regardless of the number of turns', () => {
   const { clock, requests, expiry } = rig();
   expiry.onTurn();
   expect(clock.pendingTimers).toBe(1);
@@ -55,7 +55,7 @@ it('the leader has one timer or one entry in flight, however many turns it takes
   expect([clock.pendingTimers, requests.length]).toEqual([0, 1]);
 });
 
-it('a renewal postpones the entry', () => {
+it('a renewal postpones the time entry', () => {
   const { clock, requests, machine } = rig();
   machine.nextEndMs = 12_500;
   clock.advance(7000);
@@ -72,7 +72,7 @@ it.each([
   expect(requests).toHaveLength(count);
 });
 
-it('entries that fail are a tenth of a second apart', () => {
+it('failed time entries are retried every 100 ms', () => {
   const { clock, requests, machine } = rig();
   clock.advance(11_000);
   machine.nextEndMs = 5000;

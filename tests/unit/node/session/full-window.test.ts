@@ -29,7 +29,7 @@ it('a session sends the writes of a rejected batch while later writes fill the w
   expect(rig.outcomes).toEqual(Array(5).fill('ok'));
 });
 
-it('a write that joins a waiting batch does not take the number of one that has ended', () => {
+it('a write added to a waiting batch does not reuse a timed-out write’s sequence number', () => {
   const rig = new Rig();
   rig.takesBatches = true;
   rig.put(3, 9000, LARGE);
@@ -100,10 +100,7 @@ function checkSeeds(): void {
   for (let seed = 0; seed < SEEDS; seed += 1) checkSeed(seed);
 }
 
-it(
-  'every write keeps its number, and ends without waiting for its deadline once the faults stop',
-  checkSeeds,
-);
+it('every write keeps its sequence number, and settles before its deadline once the faults stop', checkSeeds);
 
 it.each([
   {

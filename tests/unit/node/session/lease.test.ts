@@ -69,24 +69,27 @@ class Rig {
   }
 }
 
-describe('the session of a tab’s keys and locks', () => {
-  it.each([1001, -1001])('gives no term for a response before which the date has moved by %i ms', (byMs) => {
-    const rig = new Rig();
-    const terms: LeaseTerm[] = [];
-    rig.lease.onTerm = (term) => terms.push(term);
-    rig.open();
-    rig.startDate += byMs;
-    rig.answer(opened);
-    expect(terms).toEqual([]);
-    rig.clock.advance(LEASE_TTL_MS / 4);
-    rig.answer(done);
-    expect(terms).toHaveLength(1);
-  });
+describe('the session that owns a tab’s keys and locks', () => {
+  it.each([1001, -1001])(
+    'reports no lease period if the system clock shifts by %i ms before the response',
+    (byMs) => {
+      const rig = new Rig();
+      const terms: LeaseTerm[] = [];
+      rig.lease.onTerm = (term) => terms.push(term);
+      rig.open();
+      rig.startDate += byMs;
+      rig.answer(opened);
+      expect(terms).toEqual([]);
+      rig.clock.advance(LEASE_TTL_MS / 4);
+      rig.answer(done);
+      expect(terms).toHaveLength(1);
+    },
+  );
 
   it.each([
     [1000, 2500],
     [4000, 4100],
-  ])('is not renewed during a rest of %i ms, and next at %i ms', (restMs, renewedAt) => {
+  ])('is not renewed while quiescent for %i ms, and is next renewed at %i ms', (restMs, renewedAt) => {
     const rig = new Rig();
     rig.open();
     rig.answer(opened);
@@ -112,7 +115,7 @@ describe('the session of a tab’s keys and locks', () => {
     expect(rig.ended).toEqual([4]);
   });
 
-  it('is given up before the cluster ends it, counted from the last renewal that was asked for', () => {
+  it('expires locally before the cluster expires it, timed from the last renewal request', () => {
     const rig = new Rig();
     rig.open();
     rig.answer(opened);
@@ -127,7 +130,7 @@ describe('the session of a tab’s keys and locks', () => {
     expect(rig.lease.id).toBeNull();
   });
 
-  it('is asked for again while somebody has time to wait for it', () => {
+  it('is requested again while any caller’s timeout has not expired', () => {
     const rig = new Rig();
     const short = rig.open(1000);
     const long = rig.open(20_000);
@@ -143,7 +146,7 @@ describe('a lease', () => {
   const envelopes = ({ requests }: Rig) =>
     requests.map(({ operation }) => operation.kind === 'command' && decodeEnvelope(operation.command));
 
-  it('counts each term and the next renewal from its request, and retries a failed renewal after half a second', () => {
+  it('times its expiry and next renewal from the request, and retries a failed renewal after 500 ms', () => {
     const rig = new Rig();
     const terms: LeaseTerm[] = [];
     rig.lease.onTerm = (term) => terms.push(term);
@@ -174,7 +177,7 @@ describe('a lease', () => {
     ]);
   });
 
-  it('ends exactly at the end of its term, also between two retries', () => {
+  it('ends exactly at its expiry time, even between two retries', () => {
     const rig = new Rig();
     rig.open();
     rig.answer(opened);
@@ -197,7 +200,7 @@ describe('a lease', () => {
     expect(rig.requests).toHaveLength(1);
   });
 
-  it('stays unused for as long as its most patient caller may use it, and ten seconds more', () => {
+  it('is kept while unused for the longest caller timeout plus ten seconds', () => {
     const rig = new Rig();
     rig.isUsed = false;
     rig.open(5000);
@@ -216,7 +219,7 @@ describe('a lease', () => {
     [{ outcome: 'unknown', code: 'not-running', reason: 'it has stopped' }, 'not-running', 'it has stopped'],
     [ok({ kind: 'malformed', reason: 'too many sessions' }), 'overloaded', 'too many sessions'],
     [done, 'overloaded', 'no session was opened'],
-  ])('fails without another attempt where that cannot help: %j', (result, code, reason) => {
+  ])('fails immediately on a non-retryable result: %j', (result, code, reason) => {
     const rig = new Rig();
     const results = rig.open();
     rig.answer(result);
@@ -224,7 +227,7 @@ describe('a lease', () => {
     expect([rig.requests.length, rig.lease.id]).toEqual([1, null]);
   });
 
-  it('opens another session if the first one comes after a freeze', () => {
+  it('opens another session if the first response arrives after a freeze', () => {
     const rig = new Rig();
     const results = rig.open(60_000);
     rig.clock.skip(9500);
@@ -263,7 +266,7 @@ describe('a lease', () => {
   });
 });
 
-it('a session that owns something is not ended to make room for another', () => {
+it('a session that owns keys or locks is not evicted for a new session', () => {
   const machine = new SessionMachine(new KeyValueMachine());
   machine.upgrade(CLUSTER_VERSION, 1);
   let index = 1;

@@ -57,8 +57,8 @@ const envelope = { from: id('X'), to: id('B'), term: 2 };
 const forward = (operation: LeaderOperation, attempt = 1, request = 9): boolean =>
   proxy.receive({ type: 'forwardRequest', ...envelope, request, attempt, operation });
 
-describe('a node that supplies an observer', () => {
-  it('gives a large command the time to cross a slow line', () => {
+describe('a node that proxies for an observer', () => {
+  it('allows a large command enough time on a slow connection', () => {
     const command = encodeEnvelope({
       kind: 'plain',
       command: encodeTransaction([{ op: 'SET', key: 'k', val: 'x'.repeat(64_000) }]),
@@ -67,7 +67,7 @@ describe('a node that supplies an observer', () => {
     expect(asked[0]?.timeoutMs).toBeGreaterThanOrEqual(5000);
   });
 
-  it('asks for it, and tells its response to the newest attempt', () => {
+  it('submits a retried command once, and responds to the latest attempt', () => {
     expect(forward(COMMAND)).toBe(true);
     forward(COMMAND, 2);
     expect(asked).toHaveLength(1);
@@ -77,14 +77,14 @@ describe('a node that supplies an observer', () => {
     ]);
   });
 
-  it('gives its requests more than their two round trips on a slow network', () => {
+  it('uses request timeouts longer than two round trips on a slow network', () => {
     raft.election.timeoutRange = timeoutsFor(raft.options, 6000);
     forward(COMMAND);
     proxy.receive({ type: 'readIndexRequest', ...envelope, batch: 1 });
     expect(asked.map(({ timeoutMs }) => Number(timeoutMs) > 12_000)).toEqual([true, true]);
   });
 
-  it('makes a change once, also if the message comes twice', () => {
+  it('makes a change once, even if the message is duplicated', () => {
     forward(REMOVAL);
     asked[0]?.answer(OK);
     forward(REMOVAL);
@@ -93,14 +93,14 @@ describe('a node that supplies an observer', () => {
     expect(asked).toHaveLength(2);
   });
 
-  it('has each question for a read answered by the leader', () => {
+  it('confirms each read index request with the leader', () => {
     for (const batch of [3, 4]) proxy.receive({ type: 'readIndexRequest', ...envelope, batch });
     expect(asked.map(({ operation }) => operation.kind)).toEqual(['read', 'read']);
     asked[1]?.answer(OK);
     expect(sent).toMatchObject([{ type: 'readIndexResponse', batch: 4, readIndex: 7 }]);
   });
 
-  it('says nothing of what it could not finish, so that the observer goes on trying', () => {
+  it('does not respond to a request that it could not complete, so that the observer retries', () => {
     forward(COMMAND);
     asked[0]?.answer({ outcome: 'unknown', code: 'timed-out', reason: '' });
     expect(sent).toEqual([]);
@@ -108,13 +108,13 @@ describe('a node that supplies an observer', () => {
     expect(asked).toHaveLength(2);
   });
 
-  it('rejects a command that no node could read', () => {
+  it('rejects an undecodable command', () => {
     forward({ kind: 'command', command: bytes(99, 99), repeatable: true });
     expect(asked).toEqual([]);
     expect(sent).toMatchObject([{ type: 'forwardResponse', result: { outcome: 'unknown' } }]);
   });
 
-  it('leaves the messages of members to its core', () => {
+  it('leaves members’ messages to the Raft core', () => {
     const question = { type: 'readIndexRequest', from: id('A'), to: id('B'), term: 2, batch: 1 } as const;
     expect(proxy.receive(question)).toBe(false);
     expect(asked).toEqual([]);

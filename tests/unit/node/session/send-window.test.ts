@@ -10,7 +10,7 @@ const commandWith = (fields: Partial<Batch>): Batch => Object.assign(new Batch(1
 const admittedBy = (window: SendWindow): number =>
   COMMANDS.filter((command) => window.admits(command, 1, 0)).length;
 
-it('the window has eight commands after a gap, grows with each success, and has no limit once idle', () => {
+it('the send window shrinks to eight commands after a gap, grows on success, and is unlimited once idle', () => {
   const window = new SendWindow();
   const steps = [
     () => window.onGap(),
@@ -41,7 +41,7 @@ it.each<[string, Partial<Batch>, number, boolean]>([
   ['a copy beside more', { inFlight: 2, bytes: 8193 }, 0, false],
   ['the last command whose reply is kept', { sequence: 5 + MAX_REPLIES }, 0, true],
   ['the command after it', { sequence: 6 + MAX_REPLIES }, 0, false],
-])('the window decides on %s', (_, fields, sentBytes, isAdmitted) => {
+])('the send window correctly admits or blocks %s', (_, fields, sentBytes, isAdmitted) => {
   expect(new SendWindow().admits(commandWith(fields), 5, sentBytes)).toBe(isAdmitted);
 });
 

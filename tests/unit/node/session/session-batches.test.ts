@@ -29,8 +29,8 @@ class BatchRig extends Rig {
 
 const upTo = (length: number): number[] => Array.from({ length }, (_, at) => at);
 
-describe('the commands of one task', () => {
-  it('are one request, and each has its own revision', () => {
+describe('commands issued in one task', () => {
+  it('are sent as one request, and each gets its own revision', () => {
     const rig = new BatchRig();
     rig.task(300);
     rig.task(2);
@@ -50,27 +50,30 @@ describe('the commands of one task', () => {
     ]);
   });
 
-  it.each([0, 100, 4096])('fill requests that fit into a frame, with values of %i bytes', (bytes) => {
-    const rig = new BatchRig();
-    rig.task(bytes === 4096 ? 40 : 4000, 5000, 'x'.repeat(bytes));
-    const frames = rig.wire.map(({ commands: [command = new Uint8Array(), ...more] }) => {
-      const operation = { kind: 'command', command, repeatable: true, more } as const;
-      const ends = { from: id('A'), to: id('B'), term: 1 };
-      return encodeMessage({ type: 'forwardRequest', ...ends, request: 2 ** 40, attempt: 1, operation })
-        .length;
-    });
-    expect(frames.length).toBeGreaterThan(1);
-    expect(frames.length).toBeLessThan(11);
-    expect(Math.max(...frames)).toBeLessThan(MAX_FRAME_BYTES - 1024);
-  });
+  it.each([0, 100, 4096])(
+    'are split into requests that each fit in a frame, with values of %i bytes',
+    (bytes) => {
+      const rig = new BatchRig();
+      rig.task(bytes === 4096 ? 40 : 4000, 5000, 'x'.repeat(bytes));
+      const frames = rig.wire.map(({ commands: [command = new Uint8Array(), ...more] }) => {
+        const operation = { kind: 'command', command, repeatable: true, more } as const;
+        const ends = { from: id('A'), to: id('B'), term: 1 };
+        return encodeMessage({ type: 'forwardRequest', ...ends, request: 2 ** 40, attempt: 1, operation })
+          .length;
+      });
+      expect(frames.length).toBeGreaterThan(1);
+      expect(frames.length).toBeLessThan(11);
+      expect(Math.max(...frames)).toBeLessThan(MAX_FRAME_BYTES - 1024);
+    },
+  );
 
-  it('go one at a time to a cluster that keeps no order', () => {
+  it('are sent one at a time to a cluster that does not enforce ordering', () => {
     const rig = new BatchRig(ORDER_VERSION - 1);
     rig.task(3);
     expect(rig.sizes).toEqual([1]);
   });
 
-  it('count one by one for the limit of pending commands', () => {
+  it('count individually towards the pending command limit', () => {
     const rig = new BatchRig(ORDER_VERSION, 2);
     rig.task(3);
     rig.flush();
@@ -79,7 +82,7 @@ describe('the commands of one task', () => {
     expect(rig.outcomes).toEqual(['ok', 'ok', 'failed overloaded', 'ok', 'ok']);
   });
 
-  it('are sent one by one if the batch is too large, so that only the cause fails', () => {
+  it('are sent individually if the batch is too large, so that only the oversized command fails', () => {
     const rig = new BatchRig();
     rig.task(3);
     rig.reject('too-large');
@@ -92,7 +95,7 @@ describe('the commands of one task', () => {
     ]);
   });
 
-  it('never fail for certain after a rejection that another copy may have escaped', () => {
+  it('are unknown rather than failed after a rejection if an earlier attempt may have taken effect', () => {
     const rig = new BatchRig();
     rig.task(2);
     rig.take().answer({ outcome: 'unknown', code: 'too-large', reason: '' });
@@ -101,7 +104,7 @@ describe('the commands of one task', () => {
     expect(rig.outcomes).toEqual(['unknown too-large', 'ok']);
   });
 
-  it('all fail if the reason is not their content', () => {
+  it('all fail if the rejection is unrelated to their content', () => {
     const rig = new BatchRig();
     rig.task(2);
     rig.reject('not-a-member');
@@ -110,14 +113,14 @@ describe('the commands of one task', () => {
 });
 
 describe('a batch that the core reports as lost', () => {
-  it('is sent again, without the others that are in flight', () => {
+  it('is resent without resending the other in-flight batches', () => {
     const rig = new BatchRig();
     for (const count of [2, 3, 4]) rig.task(count);
     rig.lose(rig.take(1));
     expect([rig.sizes, rig.session.resent]).toEqual([[2, 4, 3], 3]);
   });
 
-  it('takes effect once, with the first revisions, if a new leader has kept its start', () => {
+  it('takes effect once, with the original revisions, if a new leader kept its first entries', () => {
     const rig = new BatchRig();
     rig.task(4);
     rig.apply(rig.lose(), 2);
@@ -125,7 +128,7 @@ describe('a batch that the core reports as lost', () => {
     expect([rig.applied, rig.revisions]).toEqual([upTo(4), [3, 4, 7, 8]]);
   });
 
-  it('ends with the late reply to its first request', () => {
+  it('completes when a late reply to its first request arrives', () => {
     const rig = new BatchRig();
     rig.task(2);
     const slow = rig.lose();
@@ -135,13 +138,16 @@ describe('a batch that the core reports as lost', () => {
     expect([rig.outcomes, rig.open, rig.sizes]).toEqual([['ok', 'ok'], 0, []]);
   });
 
-  it.each(['not-a-member', 'too-large'] as const)('is not failed if its retry is rejected as %s', (code) => {
-    const rig = new BatchRig();
-    rig.task(2);
-    rig.lose();
-    for (let left = 5; left > 0 && rig.wire.length > 0; left -= 1) rig.reject(code);
-    expect(rig.outcomes).toEqual([`unknown ${code}`, `unknown ${code}`]);
-  });
+  it.each(['not-a-member', 'too-large'] as const)(
+    'is not reported as failed if its retry is rejected as %s',
+    (code) => {
+      const rig = new BatchRig();
+      rig.task(2);
+      rig.lose();
+      for (let left = 5; left > 0 && rig.wire.length > 0; left -= 1) rig.reject(code);
+      expect(rig.outcomes).toEqual([`unknown ${code}`, `unknown ${code}`]);
+    },
+  );
 
   it('keeps at most eight lost requests open', () => {
     const rig = new BatchRig();
@@ -150,7 +156,7 @@ describe('a batch that the core reports as lost', () => {
     expect([rig.open, rig.outcomes]).toEqual([9, ['', '']]);
   });
 
-  it('is unknown at its deadline, also if it waits to be sent again', () => {
+  it('is unknown at its deadline, even while it is waiting to be resent', () => {
     const rig = new BatchRig();
     rig.task(2, 40);
     rig.lose();
@@ -160,7 +166,7 @@ describe('a batch that the core reports as lost', () => {
   });
 });
 
-it('batches keep their order and have true outcomes and revisions under random faults', () => {
+it('batches stay in order and report correct outcomes and revisions under random faults', () => {
   for (const seed of upTo(200)) {
     const rig = new BatchRig();
     const random = createRandom(seed);

@@ -7,7 +7,7 @@ import { Rig, type Sent } from '../../../support/session-rig.ts';
 
 const upTo = (length: number): number[] => Array.from({ length }, (_, at) => at);
 
-describe('the commands of a node', () => {
+describe('a node’s commands', () => {
   it('are all sent before the first reply, and need one entry each', () => {
     const rig = new Rig();
     const { entries } = rig;
@@ -40,7 +40,7 @@ describe('the commands of a node', () => {
   });
 
   it.each([1, 3, 4])(
-    'wait for a slow command until its deadline, and then exclude it, on cluster version %i',
+    'wait for a slow command until its deadline, then prevent it from applying (cluster version %i)',
     (clusterVersion) => {
       const rig = new Rig(clusterVersion);
       rig.put(1, 100, 'x'.repeat(20_000));
@@ -56,7 +56,7 @@ describe('the commands of a node', () => {
     },
   );
 
-  it('exclude an unknown command between two pending ones, also after a snapshot', () => {
+  it('fence off an unknown-outcome command between two pending ones, even after a snapshot', () => {
     const rig = new Rig();
     rig.put();
     rig.put(1, 100);
@@ -69,7 +69,7 @@ describe('the commands of a node', () => {
     expect(rig.applied).toEqual([0, 2]);
   });
 
-  it('exclude an unknown command after a long idle time', () => {
+  it('fence off an unknown-outcome command after a long idle period', () => {
     const rig = new Rig();
     rig.put();
     const late = rig.take();
@@ -80,7 +80,7 @@ describe('the commands of a node', () => {
     expect(rig.applied).toEqual([1]);
   });
 
-  it('are unknown if their second attempt is rejected, because a copy of the first can take effect', () => {
+  it('are unknown if their retry is rejected, because the first attempt can still take effect', () => {
     const rig = new Rig();
     rig.put(2);
     const early = rig.take(1);
@@ -116,7 +116,7 @@ describe('the commands of a node', () => {
     expect(rig.applied).toEqual([0]);
   });
 
-  it('do not displace the stored reply of a command that still waits for it', () => {
+  it('do not evict a stored reply that a pending command still needs', () => {
     const rig = new Rig();
     rig.put(MAX_REPLIES + 10);
     const unanswered = rig.take();
@@ -148,7 +148,7 @@ describe('the commands of a node', () => {
     }
   });
 
-  it('keep their order and have true outcomes under random faults, expiry and a rising cluster version', () => {
+  it('stay in order and report correct outcomes under random faults, expiry and cluster version upgrades', () => {
     for (const seed of upTo(200)) {
       const rig = new Rig(3 + (seed % 2));
       const random = createRandom(seed);
@@ -181,7 +181,7 @@ describe('the commands of a node', () => {
   });
 });
 
-it('a session knows the entry of its last response, so that a node that is behind keeps its lease', () => {
+it('a session records the log index of its last response, so that a lagging node keeps its lease', () => {
   const rig = new Rig();
   rig.put(3);
   rig.flush();

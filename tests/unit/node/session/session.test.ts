@@ -86,7 +86,7 @@ describe('a node’s session', () => {
     expect(kinds(asked)).toEqual(['open']);
   });
 
-  it('fails a command in time if no session opens before its deadline, because no leader has it', () => {
+  it('fails a command with no-leader at its deadline if the session has not opened by then', () => {
     const { session, clock, asked, put } = rig();
     session.prepare(60_000);
     const results = put(1000);
@@ -100,7 +100,7 @@ describe('a node’s session', () => {
     expect(kinds(asked)).toEqual(['open']);
   });
 
-  it('opens again for commands with more time left; a rejection ends them all', () => {
+  it('retries opening for commands that have not timed out, and fails them if it is rejected', () => {
     const { clock, asked, put } = rig();
     const short = put(100);
     const long = put(5000);
@@ -113,7 +113,7 @@ describe('a node’s session', () => {
     expect(kinds(asked)).toEqual(['open', 'open']);
   });
 
-  it('does not open again at once if a leader rejects it, and its failure is not the command’s', () => {
+  it('does not retry at once if the leader refuses to open it, and reports the command as failed', () => {
     const { asked, put } = rig();
     const results = put(5000);
     asked[0]?.answer({ outcome: 'unknown', code: 'overloaded', reason: 'too much' });
@@ -121,7 +121,7 @@ describe('a node’s session', () => {
     expect(kinds(asked)).toEqual(['open']);
   });
 
-  it('leaves a command unknown if it has expired, and the next command opens another one', () => {
+  it('reports a command as unknown after session expiry, and reopens for the next command', () => {
     const { asked, put } = rig();
     const results = put();
     asked[0]?.answer(ok({ kind: 'opened', session: 4 }));

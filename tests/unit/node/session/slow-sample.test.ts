@@ -4,7 +4,7 @@ import { Holder } from '../../../support/lock-holder.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
 it(
-  'a stall of a link’s first ping refuses no lock, and does not lengthen its lease',
+  'a stall during a link’s first ping neither fails a lock request nor lengthens its lease',
   inTabs(
     async (tabs) => {
       const [leader, other] = await tabs.gather('AB');

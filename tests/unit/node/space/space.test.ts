@@ -44,7 +44,7 @@ function browser(freeBytes: number, isSpent = false) {
   return { site, rooms, space, pass, clock, estimate };
 }
 
-it('keeps a reserve with room for a snapshot, and says nothing while there is space', async () => {
+it('reserves enough space for a snapshot, and does not warn while there is free space', async () => {
   const { site, rooms, space, pass } = browser(1000 * MEBIBYTE);
   site.stateBytes = 10 * MEBIBYTE;
   await pass(10_000);
@@ -58,7 +58,7 @@ it('keeps a reserve with room for a snapshot, and says nothing while there is sp
   expect([space.quota, rooms]).toEqual(['ample', []]);
 });
 
-it('warns from four fifths of the quota on', async () => {
+it('warns once 80 percent of the quota is used', async () => {
   const { site, rooms, pass } = browser(1000 * MEBIBYTE);
   site.usage = 79;
   await pass(10_000);
@@ -68,7 +68,7 @@ it('warns from four fifths of the quota on', async () => {
   expect(rooms).toEqual(['low']);
 });
 
-it('gives the reserve up for a write without room, tells the other tabs, and looks until it fits again', async () => {
+it('frees the reserve when the disk is full, notifies other tabs, and polls until it fits again', async () => {
   const { site, rooms, space, pass } = browser(10 * MEBIBYTE);
   await pass(10_000);
   site.freeBytes = 0;
@@ -83,13 +83,13 @@ it('gives the reserve up for a write without room, tells the other tabs, and loo
   expect([rooms.at(-1), site.reserve]).toEqual(['ample', 4 * MEBIBYTE]);
 });
 
-it('is content with a small reserve where the browser allows little, and warns', async () => {
+it('keeps a smaller reserve and warns if the quota is small', async () => {
   const { site, rooms, pass } = browser(MEBIBYTE / 4);
   await pass(10_000);
   expect([rooms, site.reserve]).toEqual([['low'], MEBIBYTE / 16]);
 });
 
-it('begins without room if a tab before it has given the reserve up', async () => {
+it('reports a space shortage at startup if an earlier tab has freed the reserve', async () => {
   const { rooms, pass } = browser(20 * MEBIBYTE, true);
   await pass(0);
   expect(rooms).toEqual(['short']);
@@ -97,7 +97,7 @@ it('begins without room if a tab before it has given the reserve up', async () =
   expect(rooms.at(-1)).toBe('ample');
 });
 
-it('looks no more once it is closed', async () => {
+it('stops polling once it is closed', async () => {
   const { space, clock } = browser(0);
   space.close();
   space.onShort();
@@ -113,7 +113,7 @@ it('fills the reserve as soon as the state has grown', async () => {
   expect(site.reserve).toBe(5 * MEBIBYTE);
 });
 
-it('gives the reserve up once it is less than half of the state and cannot grow', async () => {
+it('frees the reserve once it is less than half the state’s size and cannot grow', async () => {
   const { site, rooms, space, pass } = browser(6 * MEBIBYTE);
   await pass(10_000);
   site.stateBytes = 9 * MEBIBYTE;

@@ -71,7 +71,7 @@ it('a busy sender regains its rate after a rise in delay that is too small to cl
   expect(sender.bytes / (20_000 * 1250)).toBeGreaterThan(0.9);
 });
 
-it('a queue on the way back does not shrink the window', () => {
+it('queueing on the return path does not shrink the window', () => {
   const line = new Line(375);
   const sender = line.addSender(20, () => (line.clock.now() % 4000 < 500 ? 20 : 300));
   line.clock.advance(60_000);
@@ -126,7 +126,7 @@ it.each([
   [200, 4, false],
   [400, 4, true],
 ])(
-  'a path that delivers 2 KB every %i ms, as one of %i busy paths, stalls: %s',
+  'stall detection for a path that delivers 2 KB every %i ms, among %i busy paths, returns %s',
   (periodMs, paths, stalls) => {
     const clock = new ManualClock();
     const window = new CreditWindow(clock, {
@@ -156,7 +156,7 @@ it('a long round trip is not a stall', () => {
   expect(window.isStalled).toBe(true);
 });
 
-it('a sender stops adding to the queue when its line becomes much slower', () => {
+it('a sender stops adding to the queue when its bandwidth drops sharply', () => {
   const line = new Line(6250);
   const { window } = line.addSender(20);
   line.clock.advance(3000);
@@ -170,7 +170,7 @@ it.each([
   [true, 0, 600_000],
   [false, 700_000, Infinity],
 ])(
-  'with leases at stake: %s, a sender at 50 Mbit/s peaks between %d and %d bytes in flight',
+  'with hasLeases %s, a sender at 50 Mbit/s peaks between %d and %d bytes in flight',
   (hasLeases, min, max) => {
     const clock = new ManualClock();
     const window: CreditWindow = new CreditWindow(clock, {
@@ -199,14 +199,17 @@ it.each([
   },
 );
 
-it.each([3, 5, 6, 7])('counts whole bytes after a pause, if %i paths share the initial window', (paths) => {
-  const clock = new ManualClock();
-  const window = new CreditWindow(clock, { minBytes: 4096, initialBytes: () => 32_768 / paths });
-  window.onSent(20_000, false);
-  clock.advance(60_000);
-  for (const bytes of [window.partBytes, 50_000]) window.onSent(bytes, true);
-  expect(window.unacknowledgedBytes).toSatisfy(Number.isInteger);
-  window.onAck();
-  window.onAck();
-  expect(window.unacknowledgedBytes).toBe(0);
-});
+it.each([3, 5, 6, 7])(
+  'the byte count is an integer after a pause, if %i paths share the initial window',
+  (paths) => {
+    const clock = new ManualClock();
+    const window = new CreditWindow(clock, { minBytes: 4096, initialBytes: () => 32_768 / paths });
+    window.onSent(20_000, false);
+    clock.advance(60_000);
+    for (const bytes of [window.partBytes, 50_000]) window.onSent(bytes, true);
+    expect(window.unacknowledgedBytes).toSatisfy(Number.isInteger);
+    window.onAck();
+    window.onAck();
+    expect(window.unacknowledgedBytes).toBe(0);
+  },
+);

@@ -31,7 +31,7 @@ function transcript(assembler: Assembler, received: readonly Uint8Array[]): stri
 }
 
 describe('frames', () => {
-  it('a small message is one frame, a large one several, and none is too large for a carrier', () => {
+  it('a small message takes one frame and a large one several, all within the frame size limit', () => {
     const lengths = (length: number): number[] => framesOf(text(length), 1).map((frame) => frame.length);
     expect(lengths(0)).toEqual([2]);
     expect(lengths(64 * KIB - 2)).toEqual([64 * KIB]);
@@ -71,7 +71,7 @@ describe('frames', () => {
 describe('broken sequences of frames', () => {
   const large = (number: number): Uint8Array[] => framesOf(text(150 * KIB, number), number);
 
-  it('an incomplete message is forgotten when another one starts', () => {
+  it('an incomplete message is discarded when another one starts', () => {
     const assembler = new Assembler();
     expect(transcript(assembler, large(1).slice(0, 2))).toEqual(['…', '…']);
     expect(transcript(assembler, framesOf(text(9), 2))).toEqual(['message of 9']);
@@ -79,7 +79,7 @@ describe('broken sequences of frames', () => {
     expect(transcript(assembler, large(4))).toEqual(['…', '…', `message of ${150 * KIB}`]);
   });
 
-  it('the start of one message and the end of another never make a third, even if their lengths fit', () => {
+  it('parts of two different messages are never combined, even if their lengths match', () => {
     const [beginning] = large(1);
     const [, ...ending] = large(2);
     if (beginning === undefined) throw new Error('three frames');
@@ -90,7 +90,7 @@ describe('broken sequences of frames', () => {
     ]);
   });
 
-  it('a message without its start is rejected, part by part, and the next one arrives', () => {
+  it('all parts of a message whose first frame is missing are rejected, and the next message arrives', () => {
     const assembler = new Assembler();
     expect(transcript(assembler, large(1).slice(1))).toEqual([
       'refused: a part of a message is missing',
@@ -107,7 +107,7 @@ describe('broken sequences of frames', () => {
     ['a part is empty', Uint8Array.of(FRAME_VERSIONS.newest, 2)],
     ['a part is empty', Uint8Array.of(FRAME_VERSIONS.newest, 3, 0, 0, 0, 1, 0, 0)],
     [`a frame has more than ${64 * KIB} bytes`, text(MAX_FRAME_BYTES + 1)],
-  ])('rejected: %s; and the next message arrives', (reason, frame) => {
+  ])('a bad frame is rejected with "%s", and the next message arrives', (reason, frame) => {
     const assembler = new Assembler();
     expect(transcript(assembler, [...large(1).slice(0, 1), frame, ...framesOf(text(3), 2)])).toEqual([
       '…',
@@ -116,7 +116,7 @@ describe('broken sequences of frames', () => {
     ]);
   });
 
-  it('a message without an end is rejected at 32 MiB, and its memory is released', () => {
+  it('an unterminated message is rejected at 32 MiB, and its memory is released', () => {
     const assembler = new Assembler();
     const endless = framesOf(new Uint8Array(33 * 1024 * KIB), 1);
     const lines = transcript(assembler, endless);
@@ -124,7 +124,7 @@ describe('broken sequences of frames', () => {
     expect(transcript(assembler, large(2)).at(-1)).toBe(`message of ${150 * KIB}`);
   });
 
-  it('whatever frames are lost, only messages that were sent arrive', () => {
+  it('frame loss never produces a message that was not sent', () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 1, max: 230 }), { minLength: 1, maxLength: 6 }),

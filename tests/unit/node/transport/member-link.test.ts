@@ -117,14 +117,14 @@ class Scene {
   }
 }
 
-describe('the hello', () => {
-  it('opens the link on both sides, once, and names the member', () => {
+describe('the hello message', () => {
+  it('opens the link once on each side, and identifies the member', () => {
     const scene = new Scene();
     const { a, b } = scene.introduced();
     expect([a.member, b.member]).toEqual([id('B'), id('A')]);
   });
 
-  it('stops on both sides once both know that their own has arrived', () => {
+  it('is no longer resent once both sides have an acknowledgement', () => {
     const scene = new Scene();
     scene.introduced();
     const sent = scene.ends.map(({ framesSent }) => framesSent);
@@ -138,7 +138,7 @@ describe('the hello', () => {
     ['of one side', [0]],
     ['of the other side', [1]],
     ['of both', [0, 1]],
-  ])('is repeated while the first ones %s are lost', (_who, losing) => {
+  ])('is resent if the first hellos %s are lost', (_who, losing) => {
     const scene = new Scene();
     for (const end of losing) scene.ends[end].isLosing = true;
     const { log: logA } = scene.session(0, 'A');
@@ -161,7 +161,7 @@ describe('the hello', () => {
     expect(log).toEqual(['open to A']);
   });
 
-  it('ends with the link, acknowledged or not', () => {
+  it('is no longer resent after the link closes, even if it is unacknowledged', () => {
     const scene = new Scene();
     const { session, log } = scene.session(0, 'A');
     session.close();
@@ -170,7 +170,7 @@ describe('the hello', () => {
     expect(log).toEqual(['closed']);
   });
 
-  it('of another cluster is rejected by both, and no link opens', () => {
+  it('from another cluster is rejected by both sides, and no link opens', () => {
     const scene = new Scene();
     const left = scene.session(0, 'A', 'cluster-one');
     const right = scene.session(1, 'B', 'cluster-two');
@@ -181,7 +181,7 @@ describe('the hello', () => {
     expect(left.session.send(ping('A', 'B'))).toBe(false);
   });
 
-  it('of a tab that claims to be this member is rejected', () => {
+  it('from a tab that claims to be this member is rejected', () => {
     const scene = new Scene();
     const { log } = scene.session(0, 'A');
     scene.session(1, 'A');
@@ -189,7 +189,7 @@ describe('the hello', () => {
     expect(new Set(log)).toEqual(new Set(['refused: the other tab claims to be this member']));
   });
 
-  it('of another member on an open link is rejected, and the link keeps its member', () => {
+  it('from a different member is rejected on an open link, which keeps its member', () => {
     const scene = new Scene();
     const { a, logA } = scene.introduced();
     scene.session(1, 'C');
@@ -213,7 +213,7 @@ describe('messages', () => {
     expect([logA, logB]).toEqual([['ping 3'], ['ping 1', 'append 1', 'ping 2']]);
   });
 
-  it('before the hello are not sent, and are rejected when they come', () => {
+  it('are neither sent nor accepted before the hello', () => {
     const scene = new Scene();
     const { session, log } = scene.session(0, 'A');
     expect(session.send(ping('A', 'B'))).toBe(false);
@@ -223,7 +223,7 @@ describe('messages', () => {
     expect(log).toEqual(['refused: a message comes before the hello']);
   });
 
-  it('in another member’s name, or to another member, are rejected', () => {
+  it('with the wrong sender or recipient are rejected', () => {
     const scene = new Scene();
     const { a, b, logB } = scene.introduced();
     a.send(ping('C', 'B'));
@@ -238,7 +238,7 @@ describe('messages', () => {
     expect(b.member).toBe(id('A'));
   });
 
-  it('larger than the carrier’s buffer arrive as room becomes free', () => {
+  it('larger than the transport’s buffer arrive as the buffer drains', () => {
     const scene = new Scene();
     const { a, logB } = scene.introduced();
     scene.ends[0].room = 1;
@@ -253,7 +253,7 @@ describe('messages', () => {
     expect(scene.clock.pendingTimers).toBe(0);
   });
 
-  it('overtake entries that wait for room; entries keep their order, whatever their size', () => {
+  it('overtake log entries that wait for buffer space, while entries of any size stay in order', () => {
     const scene = new Scene();
     const { a, logB } = scene.introduced();
     scene.ends[0].room = 1;
@@ -270,7 +270,7 @@ describe('messages', () => {
     expect(logB).toEqual(['ping 2', 'append 1', 'append 2', 'append 3', 'append 4']);
   });
 
-  it('have little in front of them while a carrier sends large amounts of entries', () => {
+  it('are not delayed by large appends, which wait until the transport’s buffer drains', () => {
     const scene = new Scene();
     const { a, logB } = scene.introduced();
     const [carrier] = scene.ends;
@@ -285,7 +285,7 @@ describe('messages', () => {
     expect(scene.clock.pendingTimers).toBe(0);
   });
 
-  it('are rejected once eight mebibytes wait', () => {
+  it('are rejected once 8 MiB are queued', () => {
     const scene = new Scene();
     const { a, logB } = scene.introduced();
     scene.ends[0].room = 0;
@@ -296,7 +296,7 @@ describe('messages', () => {
     expect(logB).toEqual(['append 1', 'append 2', 'append 3']);
   });
 
-  it('are dropped with the link, even if they still wait for room', () => {
+  it('that are still queued are dropped when the link closes', () => {
     const scene = new Scene();
     const { a, logB } = scene.introduced();
     scene.ends[0].room = 1;
@@ -307,7 +307,7 @@ describe('messages', () => {
     expect(logB).toEqual(['closed']);
   });
 
-  it('after the end are not sent, and no longer received', () => {
+  it('are neither sent nor received after the link closes', () => {
     const scene = new Scene();
     const { a, b, logA, logB } = scene.introduced();
     b.send(ping('B', 'A'));
@@ -320,13 +320,13 @@ describe('messages', () => {
   });
 });
 
-describe('releases that read other versions of frames', () => {
+describe('frame version negotiation', () => {
   it.each([
     [2, 2, 2],
     [2, 4, 2],
     [4, 3, 3],
     [5, 5, 5],
-  ])('up to %i and up to %i use version %i', (left, right, version) => {
+  ])('between peers that support up to versions %i and %i selects version %i', (left, right, version) => {
     const scene = new Scene();
     const a = scene.session(0, 'A', CLUSTER, { oldest: 2, newest: left });
     const b = scene.session(1, 'B', CLUSTER, { oldest: 2, newest: right });

@@ -99,7 +99,7 @@ it.each([1, 2, 3, 4, 5, 6, 7, 8])(
 );
 
 it.each([true, false])(
-  'a preload lets other appends pass, and crosses the link once (forwarded: %s)',
+  'a preload does not block other appends, and is sent only once (forwarded: %s)',
   (isOrigin) => {
     const { leader, follower, clock, seen } = connect();
     const preload = new Preload([new Uint8Array(MIB), new Uint8Array(MIB)]);
@@ -116,7 +116,7 @@ it.each([true, false])(
   },
 );
 
-it('a reference in the middle of an append changes neither side’s next encoding of those entries', () => {
+it('a preload reference in the middle of an append does not affect how either side re-encodes it', () => {
   const { leader, clock, seen } = connect();
   const preload = new Preload([Uint8Array.of(2)]);
   const commands = [Uint8Array.of(1), ...preload.commands, Uint8Array.of(3)];
@@ -129,7 +129,7 @@ it('a reference in the middle of an append changes neither side’s next encodin
   expect([forAnotherLink, ...seen.received]).toEqual([expected, expected]);
 });
 
-it('a preload does not start until the receiver has room for it', () => {
+it('a preload does not start until the receiver has space for it', () => {
   const { leader, clock, seen } = connect();
   const first = new Preload([new Uint8Array(40 * MIB)]);
   const second = new Preload([new Uint8Array(40 * MIB)]);
@@ -144,21 +144,24 @@ it('a preload does not start until the receiver has room for it', () => {
   expect(seen.received).toEqual([]);
 });
 
-it.each([true, false])('bulk data waits for the version of the other side, which comes: %s', (comes) => {
-  const { leader, clock, seen } = connect(false);
-  const messages = [10, MIB, 10].map((bytes) => append([new Uint8Array(bytes)]));
-  leader.awaitVersion(3000);
-  for (const message of messages) leader.send(message);
-  clock.advance(1000);
-  expect(seen.received).toHaveLength(1);
-  expect(leader.deliveredBytes).toBe(0);
-  if (comes) leader.setNewestVersion(FRAME_VERSIONS.newest);
-  clock.advance(comes ? 1000 : 2100);
-  expect([seen.received, clock.pendingTimers]).toEqual([messages.map(digestOf), 0]);
-  expect(leader.deliveredBytes).toBeGreaterThan(MIB / 2);
-});
+it.each([true, false])(
+  'bulk data waits for the peer’s frame version or a timeout (version arrives: %s)',
+  (comes) => {
+    const { leader, clock, seen } = connect(false);
+    const messages = [10, MIB, 10].map((bytes) => append([new Uint8Array(bytes)]));
+    leader.awaitVersion(3000);
+    for (const message of messages) leader.send(message);
+    clock.advance(1000);
+    expect(seen.received).toHaveLength(1);
+    expect(leader.deliveredBytes).toBe(0);
+    if (comes) leader.setNewestVersion(FRAME_VERSIONS.newest);
+    clock.advance(comes ? 1000 : 2100);
+    expect([seen.received, clock.pendingTimers]).toEqual([messages.map(digestOf), 0]);
+    expect(leader.deliveredBytes).toBeGreaterThan(MIB / 2);
+  },
+);
 
-it('another node’s preload counts as received only once the log waits for it', () => {
+it('an incoming preload counts towards received bytes only once an append depends on it', () => {
   const { leader, follower, clock } = connect();
   const early = new Uint8Array(MIB);
   const late = new Uint8Array(4 * MIB);
@@ -173,7 +176,7 @@ it('another node’s preload counts as received only once the log waits for it',
   expect(follower.receivedBytes).toBeGreaterThan(MIB);
 });
 
-it('the links of a node share the first burst', () => {
+it('a node’s links share the initial send window', () => {
   expect(connect().leader.windowBytes).toBe(16 * 1024);
 });
 
@@ -241,7 +244,7 @@ it('a preload outlasts a long backlog, so that its commands are sent only once',
   expect(seen.wireBytes).toBeLessThan(225_000);
 });
 
-it('a progress report counts as awaited data, and leaves no preload behind', () => {
+it('a progress report counts towards received bytes, and leaves no preload behind', () => {
   const { leader, follower, clock } = connect();
   leader.preloads.reportProgress();
   clock.advance(1000);

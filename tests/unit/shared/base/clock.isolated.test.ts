@@ -8,8 +8,8 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-describe('the clock of the system', () => {
-  it('may stand still within a task, and never longer', async () => {
+describe('the system clock', () => {
+  it('may be cached within a task, but is up to date afterwards', async () => {
     const begun = systemClock.now();
     vi.advanceTimersByTime(5);
     await Promise.resolve();

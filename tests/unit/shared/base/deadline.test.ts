@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { afterTimeout, leftMsOf, TransferProgress } from '../../../../src/shared/base/deadline.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
-it('a default timeout counts from the last progress, and can be cancelled after it has moved', () => {
+it('a default timeout restarts on progress, and can still be cancelled afterwards', () => {
   const clock = new ManualClock();
   const progress = new TransferProgress(clock);
   const timeout = progress.timeout(5000);
@@ -19,7 +19,7 @@ it('a default timeout counts from the last progress, and can be cancelled after 
   expect(onExpired).toHaveBeenCalledOnce();
 });
 
-it('progress extends the oldest waiting call and later ones, and an earlier call keeps its last extension', () => {
+it('progress extends the timeouts of the oldest waiting call and later calls, but not earlier ones', () => {
   const clock = new ManualClock();
   const progress = new TransferProgress(clock);
   const start = () => {

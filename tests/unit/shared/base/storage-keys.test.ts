@@ -15,7 +15,7 @@ const RELEASED = {
 };
 
 it.each(Object.entries(RELEASED))(
-  '%s keeps its released keys, and no two entries share one',
+  '%s keeps the storage keys of earlier releases, and has no duplicate keys',
   (store, released) => {
     const keys = Object.values(STORAGE_KEYS)
       .filter((entry) => entry.store === store)

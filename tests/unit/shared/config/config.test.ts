@@ -19,13 +19,13 @@ function problemsOf(json: unknown): string[] {
 }
 
 describe('config.json', () => {
-  test('the one at the root says every option, with its default', async () => {
+  test('in the repository root lists every option with its default', async () => {
     const json: unknown = JSON.parse(await readFile('config.json', 'utf8'));
     expect(json).toEqual(defaults());
     expect(parseConfig(json)).toEqual({ ok: true, config: defaults() });
   });
 
-  test('the manual names every option', async () => {
+  test('has all of its options documented in the manual', async () => {
     const pages = ['docs/configuration.md', 'docs/signaling.md'].map((page) => readFile(page, 'utf8'));
     const text = (await Promise.all(pages)).join('\n');
     for (const [section, options] of Object.entries(defaults())) {
@@ -35,7 +35,7 @@ describe('config.json', () => {
     }
   });
 
-  test('a full configuration is kept as it is', () => {
+  test('is accepted unchanged if it sets every option', () => {
     const config: Config = {
       ...defaults(),
       servers: [{ name: 'Solo', logLevel: 'debug' }],
@@ -161,7 +161,7 @@ describe('config.json', () => {
     expect(problemsOf(json)).toEqual([problem]);
   });
 
-  test('names and rule ids stand once each', () => {
+  test('must have unique names and rule ids', () => {
     const [names] = problemsOf({ servers: [{ name: 'A' }, { name: 'A' }] });
     expect(names).toMatch(/^servers: expected each name once/);
     const rule = { id: 'x', kind: 'drop' };
@@ -170,11 +170,11 @@ describe('config.json', () => {
     );
   });
 
-  test('all problems are named at once', () => {
+  test('has all of its errors reported at once', () => {
     expect(problemsOf({ servers: [], limits: { valueBytes: null }, storage: { kind: 1 } })).toHaveLength(3);
   });
 
-  test('a credential is in no problem', () => {
+  test('errors never include a credential', () => {
     const credential = 'hunter2';
     for (const server of [
       { urls: 'turn:x', credential },
@@ -189,7 +189,7 @@ describe('config.json', () => {
     }
   });
 
-  test('a turn address needs a credential, or the secret that makes one', () => {
+  test('requires a credential or a shared secret for a TURN URL', () => {
     const iceServers = [{ urls: 'stun:x' }, { urls: ['turn:x'] }];
     const problem =
       'iceServers.1: expected username and credential with a turn address, or signaling.turnSecret if tabraft’s server reads this file';
@@ -204,13 +204,13 @@ describe('config.json', () => {
     ]);
   });
 
-  test('a long value is cut', () => {
+  test('errors truncate long values', () => {
     expect(problemsOf({ storage: { kind: 'x'.repeat(10_000) } })[0]?.length).toBeLessThan(200);
   });
 });
 
 describe('a fault rule', () => {
-  test('is kept as it is', () => {
+  test('is accepted unchanged if it is valid', () => {
     const rule = {
       id: 'cut',
       kind: 'drop',
@@ -254,15 +254,15 @@ describe('a fault rule', () => {
   });
 });
 
-describe("the page's address", () => {
+describe('the page’s query string', () => {
   const apply = (search: string) => applyUrlOverrides(defaults(), new URLSearchParams(search));
 
-  test('without parameters changes nothing, and others are left alone', () => {
+  test('changes nothing if it is empty or has only unrelated parameters', () => {
     expect(apply('')).toEqual({ ok: true, config: { ...defaults(), channel: 'auto' } });
     expect(apply('utm=5&timing=x')).toEqual(apply(''));
   });
 
-  test('sets what it may', () => {
+  test('overrides the supported options', () => {
     const { servers, timing, signaling, proxy, trace } = defaults();
     expect(
       apply(
@@ -314,7 +314,7 @@ describe("the page's address", () => {
   });
 });
 
-test('a configuration lists all of its unknown keys, without their values', () => {
+test('validation lists all unknown configuration keys, without their values', () => {
   const text = '{"timing":{"tick":1,"tickMs":0,"beat":2},"secret":"hidden","constructor":1,"__proto__":{}}';
   const checked = parseConfig(JSON.parse(text));
   const problems = checked.ok ? [] : checked.problems;

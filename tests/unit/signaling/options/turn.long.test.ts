@@ -10,7 +10,7 @@ import { startTurnServer, TURN_SERVER, turnRecipe } from '../../../support/turn-
 
 const UNSUPPORTED_TRANSPORT = 442;
 
-test('credentials for a TURN server end after a day', () => {
+test('TURN credentials expire after a day', () => {
   const now = Date.now() / 1000;
   const { username, credential } = createTurnCredentials('shared');
   expect(Math.abs(Number(username) - now - 24 * 60 * 60)).toBeLessThan(60);

@@ -8,10 +8,13 @@ test.each([
   { holders: 'a1 a2 b1', group: 'b', displaced: null },
   { holders: 'a1 a2 a3', group: 'a', displaced: null },
   { holders: 'a1 b1', group: 'c', displaced: null },
-])('of $holders, a newcomer of $group displaces $displaced', ({ holders, group, displaced }) => {
-  expect(whoMakesRoom(holders.split(' '), (holder) => holder.charAt(0), group)).toBe(displaced);
-});
+])(
+  'with slots held by $holders, a new client from group $group evicts $displaced',
+  ({ holders, group, displaced }) => {
+    expect(whoMakesRoom(holders.split(' '), (holder) => holder.charAt(0), group)).toBe(displaced);
+  },
+);
 
-test('nobody makes room where nobody has a place', () => {
+test('no client is evicted if no slots are held', () => {
   expect(whoMakesRoom([], () => 'a', 'a')).toBeNull();
 });

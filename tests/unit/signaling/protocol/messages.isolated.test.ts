@@ -3,7 +3,7 @@ import { parseServerMessage, type ServerMessage } from '../../../../signaling/pr
 
 const PEER = 'peer-0123456789abcdef';
 
-describe('what a client takes from a server', () => {
+describe('the client’s parser for server messages', () => {
   test.each<ServerMessage>([
     { type: 'joined', peers: [] },
     { type: 'joined', peers: [PEER] },
@@ -12,11 +12,11 @@ describe('what a client takes from a server', () => {
     { type: 'relayed', from: PEER, payload: 'c2VhbGVk' },
     { type: 'pong' },
     { type: 'refused', code: 'room-full', reason: 'full' },
-  ])('$type', (message) => {
+  ])('accepts $type', (message) => {
     expect(parseServerMessage(JSON.stringify(message))).toEqual({ ok: true, message });
   });
 
-  test('keys of a later version are ignored', () => {
+  test('ignores keys from a later version', () => {
     expect(parseServerMessage('{"type":"pong","later":1}')).toEqual({ ok: true, message: { type: 'pong' } });
   });
 
@@ -30,17 +30,17 @@ describe('what a client takes from a server', () => {
     [`{"type":"relayed","from":"${PEER}","payload":"<>"}`, /payload: expected base64/],
     ['{"type":"refused","code":"because","reason":""}', /code/],
     [`{"type":"refused","code":"replaced","reason":"${'x'.repeat(501)}"}`, /reason/],
-  ])('but not %.60s', (text, reason) => {
+  ])('rejects %.60s', (text, reason) => {
     const rejected = { ok: false, isUnknown: false, reason: expect.stringMatching(reason) as string };
     expect(parseServerMessage(text)).toEqual(rejected);
   });
 
-  test('a message of a later release is told apart from a damaged one', () => {
+  test('distinguishes a message from a later release from a malformed one', () => {
     expect(parseServerMessage('{"type":"dance"}')).toMatchObject({ ok: false, isUnknown: true });
     expect(parseServerMessage('{"type":5}')).toMatchObject({ ok: false, isUnknown: false });
   });
 
-  test('the reason is bounded, whatever was received', () => {
+  test('limits the length of its error message for any input', () => {
     const parsed = parseServerMessage(JSON.stringify({ type: 'x'.repeat(10_000) }));
     expect(parsed.ok ? 0 : parsed.reason.length).toBe(500);
   });

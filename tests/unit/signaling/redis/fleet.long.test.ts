@@ -87,7 +87,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
   const relay = (to: string) => ({ type: 'relay', to, payload: PAYLOAD });
   const relayed = (from: string) => ({ type: 'relayed', from, payload: PAYLOAD }) as const;
 
-  test('introduce their peers, and say who leaves', async () => {
+  test('announce peers that join and leave', async () => {
     const [north, south] = await startTwo();
     const alice = await join(north, ALICE);
     const bob = await join(south, BOB, [ALICE]);
@@ -102,7 +102,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     expect(await bob.refusal()).toBe('no-such-peer');
   });
 
-  test('keep the rules of a room for guests', async () => {
+  test('enforce the rules of a guest room', async () => {
     const [north, south] = await startTwo({ guestsPerRoom: 2, peersPerRoom: 1 });
     const other = await joinRoom(north, OTHER_GUEST, guestRoom.asGuest);
     const guest = await joinRoom(south, GUEST, guestRoom.asGuest);
@@ -134,7 +134,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     expect(south.health().refused).toEqual({});
   });
 
-  test('reject a relay that Redis does not accept', async () => {
+  test('reject a relayed message that Redis does not accept', async () => {
     const [north, south] = await startTwo();
     await join(north, ALICE);
     const bob = await join(south, BOB, [ALICE]);
@@ -143,7 +143,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     expect(await bob.refusal()).toBe('no-such-peer');
   });
 
-  describe('and their relays', () => {
+  describe('have relays that', () => {
     const closing = { type: 'frame', peer: BOB, payload: '' };
 
     /** Alice and Bob join with circuits, and Alice hears of Bob. */
@@ -158,7 +158,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
       return { alice, bob };
     }
 
-    test('forward frames of any bytes in order, in both directions', async () => {
+    test('forward arbitrary binary frames in order, in both directions', async () => {
       const { alice, bob } = await meet(await startTwo());
       const payloads = ['\x00\xff\xfe{', 'x'.repeat(65_536), ''];
       for (const payload of payloads) alice.sendFrame(BOB, payload);
@@ -186,7 +186,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
       expect(responses.slice(0, 2)).toMatchObject([closing, { code: 'peer-busy' }]);
     });
 
-    test('drop what Redis does not take, and what exceeds the bound of its queue', async () => {
+    test('drop frames if Redis is down or its queue limit is exceeded', async () => {
       const [north, south] = await startTwo({ relayRedisBufferBytes: 2000 });
       const { alice, bob } = await meet([north, south]);
       for (let frames = 0; frames < 5; frames += 1) {
@@ -202,14 +202,14 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     });
   });
 
-  test('tell a server that starts later who is there', async () => {
+  test('send the current peers to a server that starts later', async () => {
     const north = await start();
     await join(north, ALICE);
     const south = await start();
     await join(south, BOB, [ALICE]);
   });
 
-  test('hold the limit of a room together', async () => {
+  test('enforce the room size limit across servers', async () => {
     const [north, south] = await startTwo({ peersPerRoom: 2 });
     await join(north, ALICE);
     await join(south, BOB, [ALICE]);
@@ -237,7 +237,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     expect(response).toMatchObject({ type: 'refused', code: 'peer-busy' });
   });
 
-  test('move a page from one to the other, and nobody hears that it left', async () => {
+  test('let a page move between servers without announcing that it left', async () => {
     const [north, south] = await startTwo({ heartbeatMs: 3000 });
     const older = await join(north, ALICE);
     const bob = await join(south, BOB, [ALICE]);
@@ -259,7 +259,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     expect(await carol.next()).toEqual({ type: 'pong' });
   });
 
-  test('go on without Redis, call no peer of another server gone, and share their rooms once it is back', async () => {
+  test('keep running and keep remote peers during a Redis outage, and resync their rooms afterwards', async () => {
     const [north, south] = await startTwo({ heartbeatMs: 300 });
     const alice = await join(north, ALICE);
     const bob = await join(south, BOB, [ALICE]);
@@ -281,7 +281,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     );
   });
 
-  test('keep the older of two peers that took the last place at the same time', async () => {
+  test('keep the older of two peers that took a room’s last slot at the same time', async () => {
     await redis.stop();
     const limits = { peersPerRoom: 1, heartbeatMs: 300 };
     const north = await start(limits);
@@ -297,7 +297,7 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     expect([north, south].map((server) => server.health().peers)).toEqual([1, 0]);
   });
 
-  test('ignore what no server says', async () => {
+  test('ignore invalid messages from Redis', async () => {
     const [north, south] = await startTwo();
     const alice = await join(north, ALICE);
     const client = await createClient({ url: redis.url }).connect();

@@ -47,7 +47,7 @@ class ObservedBus {
   }
 }
 
-describe.skipIf(REDIS_SERVER === undefined)('the bus', () => {
+describe.skipIf(REDIS_SERVER === undefined)('the Redis bus', () => {
   let redis: RedisServer;
   let proxy: SilentProxy;
   let url: string;
@@ -66,7 +66,7 @@ describe.skipIf(REDIS_SERVER === undefined)('the bus', () => {
     await redis.stop();
   });
 
-  test('logs and replaces a silent connection on which it keeps publishing', async () => {
+  test('logs and replaces an unresponsive connection, even while it keeps publishing', async () => {
     const observed = new ObservedBus(url);
     expect(await observed.next()).toBe('ready');
     await observed.expectEcho();
@@ -92,7 +92,7 @@ describe.skipIf(REDIS_SERVER === undefined)('the bus', () => {
     expect(proxy.counts).toEqual({ accepted: 3, open: 2 });
   });
 
-  test('subscribes again after it has replaced a silent listener', async () => {
+  test('resubscribes after it replaces an unresponsive subscriber connection', async () => {
     const observed = new ObservedBus(url);
     expect(await observed.next()).toBe('ready');
     proxy.silence(/subscribe/i);

@@ -99,11 +99,11 @@ describe('the signaling server of an app', () => {
     expect(signaling?.health().refused).toEqual({ 'foreign-origin': 1 });
   });
 
-  test('rejects other sites if the app has named none', async () => {
+  test('rejects other origins if the app has listed none', async () => {
     expect(await visit(FOREIGN)).toMatchObject({ type: 'refused', code: 'foreign-origin' });
   });
 
-  test('tells the page and, once, the log what to configure', async () => {
+  test('explains to the page what to configure, and logs it once', async () => {
     const reason =
       'pages from https://evil.example may not use this server; to allow them, add "https://evil.example" to the option origins of createSignalingServer, or signaling.origins of tabraft/vite';
     const origins: string[] = [];
@@ -112,7 +112,7 @@ describe('the signaling server of an app', () => {
     expect(logged).toEqual([`tabraft refused a page: ${reason}`]);
   });
 
-  test('keeps its connections for its own pages, however many a foreign one opens', async () => {
+  test('keeps connections available for its own pages, however many another origin opens', async () => {
     const limits = { connectionsPerAddress: 1, closeGraceMs: 60_000 };
     signaling = createSignalingServer({ server: app, origins: [], limits });
     const { port } = app.address() as AddressInfo;
@@ -158,7 +158,7 @@ describe('the server of npm start', () => {
     });
   }
 
-  test('answers config.json for the names of this machine, for addresses, and for listed sites', async () => {
+  test('serves config.json for this machine’s host names, IP addresses and listed sites', async () => {
     await start({ origins: ['https://tabs.example.org:8443'] });
     const own = [
       'localhost:5173',
@@ -173,7 +173,7 @@ describe('the server of npm start', () => {
     expect(logged).toEqual([]);
   });
 
-  test('rejects config.json under a name that it does not know, and says what to configure', async () => {
+  test('rejects a config.json request for an unknown host name, and explains what to configure', async () => {
     await start();
     const { status, body } = await configFor('evil.example:5173');
     const reason =
@@ -184,19 +184,19 @@ describe('the server of npm start', () => {
     expect(health).toMatchObject({ signaling: { refused: { 'unknown-host': 1 } } });
   });
 
-  test('tells a page of another site that it is foreign, under whatever name it came', async () => {
+  test('rejects a page from another site with foreign-origin, regardless of the Host header', async () => {
     await start();
     const headers = { host: 'tabs.example.org', ...FOREIGN };
     expect(await enter(running.port, headers)).toMatchObject({ type: 'refused', code: 'foreign-origin' });
   });
 
-  test('rejects a page that reached it under a name of its own', async () => {
+  test('rejects a DNS-rebound page with unknown-host', async () => {
     await start();
     const rebound = { host: 'evil.example', origin: 'http://evil.example' };
     expect(await enter(running.port, rebound)).toMatchObject({ type: 'refused', code: 'unknown-host' });
   });
 
-  test('takes over an edited list without a restart, and keeps the last one if an edit goes wrong', async () => {
+  test('reloads an edited allowlist without a restart, and keeps the last valid one after a bad edit', async () => {
     await start();
     expect(await enter(running.port, FOREIGN)).toMatchObject({ type: 'refused', code: 'foreign-origin' });
     await writeFile(join(folder, 'config.json'), '{"signaling":{"origins":["https://evil.example/"]}}');
@@ -206,7 +206,7 @@ describe('the server of npm start', () => {
     expect(await enter(running.port, FOREIGN)).toMatchObject({ type: 'joined' });
   });
 
-  test('keeps its own options from the pages', async () => {
+  test('does not expose server-only options to pages', async () => {
     await writeFile(join(folder, 'config.json'), '{"signaling":{"origins":["https://secret.example"]}}');
     await start();
     const { signaling } = JSON.parse((await configFor('localhost')).body) as { signaling: object };

@@ -48,7 +48,7 @@ const nearMiss = fc.oneof(
   configured.chain((name) => fc.nat(name.length - 1).map((at) => name.slice(0, at) + name.slice(at + 1))),
 );
 
-it('the server admits each spelling of a trusted name', () => {
+it('the server accepts every spelling of a trusted host name', () => {
   fc.assert(
     fc.property(trusted, local, fc.constantFrom('', '.'), port, (name, page, dot, at) => {
       const host = name.toUpperCase() + dot + at;
@@ -60,7 +60,7 @@ it('the server admits each spelling of a trusted name', () => {
   );
 });
 
-it('the server rejects a near miss as an origin, as its own name, and as both', () => {
+it('the server rejects a lookalike name in the Origin header, the Host header, or both', () => {
   fc.assert(
     fc.property(nearMiss, port, (name, at) => {
       expect(pageVerdict(`https://${name}${at}`)).toBe('foreign-origin');

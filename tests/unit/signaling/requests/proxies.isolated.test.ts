@@ -57,7 +57,7 @@ test.each<[string, Proxies, string, string]>([
   ['an entry that is no address', 1, 'unknown', '_hidden'],
   ['another port', 1, '192.0.2.1:5000', '192.0.2.1:5001'],
   ['another address of its /64', 1, '2001:db8:0:1::1', '2001:DB8:0:1:ffff::2'],
-])('a client gains nothing by %s', async (_name, ...clients) => {
+])('a client cannot bypass its limits by %s', async (_name, ...clients) => {
   expect(await secondResponse(...clients)).toMatchObject({ code: 'too-many-connections' });
 });
 
@@ -76,7 +76,7 @@ test.each([
   }
 });
 
-test('an IPv4 address counts alone, also in the notation of IPv6', () => {
+test('each IPv4 address has its own limits, even in IPv4-mapped IPv6 notation', () => {
   const forms = ['192.0.2.1', '::ffff:192.0.2.1', '::FFFF:c000:201'];
   expect(new Set(forms.map(limitKeyOf)).size).toBe(1);
   expect(limitKeyOf('::ffff:192.0.2.2')).not.toBe(limitKeyOf('::ffff:192.0.2.1'));
@@ -85,7 +85,7 @@ test('an IPv4 address counts alone, also in the notation of IPv6', () => {
 test.each([
   ['names the client', forwardedFor('192.0.2.1')],
   ['only ends HTTPS', { origin: 'https://quiz.example', headers: { host: 'quiz.example' } }],
-])('without the option, the server warns once of a proxy that %s', async (_name, proxied) => {
+])('without trustProxy, the server warns once about a proxy that %s', async (_name, proxied) => {
   const site = await startSite();
   await joinRoom(site, 'carol-0123456789abcdef', { origin: 'http://localhost:5173' });
   expect(logged).toEqual([]);
@@ -94,7 +94,7 @@ test.each([
   expect(logged).toEqual([expect.stringMatching(/behind a reverse proxy.* trustProxy/)]);
 });
 
-test('a request that the server rejects causes no warning of a proxy', async () => {
+test('a rejected request does not trigger the proxy warning', async () => {
   const site = await startSite();
   const stranger = { ...forwardedFor('192.0.2.1'), origin: 'https://stranger.example' };
   expect(await (await sendJoin(site, ALICE, stranger)).next()).toMatchObject({ type: 'refused' });

@@ -60,14 +60,14 @@ async function ask(path: string, message: string): Promise<string> {
 
 const JOINED = '{"type":"joined","peers":[]}';
 
-describe('a signaling server attached to the server of an app', () => {
-  test('takes upgrades to its path, and the app keeps its routes', async () => {
+describe('a signaling server attached to an app’s HTTP server', () => {
+  test('handles upgrades on its own path, and leaves the app’s routes working', async () => {
     attach({ path: '/live/signaling' });
     expect(await ask('/live/signaling', JOIN)).toBe(JOINED);
     expect(await (await fetch(`http://${address}/live/signaling`)).text()).toBe("the app's /live/signaling");
   });
 
-  test.each(['before', 'after'])('works beside a WebSocket server that was made %s it', async (order) => {
+  test.each(['before', 'after'])('works alongside a WebSocket server created %s it', async (order) => {
     if (order === 'before') chat();
     attach();
     if (order === 'after') chat();
@@ -75,7 +75,7 @@ describe('a signaling server attached to the server of an app', () => {
     expect(await ask('/chat', 'hello')).toBe('chat: hello');
   });
 
-  test('answers an upgrade to another path with 404 only where no one else listens', async () => {
+  test('responds with 404 to an upgrade on another path only if there is no other listener', async () => {
     attach();
     attach({ path: '/second' });
     expect(await ask('/second', JOIN)).toBe(JOINED);
@@ -90,7 +90,7 @@ describe('a signaling server attached to the server of an app', () => {
     expect(await mine).toBe('/other');
   });
 
-  test('leaves the server of the app as it was when it closes', async () => {
+  test('restores the app’s server to its original state when it closes', async () => {
     const hooks = (): unknown[] => [app.listeners('connection'), Reflect.get(app, 'shouldUpgradeCallback')];
     const before = hooks();
     const signaling = attach();
@@ -107,7 +107,7 @@ describe('a signaling server attached to the server of an app', () => {
     expect(await ask('/signaling', JOIN)).toBe(JOINED);
   });
 
-  test('two can be closed in any order', async () => {
+  test('can be closed before or after a second attached server', async () => {
     const first = attach({ path: '/first' });
     attach({ path: '/second' });
     await first.close();
@@ -126,7 +126,7 @@ describe('a signaling server attached to the server of an app', () => {
   });
 });
 
-test('without a server, the app hands over upgrades itself', async () => {
+test('without the server option, the app can forward upgrade requests itself', async () => {
   const signaling = createSignalingServer({ path: '/mine' });
   running.push(signaling);
   app.on('upgrade', (request, socket, head) => {
@@ -158,7 +158,7 @@ test.each<[string, unknown, string]>([
   ['a limit that is no number', { limits: { rooms: '9' } }, 'limits.rooms: expected an integer from 1 to'],
   ['a limit of nothing', { limits: { heartbeatMs: 0 } }, 'limits.heartbeatMs: expected an integer from 1 to'],
   ['a limit without end', { limits: { peersPerRoom: Infinity } }, 'received Infinity'],
-])('%s is rejected by name', (_name, options, problem) => {
+])('%s is rejected with an error that names the option', (_name, options, problem) => {
   expect(() => createSignalingServer(options as SignalingOptions)).toThrow(TypeError);
   expect(() => createSignalingServer(options as SignalingOptions)).toThrow(problem);
 });

@@ -55,7 +55,7 @@ test.each([
   ['twenty heavy senders', () => many(20, LARGE, 1)],
   ['twenty senders, each far below the rate', () => many(20, 4000, 5)],
   ['senders of large and of small frames', () => [...many(5, LARGE, 1), ...many(5, 2000, 1)]],
-])('%s get the rate, in equal shares', (_name, make) => {
+])('%s share the rate limit equally', (_name, make) => {
   const rate = new ByteRate(RATE);
   const senders = make();
   run(3, rate, { room: senders });
@@ -66,7 +66,7 @@ test.each([
   expect(Math.min(...shares) / Math.max(...shares)).toBeGreaterThan(0.75);
 });
 
-test('heavy senders pause neither a light one beside them nor those of another key', () => {
+test('heavy senders do not pause a light sender with the same key, or senders with another key', () => {
   const heavy = many(20, LARGE, 1);
   const heartbeats = new Sender(600, 20);
   const elsewhere = new Sender(LARGE, 20);
@@ -75,13 +75,13 @@ test('heavy senders pause neither a light one beside them nor those of another k
   expect([heartbeats.pauses, elsewhere.pauses]).toEqual([0, 0]);
 });
 
-test('a long pause keeps the connection alive twice a second', () => {
+test('a long pause sends a keepalive twice a second', () => {
   const sender = new Sender(LARGE, 1);
   run(3, new ByteRate(1000), { room: [sender] });
   expect([sender.pauses, sender.aliveAtMs]).toEqual([1, [500, 1000, 1500, 2000, 2500, 3000]]);
 });
 
-test('a sweep keeps a debt, and no debt lasts much longer than a minute', () => {
+test('cleanup does not reset an exceeded rate limit, but throttling ends after about a minute', () => {
   const rate = new ByteRate(RATE);
   rate.take('room', 1000 * RATE, 0);
   rate.sweep(30_000);

@@ -10,7 +10,7 @@ const FAST = {
   relayRoomBytesPerSecond: 2 ** 30,
 };
 
-test('a host needs the key of its room, also to replace another', async () => {
+test('a host needs the room’s key to join, even when it replaces another host', async () => {
   const site = await startSite();
   const host = await joinRoom(site, HOST, asHost);
   for (const options of [asGuest, { ...asHost, key: 'wrong-0123456789abcdef' }])
@@ -19,7 +19,7 @@ test('a host needs the key of its room, also to replace another', async () => {
   await joinRoom(site, HOST);
 });
 
-test('guests hear only of hosts, and hosts only of guests that leave', async () => {
+test('guests are notified only about hosts, and hosts only about guests that leave', async () => {
   const site = await startSite();
   const host = await joinRoom(site, HOST, asHost);
   const guest = await joinRoom(site, GUEST, asGuest);
@@ -38,7 +38,7 @@ test('guests hear only of hosts, and hosts only of guests that leave', async () 
   ]);
 });
 
-test('a guest reaches a host, and no other guest', async () => {
+test('a guest can send to a host, but not to another guest', async () => {
   const site = await startSite();
   const host = await joinRoom(site, HOST, asHost);
   const guest = await joinRoom(site, GUEST, asGuest);
@@ -62,7 +62,7 @@ test('guests and hosts have separate limits', async () => {
 
 // macOS has only one loopback address by default.
 test.skipIf(process.platform === 'darwin')(
-  'addresses share the places of a full room, so one cannot keep the others out',
+  'a full room’s slots are shared between IP addresses, so one address cannot lock out the others',
   async () => {
     const site = await startSite({ limits: { guestsPerRoom: 5, peersPerRoom: 2 } });
     const from = (last: number) => ({ ...asGuest, localAddress: `127.0.0.${last}` });
@@ -92,7 +92,7 @@ test.skipIf(process.platform === 'darwin')(
   },
 );
 
-test('guests leave a quarter of the connections of their address to members', async () => {
+test('a quarter of each IP address’s connection limit is reserved for members', async () => {
   const site = await startSite({ limits: { connectionsPerAddress: 4 } });
   for (const at of '123') await joinRoom(site, GUEST + at, asGuest);
   const late = await sendJoin(site, GUEST, asGuest);
@@ -104,7 +104,7 @@ test('guests leave a quarter of the connections of their address to members', as
 test.each([
   ['guestBytesPerSecond', 'one guest'],
   ['roomGuestsBytesPerSecond', 'the guests of one room'],
-])('the server slows a guest over %s, and neither a light guest nor the host', async (limit, whom) => {
+])('the server throttles a guest that exceeds %s, but not a light guest or the host', async (limit, whom) => {
   const site = await startSite({ limits: { [limit]: 40_000 } });
   const host = await joinRoom(site, HOST, asHost);
   const heavy = await joinRoom(site, GUEST, asGuest);

@@ -23,7 +23,7 @@ async function meet(options: SignalingOptions = {}) {
 }
 
 describe('a frame', () => {
-  test('reaches the peer that it names, with the id of its sender, and is counted', async () => {
+  test('reaches its recipient with the sender’s id, and is counted', async () => {
     const { site, alice, bob } = await meet();
     const carol = await joinRoom(site, CAROL);
     alice.sendFrame(BOB, '\x00\xff');
@@ -41,24 +41,27 @@ describe('a frame', () => {
   test.each([
     ['in another room', { room: 'other-0123456789abcdef' }],
     ['of an older release', { circuits: false }],
-  ])('to a page %s closes the circuit, unless it closes it itself', async (_name, options) => {
-    const site = await startSite();
-    const carol = await joinRoom(site, CAROL, options);
-    const alice = await joinRoom(site, ALICE);
-    await carol.drain();
-    alice.sendFrame(CAROL, 'sealed');
-    alice.sendFrame(CAROL, '');
-    expect([await alice.drain(), await carol.drain()]).toEqual([[frame(CAROL, '')], []]);
-    expect(site.metrics()).toContain('\ntabraft_relay_drops_total{reason="absent"} 2\n');
-  });
+  ])(
+    'to a page %s gets a close frame in reply, unless it is a close frame itself',
+    async (_name, options) => {
+      const site = await startSite();
+      const carol = await joinRoom(site, CAROL, options);
+      const alice = await joinRoom(site, ALICE);
+      await carol.drain();
+      alice.sendFrame(CAROL, 'sealed');
+      alice.sendFrame(CAROL, '');
+      expect([await alice.drain(), await carol.drain()]).toEqual([[frame(CAROL, '')], []]);
+      expect(site.metrics()).toContain('\ntabraft_relay_drops_total{reason="absent"} 2\n');
+    },
+  );
 
-  test('that ends within its id reaches nobody', async () => {
+  test('that is truncated within its peer id is not delivered', async () => {
     const { alice, bob } = await meet();
     alice.send(Buffer.alloc(0), Buffer.from([ALICE.length, 98]));
     expect([await alice.drain(), await bob.drain()]).toEqual([[], []]);
   });
 
-  test('over the largest size closes the connection, whatever the limit of texts is', async () => {
+  test('over the maximum size closes the connection, regardless of the text message limit', async () => {
     const { alice, bob } = await meet({ limits: { frameBytes: 200 } });
     const largest = 'x'.repeat(MAX_CIRCUIT_FRAME_BYTES - 1 - ALICE.length);
     bob.sendFrame(ALICE, largest);
@@ -67,7 +70,7 @@ describe('a frame', () => {
     expect([await bob.refusal(), await bob.closed]).toEqual(['too-large', 1009]);
   });
 
-  test('does not use the rate of messages', async () => {
+  test('does not count towards the message rate limit', async () => {
     const { alice, bob } = await meet({ limits: { messagesBurst: 2, messagesPerSecond: 1 } });
     for (let count = 0; count < 100; count += 1) alice.sendFrame(BOB, 'sealed');
     expect(await alice.drain()).toEqual([]);
@@ -86,19 +89,19 @@ test.each([
   expect(await alice.drain()).toMatchObject(responses);
 });
 
-test('the server forgets the idle senders of its three rates for the relay, two for guests and two for messages', async () => {
+test('the server removes idle senders from all seven of its rate limiters', async () => {
   const sweep = vi.spyOn(ByteRate.prototype, 'sweep');
   onTestFinished(() => sweep.mockRestore());
   await startSite({ limits: { heartbeatMs: 400 } });
   await expect.poll(() => new Set(sweep.mock.contexts).size, { timeout: 30_000 }).toBe(7);
 });
 
-describe('a sender over a rate', () => {
+describe('a sender over a rate limit', () => {
   test.each([
     ['room', { relayRoomBytesPerSecond: 1_000_000 }],
     ['address', { relayAddressBytesPerSecond: 1_000_000 }],
     ['server', { relayServerBytesPerSecond: 1_000_000 }],
-  ] as const)('of its %s is told so once, and loses nothing', async (rate, limit) => {
+  ] as const)('for its %s is notified once, and loses no frames', async (rate, limit) => {
     const { site, alice, bob } = await meet({ limits: { ...limit, violations: 0 } });
     const payloads: string[] = [];
     // On a slow machine the bucket refills meanwhile.
@@ -122,7 +125,7 @@ describe('a sender over a rate', () => {
     expect(await alice.refusal()).toBe('relay-room-rate');
   });
 
-  test('gets pongs and stays connected while it is not read, and another room goes on', async () => {
+  test('gets pongs and stays connected while it is paused, and other rooms are unaffected', async () => {
     const { site, alice } = await meet({ limits: { relayRoomBytesPerSecond: 1000, heartbeatMs: 400 } });
     alice.sendFrame(BOB, LARGE);
     expect(await alice.refusal()).toBe('relay-room-rate');
@@ -143,7 +146,7 @@ describe('a receiver that does not read', () => {
     relayServerBytesPerSecond: 1e9,
   };
 
-  test('loses the frames beyond its bound, but keeps its connection and its messages', async () => {
+  test('loses frames beyond its queue limit, but keeps its connection and its text messages', async () => {
     const limits = { ...FAST, relayReceiverBufferBytes: 500_000, sendBufferBytes: 1000 };
     const { site, alice, bob } = await meet({ limits });
     bob.socket.pause();
@@ -159,7 +162,7 @@ describe('a receiver that does not read', () => {
     await expect.poll(() => site.health().relay.queuedBytes).toBe(0);
   });
 
-  test('is closed when the queues of all receivers are full, and the others go on', async () => {
+  test('is closed when the total queue limit is reached, and other receivers are unaffected', async () => {
     const { site, alice, bob } = await meet({ limits: { ...FAST, relayServerBufferBytes: 500_000 } });
     const carol = await joinRoom(site, CAROL);
     bob.socket.pause();
@@ -173,7 +176,7 @@ describe('a receiver that does not read', () => {
     expect(site.health().relay).toMatchObject({ closedReaders: 1, queuedBytes: 0 });
   });
 
-  test('frees its queue when it goes', async () => {
+  test('frees its queue when it disconnects', async () => {
     const { site, alice, bob } = await meet({ limits: FAST });
     bob.socket.pause();
     await flood(alice, BOB, () => site.health().relay.queuedBytes > 300_000);

@@ -43,7 +43,7 @@ async function join(
 }
 
 describe('a room', () => {
-  test('a join is answered with who is there, and the others hear of it', async () => {
+  test('responds to a join with the peer list, and notifies the other peers', async () => {
     await start();
     const alice = await join(ALICE);
     const bob = await open();
@@ -52,7 +52,7 @@ describe('a room', () => {
     expect(await alice.next()).toEqual({ type: 'peer-joined', peer: BOB });
   });
 
-  test('a payload reaches the peer that it names, with its sender, and nobody else', async () => {
+  test('delivers a payload only to its recipient, with the sender’s id', async () => {
     await start();
     const alice = await join(ALICE);
     const bob = await join(BOB);
@@ -65,7 +65,7 @@ describe('a room', () => {
     expect(await carol.next()).toEqual({ type: 'pong' });
   });
 
-  test('the longest payload fits into a frame', async () => {
+  test('fits the longest payload into one frame', async () => {
     await start();
     const alice = await join(ALICE);
     const payload = 'A'.repeat(MAX_PAYLOAD_CHARS);
@@ -73,7 +73,7 @@ describe('a room', () => {
     expect(await alice.next()).toEqual({ type: 'relayed', from: ALICE, payload });
   });
 
-  test('peers of another room are out of reach', async () => {
+  test('does not deliver to peers in another room', async () => {
     await start();
     const alice = await join(ALICE);
     await join(BOB, `other-${ROOM}`);
@@ -81,7 +81,7 @@ describe('a room', () => {
     expect(await alice.refusal()).toBe('no-such-peer');
   });
 
-  test.each(['leave', 'close', 'crash'])('the others hear of a %s', async (how) => {
+  test.each(['leave', 'close', 'crash'])('notifies the other peers of a %s', async (how) => {
     const server = await start();
     const alice = await join(ALICE);
     const bob = await join(BOB);
@@ -93,7 +93,7 @@ describe('a room', () => {
     expect(server.health()).toMatchObject({ rooms: 1, peers: 1 });
   });
 
-  test('after a leave the same connection may join again', async () => {
+  test('lets a connection join again after it leaves', async () => {
     const server = await start();
     const alice = await join(ALICE);
     alice.send({ type: 'leave' }, { type: 'join', room: ROOM, peer: CAROL });
@@ -101,7 +101,7 @@ describe('a room', () => {
     expect(server.health()).toMatchObject({ connections: 1, rooms: 1, peers: 1 });
   });
 
-  test('a peer that connects again replaces its older connection and does not leave', async () => {
+  test('replaces a reconnecting peer’s old connection without announcing that it left', async () => {
     const server = await start();
     const bob = await join(BOB);
     const older = await join(ALICE);
@@ -117,7 +117,7 @@ describe('a room', () => {
   });
 });
 
-describe('what does not fit is rejected with a reason, and the connection goes on', () => {
+describe('an invalid message is rejected with a reason, and the connection stays open', () => {
   test.each<[string, object | string | Buffer]>([
     ['not JSON', '{'],
     ['no object', '5'],
@@ -146,7 +146,7 @@ describe('what does not fit is rejected with a reason, and the connection goes o
     expect(server.health().refused).toEqual({ malformed: 1 });
   });
 
-  test('a message of a later release is answered as such, and is no violation', async () => {
+  test('a message from a later release is reported as such, and does not count as a violation', async () => {
     const server = await start({ violations: 1 });
     const client = await open();
     for (let i = 0; i < 5; i++) client.send({ type: 'shout' });
@@ -186,7 +186,7 @@ describe('limits', () => {
     await expect.poll(() => server.health().connections).toBe(0);
   });
 
-  test('peers of a room, and a peer that is replaced is not one more', async () => {
+  test('peers per room are limited, and a reconnecting peer is not counted twice', async () => {
     await start({ peersPerRoom: 1 });
     const alice = await join(ALICE);
     const bob = await open();
@@ -196,7 +196,7 @@ describe('limits', () => {
     expect(await alice.refusal()).toBe('replaced');
   });
 
-  test('rooms, and an emptied room makes place', async () => {
+  test('the number of rooms is limited, and an emptied room frees its slot', async () => {
     await start({ rooms: 1 });
     const alice = await join(ALICE);
     const bob = await open();
@@ -208,7 +208,7 @@ describe('limits', () => {
     expect(await bob.next()).toEqual({ type: 'joined', peers: [] });
   });
 
-  test('connections from one address, and a closed one makes place', async () => {
+  test('connections per address are limited, and a closed connection frees its slot', async () => {
     const server = await start({ connectionsPerAddress: 1 });
     const alice = await join(ALICE);
     const bob = await open();
@@ -219,7 +219,7 @@ describe('limits', () => {
     await join(BOB);
   });
 
-  test('the rate of messages, and the bucket fills again', async () => {
+  test('the message rate is limited, and the token bucket refills', async () => {
     await start({ messagesBurst: 3, messagesPerSecond: 2, violations: 1000 });
     const client = await open();
     for (let i = 0; i < 4; i++) client.send({ type: 'ping' });
@@ -245,7 +245,7 @@ describe('limits', () => {
     expect(await client.closed).toBe(1008);
   });
 
-  test('a relay to an absent peer is rejected and is no violation', async () => {
+  test('a message to an absent peer is rejected, but does not count as a violation', async () => {
     await start({ violations: 1 });
     const alice = await join(ALICE);
     for (let i = 0; i < 5; i++) alice.send({ type: 'relay', to: BOB, payload: PAYLOAD });
@@ -254,7 +254,7 @@ describe('limits', () => {
     expect(await alice.next()).toEqual({ type: 'pong' });
   });
 
-  test('the time to join, after a leave as well', async () => {
+  test('a connection must join before a timeout, which also applies after it leaves', async () => {
     await start({ joinTimeoutMs: 300 });
     const idle = await open();
     expect(await idle.refusal()).toBe('join-timeout');
@@ -264,7 +264,7 @@ describe('limits', () => {
     expect(await alice.refusal()).toBe('join-timeout');
   });
 
-  test('what is queued for a receiver that does not read', async () => {
+  test('the queue for a receiver that does not read is bounded', async () => {
     await start({
       sendBufferBytes: 100_000,
       messagesBurst: 10_000,
@@ -286,7 +286,7 @@ describe('limits', () => {
   });
 });
 
-test('by default, a cluster may have 500 tabs, and a school with one address 1000', async () => {
+test('the default limits allow 500 tabs per cluster and 1000 per IP address', async () => {
   const server = await start();
   const { port } = server;
   const sockets: WebSocket[] = [];
@@ -317,7 +317,7 @@ test('by default, a cluster may have 500 tabs, and a school with one address 100
 });
 
 describe('heartbeats', () => {
-  test('a connection that answers no ping is evicted, and the others hear of it', async () => {
+  test('a connection that does not answer pings is evicted, and the other peers are notified', async () => {
     const server = await start({ heartbeatMs: 40 });
     const alice = await join(ALICE);
     await join(BOB, ROOM, { autoPong: false });
@@ -326,7 +326,7 @@ describe('heartbeats', () => {
     expect(server.health()).toMatchObject({ connections: 1, peers: 1 });
   });
 
-  test('a connection that answers stays, however long it says nothing', async () => {
+  test('a connection that answers pings stays open, however long it is idle', async () => {
     const server = await start({ heartbeatMs: 40 });
     const alice = await join(ALICE);
     let pings = 0;
@@ -337,7 +337,7 @@ describe('heartbeats', () => {
 });
 
 describe('shutdown', () => {
-  test('every client is told, nobody is said to have left, and all is closed', async () => {
+  test('notifies every client and closes all connections, without announcing that peers left', async () => {
     const server = await start();
     const alice = await join(ALICE);
     const bob = await join(BOB);
@@ -350,7 +350,7 @@ describe('shutdown', () => {
     expect(server.health()).toMatchObject({ connections: 0, rooms: 0, peers: 0 });
   });
 
-  test('a client that does not close is terminated after the grace', async () => {
+  test('terminates a client that has not closed after the grace period', async () => {
     const server = await start({ closeGraceMs: 30 });
     const alice = await join(ALICE);
     alice.socket.pause();
@@ -358,7 +358,7 @@ describe('shutdown', () => {
     expect(server.health().connections).toBe(0);
   });
 
-  test('it may be asked for twice', async () => {
+  test('can be requested twice', async () => {
     const server = await start();
     await join(ALICE);
     await Promise.all([server.close(), server.close()]);

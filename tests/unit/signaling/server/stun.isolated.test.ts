@@ -61,7 +61,7 @@ test.each([
   ['several unknown ones', '7fff 0000 8022 0000 0003 0000 7fff 0000', `${ERROR_420} 000a 0004 7fff 0003`],
   ['an unknown one after the proof of integrity', `0008 0014 ${'00'.repeat(20)} 7fff 0000`, SUCCESS],
   ['an attribute that is longer than the packet', '8022 0005 74657374', null],
-])('a request with %s gets the response of RFC 8489', (_name, attributes, expected) => {
+])('a request with %s gets the response specified by RFC 8489', (_name, attributes, expected) => {
   const request = hex(`0001 0000 ${ID} ${attributes}`);
   request.writeUInt16BE(hex(attributes).length, 2);
   expect(responseTo(request, '192.0.2.1', 32853)).toEqual(expected === null ? null : hex(expected));
@@ -92,23 +92,26 @@ test('only a Binding request gets a response', async () => {
 });
 
 // Only Linux has more than one loopback address by default.
-test.runIf(process.platform === 'linux')('each source and the whole server have a rate', async () => {
-  vi.useFakeTimers({ toFake: ['performance'] });
-  const { site, port } = await start({
-    limits: { stunAddressRequestsPerSecond: 2, stunServerRequestsPerSecond: 3 },
-  });
-  const askFrom = async (address: string, expected: object): Promise<void> => {
-    const client = await clientAt(address);
-    for (let count = 0; count < 3; count += 1) client.send(REQUEST, port, '127.0.0.1');
-    await expect.poll(() => site.health().stun, { interval: 5, timeout: 30_000 }).toMatchObject(expected);
-  };
-  await askFrom('127.0.0.1', { answered: 2, limited: 1 });
-  await askFrom('127.0.0.2', { answered: 3, limited: 3 });
-  vi.advanceTimersByTime(1000);
-  await askFrom('127.0.0.1', { answered: 5, limited: 4 });
-});
+test.runIf(process.platform === 'linux')(
+  'requests are rate-limited per source and for the whole server',
+  async () => {
+    vi.useFakeTimers({ toFake: ['performance'] });
+    const { site, port } = await start({
+      limits: { stunAddressRequestsPerSecond: 2, stunServerRequestsPerSecond: 3 },
+    });
+    const askFrom = async (address: string, expected: object): Promise<void> => {
+      const client = await clientAt(address);
+      for (let count = 0; count < 3; count += 1) client.send(REQUEST, port, '127.0.0.1');
+      await expect.poll(() => site.health().stun, { interval: 5, timeout: 30_000 }).toMatchObject(expected);
+    };
+    await askFrom('127.0.0.1', { answered: 2, limited: 1 });
+    await askFrom('127.0.0.2', { answered: 3, limited: 3 });
+    vi.advanceTimersByTime(1000);
+    await askFrom('127.0.0.1', { answered: 5, limited: 4 });
+  },
+);
 
-test('a server whose port is taken says so and announces no STUN, and close() frees the port', async () => {
+test('a server reports a STUN port in use and does not advertise it, and close() frees the port', async () => {
   const errors = vi.spyOn(console, 'error').mockImplementation(() => undefined);
   const { site, port } = await start({});
   const stun = { port, host: '127.0.0.1' };

@@ -32,7 +32,7 @@ function stopClock(): void {
 
 describe('a sender of text messages', () => {
   test.each(RATES)(
-    'over the rate of its %s is slowed down, is told so, and loses nothing',
+    'over the rate limit for its %s is throttled and notified, and loses no messages',
     async (scope, limit) => {
       const site = await start({ [limit]: 200_000, violations: 0 });
       const bob = await joinRoom(site, BOB);
@@ -53,22 +53,25 @@ describe('a sender of text messages', () => {
     ['connection', 'textConnectionBytesPerSecond', []],
     ['address', 'textAddressBytesPerSecond', [BOB]],
     ['server', 'textServerBytesPerSecond', [BOB, CAROL]],
-  ] as const)('shares the rate of its %s with the right senders', async (scope, limit, paused) => {
-    const site = await start({ [limit]: 60_000 });
-    stopClock();
-    const addresses = { [ALICE]: '192.0.2.1', [BOB]: '192.0.2.1', [CAROL]: '192.0.2.2' };
-    const noticed: string[] = [];
-    for (const [peer, address] of Object.entries(addresses)) {
-      const client = await joinRoom(site, peer, { room: peer, ...from(address) });
-      client.send(relay(peer));
-      if ((await client.next()).type === 'refused') noticed.push(peer);
-    }
-    expect(noticed).toEqual(paused);
-    expect(site.health().text.pauses).toEqual({ ...NO_PAUSES, [scope]: paused.length });
-    vi.restoreAllMocks();
-  });
+  ] as const)(
+    'shares the rate limit for its %s only with senders in the same scope',
+    async (scope, limit, paused) => {
+      const site = await start({ [limit]: 60_000 });
+      stopClock();
+      const addresses = { [ALICE]: '192.0.2.1', [BOB]: '192.0.2.1', [CAROL]: '192.0.2.2' };
+      const noticed: string[] = [];
+      for (const [peer, address] of Object.entries(addresses)) {
+        const client = await joinRoom(site, peer, { room: peer, ...from(address) });
+        client.send(relay(peer));
+        if ((await client.next()).type === 'refused') noticed.push(peer);
+      }
+      expect(noticed).toEqual(paused);
+      expect(site.health().text.pauses).toEqual({ ...NO_PAUSES, [scope]: paused.length });
+      vi.restoreAllMocks();
+    },
+  );
 
-  test('is limited as the host of guests too', async () => {
+  test('is also rate-limited when it hosts guests', async () => {
     const site = await start({ textConnectionBytesPerSecond: 40_000 });
     const host = await joinRoom(site, HOST, guestRoom.asHost);
     await joinRoom(site, GUEST, guestRoom.asGuest);
@@ -76,7 +79,7 @@ describe('a sender of text messages', () => {
     expect(await host.refusal()).toBe('rate-limited');
   });
 
-  test('can join while the server is over its rate', async () => {
+  test('can join while the server is over its rate limit', async () => {
     const site = await start({ textServerBytesPerSecond: 100 });
     await joinRoom(site, ALICE);
     expect(site.health().text.pauses.server).toBe(1);
@@ -91,14 +94,14 @@ describe('a sender of text messages', () => {
     expect(pongs).toEqual(['probe']);
   });
 
-  test('is charged for WebSocket pings', async () => {
+  test('has its WebSocket pings counted towards the rate limit', async () => {
     const site = await start({ textConnectionBytesPerSecond: 5000 });
     const alice = await joinRoom(site, ALICE);
     for (let count = 0; count < 50; count += 1) alice.socket.ping('probe');
     expect(await alice.refusal()).toBe('rate-limited');
   });
 
-  test.each(RATES)('is held to the %s rate in the configuration file', async (scope, limit) => {
+  test.each(RATES)('is limited to the %s rate in the configuration file', async (scope, limit) => {
     const folder = await mkdtemp(join(tmpdir(), 'tabraft-'));
     const configFile = join(folder, 'config.json');
     await writeFile(join(folder, 'index.html'), '');
@@ -112,7 +115,7 @@ describe('a sender of text messages', () => {
     );
   });
 
-  test('is not paused by default for a full burst of the largest real signals', async () => {
+  test('is not throttled by the default limits for a full burst of the largest real signaling messages', async () => {
     const site = await start();
     stopClock();
     const alice = await joinRoom(site, ALICE);
@@ -137,7 +140,7 @@ describe('a receiver that does not read its messages', () => {
   }
   const queuedBytes = (site: Site): number => site.health().text.queuedBytes;
 
-  test('is closed if it has the longest queue when all queues are full, and the others go on', async () => {
+  test('is closed if its queue is the longest when the total limit is reached, and others stay open', async () => {
     const site = await start({ ...FAST, textServerBufferBytes: 900_000 });
     const bob = await joinRoom(site, BOB);
     const carol = await joinRoom(site, CAROL);
@@ -175,7 +178,7 @@ describe('a receiver that does not read its messages', () => {
     expect(await alice.nextOf('peer-left')).toEqual({ type: 'peer-left', peer: BOB });
   });
 
-  test('is the only kind that counts towards the total', async () => {
+  test('is the only kind of receiver that counts towards the total queue limit', async () => {
     const site = await start({ textServerBufferBytes: 1 });
     const alice = await joinRoom(site, ALICE);
     alice.send(relay(ALICE, 'c2VhbGVk'));

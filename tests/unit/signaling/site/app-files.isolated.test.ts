@@ -76,18 +76,18 @@ test.each([
   ['/rooms/42', 'text/html; charset=utf-8', PAGE],
   ['/search/100%', 'text/html; charset=utf-8', PAGE],
   ['/search/a%5Cb%00', 'text/html; charset=utf-8', PAGE],
-])('%s is served as %s, without the lab’s policy', async (path, type, body) => {
+])('%s is served as %s, without the lab’s Content Security Policy', async (path, type, body) => {
   const response = await get(path);
   expect(response).toMatchObject({ status: 200, headers: { 'content-type': type }, body });
   expect(response.headers).not.toHaveProperty('content-security-policy');
 });
 
-test('a path with a dot gets the page only if a browser asks for a page', async () => {
+test('a path with a dot falls back to index.html only if the browser requests a page', async () => {
   expect(await get('/people/ada.l', { accept: 'text/html,*/*' })).toMatchObject({ status: 200, body: PAGE });
   expect(await get('/assets/missing.js', { accept: '*/*' })).toMatchObject({ status: 404 });
 });
 
-test('a folder with a page redirects to its slash', async () => {
+test('a folder with an index.html redirects to its URL with a trailing slash', async () => {
   expect(await get('/docs?a=1')).toMatchObject({ status: 302, headers: { location: './docs/?a=1' } });
 });
 
@@ -112,12 +112,12 @@ test.each([
 test.skipIf(process.platform === 'win32').each([
   ['link.txt', '../outside.txt'],
   ['env.txt', '.env'],
-])('%s is not found if it is a link to %s', async (name, target) => {
+])('%s is not found if it is a symlink to %s', async (name, target) => {
   await symlink(target, join(folder, 'dist', name));
   expect(await get(`/${name}`)).toMatchObject({ status: 404, body: 'Not found\n' });
 });
 
-test('a browser keeps a file until it changes, also if its size and its date stay', async () => {
+test('a cached file is valid until its content changes, even if its size and date stay the same', async () => {
   const file = join(folder, 'dist/changing.txt');
   const deploy = async (content: string): Promise<void> => {
     await writeFile(file, content);
@@ -148,7 +148,7 @@ test.each([
   expect([status, headers['content-range'], body]).toEqual(expected);
 });
 
-test('pages under any public name get the relay and the configured TURN server, and other sites do not', async () => {
+test('pages on any public host name get the relay and the TURN server, but other origins do not', async () => {
   const from = async (origin: string) =>
     (await sendJoin(server, 'alice-0123456789abcdef', { origin, headers: { host: 'quiz.example' } })).next();
   expect(await from('https://quiz.example')).toMatchObject({
@@ -159,7 +159,7 @@ test('pages under any public name get the relay and the configured TURN server, 
   expect(await get('/healthz', { host: 'quiz.example' })).toMatchObject({ status: 200 });
 });
 
-test('limits that are given take precedence over the configuration', async () => {
+test('explicit limits take precedence over the configuration file', async () => {
   const limited = await startServer({ ...options, limits: { peersPerRoom: 1 } });
   try {
     await (await sendJoin(limited, 'alice-0123456789abcdef', {})).next();

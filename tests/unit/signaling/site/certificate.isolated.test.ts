@@ -24,7 +24,7 @@ const inDays = (days: number, names = NAMES): Promise<Certificate> =>
   certificateFor(names, { directory, nowMs: Date.now() + days * DAY_MS });
 
 describe('the certificate', () => {
-  test('is for every name it was asked for, and for nothing else', async () => {
+  test('covers exactly the requested names', async () => {
     const certificate = new X509Certificate((await inDays(0)).cert);
     expect(certificate.checkHost('localhost')).toBe('localhost');
     expect(['127.0.0.1', '::1', '192.168.1.7'].map((ip) => certificate.checkIP(ip))).not.toContain(undefined);
@@ -32,7 +32,7 @@ describe('the certificate', () => {
     expect(certificate.checkIP('192.168.1.8')).toBeUndefined();
   });
 
-  test('is one that browsers take: for servers, of no authority, for at most 398 days', async () => {
+  test('meets browser requirements: for server authentication, not a CA, valid for at most 398 days', async () => {
     const certificate = new X509Certificate((await inDays(0)).cert);
     expect(certificate.ca).toBe(false);
     expect(certificate.keyUsage).toEqual(['1.3.6.1.5.5.7.3.1']);
@@ -49,7 +49,7 @@ describe('the certificate', () => {
   });
 
   // Windows has no file modes. The keys get the permissions of their folder there.
-  test.skipIf(process.platform === 'win32')('has keys that only their owner reads', async () => {
+  test.skipIf(process.platform === 'win32')('has private keys that only their owner can read', async () => {
     await inDays(0);
     const keys = ['authority-key.pem', 'private-key.pem'];
     const modeOf = async (file: string): Promise<number> => (await stat(file)).mode & 0o777;
@@ -63,15 +63,15 @@ describe('the certificate', () => {
   });
 });
 
-describe('a certificate that was kept', () => {
-  test('is used again, also for fewer names', async () => {
+describe('a stored certificate', () => {
+  test('is reused, even for a subset of its names', async () => {
     const first = await inDays(0);
     expect(first.madeBecause).toBe('there was none');
     expect(await inDays(300)).toEqual({ ...first, madeBecause: null });
     expect((await inDays(0, ['localhost'])).cert).toBe(first.cert);
   });
 
-  test('is replaced shortly before it ends, and where the clock was wrong', async () => {
+  test('is replaced shortly before it expires, or if it was issued with a wrong clock', async () => {
     const first = await inDays(0);
     const last = await inDays(365 - RENEW_DAYS - 1);
     expect(last.cert).toBe(first.cert);
@@ -81,7 +81,7 @@ describe('a certificate that was kept', () => {
     expect((await inDays(-10)).madeBecause).toBe('the previous one is not valid yet');
   });
 
-  test('is replaced where it is not for a name', async () => {
+  test('is replaced if it does not cover a requested name', async () => {
     await inDays(0);
     const next = await inDays(0, [...NAMES, '10.0.0.5', 'table.local']);
     expect(next.madeBecause).toBe('the previous one does not cover 10.0.0.5, table.local');
@@ -91,14 +91,14 @@ describe('a certificate that was kept', () => {
   test.each([
     ['damaged', 'certificate.pem', 'nonsense', 'the previous one is corrupt'],
     ['without a key that can be read', 'private-key.pem', '', 'the previous one is corrupt'],
-  ])('is replaced where it is %s', async (_name, file, text, reason) => {
+  ])('is replaced if it is %s', async (_name, file, text, reason) => {
     await inDays(0);
     await writeFile(join(directory, file), text);
     expect((await inDays(0)).madeBecause).toBe(reason);
     expect((await inDays(0)).madeBecause).toBeNull();
   });
 
-  test('is replaced where the key is of another one, or gone', async () => {
+  test('is replaced if its key does not match or is missing', async () => {
     const { key } = await inDays(0);
     await rm(join(directory, 'private-key.pem'));
     expect((await inDays(0)).madeBecause).toBe('there was none');
@@ -107,13 +107,13 @@ describe('a certificate that was kept', () => {
     expect(await readFile(join(directory, 'private-key.pem'), 'utf8')).not.toBe(key);
   });
 
-  test('is not made where it cannot be kept', async () => {
+  test('is not created if it cannot be saved', async () => {
     await mkdir(join(directory, 'certificate.pem'), { recursive: true });
     await expect(inDays(0)).rejects.toThrow('EISDIR');
   });
 });
 
-describe('the local authority', () => {
+describe('the local certificate authority', () => {
   /** Connects to a server that has the certificate, as a device that trusts the authority and nothing else. */
   async function connect({ cert, key }: Certificate, authority: string, host: string): Promise<string> {
     const server = createServer({ cert, key }, (socket) => socket.on('error', () => undefined).end());
@@ -131,7 +131,7 @@ describe('the local authority', () => {
     }
   }
 
-  test('makes a device trust the server, also after the certificate was replaced', async () => {
+  test('lets a device trust the server, even after the server certificate is replaced', async () => {
     const first = await inDays(0);
     const authority = first.authority ?? '';
     expect(new X509Certificate(authority).ca).toBe(true);
@@ -142,7 +142,7 @@ describe('the local authority', () => {
     expect(await connect(next, authority, 'table.local')).toBe('trusted');
   });
 
-  test('cannot vouch for a site of the internet, not even if its key is stolen', async () => {
+  test('cannot issue a valid certificate for a public site, even if its key is stolen', async () => {
     const { authority } = await inDays(0);
     const stolen = {
       cert: authority ?? '',
@@ -153,13 +153,13 @@ describe('the local authority', () => {
     expect(await connect(certificate, stolen.cert, 'bank.example')).toBe('permitted subtree violation');
   });
 
-  test('is not used for a name of the internet: that certificate vouches for itself', async () => {
+  test('is not used for a public domain, which gets a self-signed certificate', async () => {
     const made = await inDays(0, [...NAMES, 'tabs.example.org']);
     expect(made.authority).toBeNull();
     expect(await connect(made, made.cert, 'tabs.example.org')).toBe('trusted');
   });
 
-  test('leaves a certificate alone that it has not made', async () => {
+  test('does not replace a certificate that it did not issue', async () => {
     const own = await issueFor(NAMES, null, Date.now());
     await mkdir(directory);
     await writeFile(join(directory, 'certificate.pem'), own.cert);
@@ -171,7 +171,7 @@ describe('the local authority', () => {
   test.each([
     ['is damaged', 0, 'nonsense'],
     ['would end before the certificate', 3650 - 300, null],
-  ])('is replaced with the next certificate if it %s', async (_name, days, text) => {
+  ])('is replaced along with the next certificate if it %s', async (_name, days, text) => {
     const first = await inDays(0);
     if (text !== null) await writeFile(join(directory, 'authority.pem'), text);
     await rm(join(directory, 'certificate.pem'));

@@ -60,7 +60,7 @@ describe.each(KINDS)('the server of %s', (kind) => {
     expect(compressed).toEqual(['a.svg', 'a.wasm', 'a.json']);
   });
 
-  test('sends the files that a build has compressed, of any type', async () => {
+  test('serves precompressed files of any type', async () => {
     const files = {
       'app.js': SCRIPT,
       'app.js.br': PREBUILT.br,
@@ -91,7 +91,7 @@ describe.each(KINDS)('the server of %s', (kind) => {
     expect(decoded(await ask('/b.js', BROWSER))).toBe(SCRIPT);
   });
 
-  test('lets a browser keep a compressed file until it changes', async () => {
+  test('lets a browser cache a compressed file until it changes', async () => {
     const { ask, folder } = await serveFolder(kind, { 'app.js': SCRIPT });
     const { headers, body } = await ask('/app.js', BROWSER);
     expect((await ask('/app.js', BROWSER, 'HEAD')).headers).toMatchObject({
@@ -106,7 +106,7 @@ describe.each(KINDS)('the server of %s', (kind) => {
   });
 });
 
-test('an app’s page is compressed for its routes too, and a range is not', async () => {
+test('an app’s page is also compressed on its fallback routes, but a range response is not', async () => {
   const { ask } = await serveFolder('an app', { 'index.html': SCRIPT });
   expect((await ask('/rooms/42', BROWSER)).headers).toMatchObject({
     'content-encoding': 'br',
@@ -127,7 +127,7 @@ describe('the compressor', () => {
       read: vi.fn(() => Promise.resolve(Buffer.from(SCRIPT))),
     }) satisfies FileVersion;
 
-  test('compresses a file once, also for requests that come together', async () => {
+  test('compresses a file only once, even for concurrent requests', async () => {
     const compressor = new Compressor();
     const file = fileNamed('a.js');
     await Promise.all([compressor.copyFor(request, file), compressor.copyFor(request, file)]);
@@ -147,7 +147,7 @@ describe('the compressor', () => {
     expect(rare.read).toHaveBeenCalledTimes(2);
   });
 
-  test('keeps no copy that exceeds its memory by one byte', async () => {
+  test('does not cache a result that exceeds its memory limit by one byte', async () => {
     const copy = await new Compressor().copyFor(request, fileNamed('a.js'));
     const compressor = new Compressor((copy?.content.length ?? 0) + 1024 - 1);
     const file = fileNamed('a.js');

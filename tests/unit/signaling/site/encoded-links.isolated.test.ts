@@ -51,7 +51,7 @@ test.each(['g=', 'g%3D', '/bids?g='])('a guest’s link with %%23%s reaches the 
 });
 
 test.each([`class=${SECRET}`, 'story=figure-8', 's=AAEC'])(
-  'the lab gets its fragment #%s back',
+  'a percent-encoded lab link redirects to the fragment #%s',
   async (fragment) => {
     const { href } = await follow(await serveFolder('the lab'), `/%23${fragment}`);
     expect(href).toBe(`${SITE}/#${fragment}`);
@@ -63,7 +63,7 @@ test.each([
   `/tags/%23news?c=${SECRET}`,
   '/colors/%23g=255',
   `/login?next=%2F%23c%3D${SECRET}`,
-])('the route %s stays with the app', async (target) => {
+])('the app route %s is not redirected', async (target) => {
   const { status, body } = await (await serveFolder('an app')).ask(target);
   expect([status, String(body)]).toEqual([200, 'the page']);
 });

@@ -37,7 +37,7 @@ describe.each(KINDS)('the server of %s', (kind) => {
     expect((await ask('/missing.js', { 'if-none-match': '*' })).status).toBe(404);
   });
 
-  test('lets browsers keep only a script whose name has a hash', async () => {
+  test('lets browsers cache a script only if its name contains a hash', async () => {
     const names = [
       'assets/worker-Bp6_cadG.js',
       'assets/my-settings.js',
@@ -54,13 +54,13 @@ describe.each(KINDS)('the server of %s', (kind) => {
     ]);
   });
 
-  test('lets no browser keep the answer for a missing script', async () => {
+  test('forbids caching the response for a missing script', async () => {
     const { ask } = await serveFolder(kind);
     const { headers } = await ask('/assets/gone-Bp6_cadG.js', { accept: 'text/html' });
     expect(headers['cache-control'] ?? '').not.toContain('max-age');
   });
 
-  test('lets no cache keep a failed precondition', async () => {
+  test('forbids caching a failed precondition response', async () => {
     const { ask } = await serveFolder(kind, { [HASHED]: 'text'.repeat(1000) });
     for (const path of ['/', HASHED]) {
       for (const encoding of ['identity', 'gzip']) {
@@ -70,12 +70,12 @@ describe.each(KINDS)('the server of %s', (kind) => {
     }
   });
 
-  test('does not take a query for the name of a script', async () => {
+  test('does not mistake a query string for a hashed script name', async () => {
     const { ask } = await serveFolder(kind);
     expect((await ask(`/?from=${HASHED}`)).headers['cache-control']).toBe('no-cache');
   });
 
-  test('accepts a whole URL as the target', async () => {
+  test('accepts an absolute URL as the request target', async () => {
     const { ask, port } = await serveFolder(kind, { 'a.js': 'script', '.env': 'secret' });
     expect(String((await ask('http://localhost/a.js?b')).body)).toBe('script');
     expect(String((await ask('HTTP://localhost:80')).body)).toBe('the page');
@@ -109,7 +109,7 @@ test.each([
   expect(await ask(path, asked)).toMatchObject({ status, headers: { 'cache-control': caching } });
 });
 
-test('the host in a target takes precedence over the header', async () => {
+test('the host in an absolute request target takes precedence over the Host header', async () => {
   const { ask } = await serveFolder('the lab');
   expect((await ask('http://localhost/config.json', { host: 'foreign.example' })).status).toBe(200);
 });

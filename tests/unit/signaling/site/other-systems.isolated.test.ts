@@ -38,7 +38,7 @@ describe('on Windows', () => {
     expect(String((await ask('/slots/12:30')).body)).toBe('the page');
   });
 
-  test.each(['EBUSY', 'EPERM'])('the lab waits for a file that a build holds with %s', async (code) => {
+  test.each(['EBUSY', 'EPERM'])('the lab waits for a file that a build has locked (%s)', async (code) => {
     const { ask } = await serveFolder('the lab');
     vi.mocked(open).mockRejectedValueOnce(errorWith(code));
     expect(String((await ask('/')).body)).toBe('the page');
@@ -66,7 +66,7 @@ test.skipIf(process.platform === 'win32')('other systems serve a file with a col
   expect(String((await ask('/12:30.txt')).body)).toBe('lunch');
 });
 
-test('where names ignore case, another spelling does not hide a configuration in the served folder', async () => {
+test('a configuration file in the served folder is rejected even if its path differs in letter case', async () => {
   const { folder } = await serveFolder('an app', { 'dist/index.html': 'page', 'Dist/tabraft.json': '{}' });
   vi.spyOn(realpathSync, 'native').mockImplementation((path) => String(path).toLowerCase());
   const paths = {

@@ -57,8 +57,8 @@ function betweenStatAndRead(act: () => Promise<void>, times: 'once' | 'always' =
   else vi.mocked(open).mockImplementation(openAndAct);
 }
 
-describe('a file that a build touches between the look at its size and the read', () => {
-  test('is answered as it was, if the build deletes it', async () => {
+describe('a file that a build changes between stat and read', () => {
+  test('is served with its old content if the build deletes it', async () => {
     betweenStatAndRead(() => rm(file));
     expect(await load('/page.js')).toMatchObject({ status: 200, text: 'old '.repeat(1000) });
     expect(await load('/page.js')).toMatchObject({ status: 404, text: 'Not found\n' });
@@ -72,7 +72,7 @@ describe('a file that a build touches between the look at its size and the read'
       'new '.repeat(1000),
     ],
     ['appends to', () => writeFile(file, 'end', { flag: 'a' }), `${'old '.repeat(1000)}end`],
-  ])('is answered anew, if the build %s it', async (_name, act, text) => {
+  ])('is served with its new content if the build %s it', async (_name, act, text) => {
     betweenStatAndRead(act);
     const response = await load('/page.js');
     expect([response.status, response.text]).toEqual([200, text]);
@@ -92,7 +92,7 @@ test.each([
   ]);
 });
 
-test('a page that a build has deleted asks the browser to come back for it', async () => {
+test('the response for a page that a build has deleted asks the browser to retry', async () => {
   await rm(join(folder, 'index.html'));
   const { status, headers } = await load('/');
   expect([status, headers.get('refresh')]).toEqual([503, '2']);

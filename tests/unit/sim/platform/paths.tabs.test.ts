@@ -39,7 +39,7 @@ describe('a blocked direct path', () => {
   );
 
   it(
-    'concerns only its pair',
+    'affects only that pair of tabs',
     inTabs(async (tabs) => {
       const [a, b, c] = await tabs.openThree();
       tabs.links.paths.blockDirect(a.tab.browser, c.tab.browser);
@@ -66,7 +66,7 @@ describe('a blocked direct path', () => {
   );
 
   it(
-    'has no circuit while the server is down, and direct links stay',
+    'has no relay fallback while the server is down, and other direct links stay open',
     inTabs(async (tabs) => {
       const [a, , c] = await tabs.openThree();
       breakDirect(tabs, c);
@@ -145,7 +145,7 @@ async function switchUnderLoad(tabs: SimTabs, name: string) {
   return { calls, entries, before, after: await leadershipOf(all) };
 }
 
-describe.each([1, 2])('with seed %i, a switch', (seed) => {
+describe.each([1, 2])('with seed %i, a path switch', (seed) => {
   it.each(Object.keys(SWITCHES))('%s loses no call and repeats no write', (name) =>
     inTabs(
       async (tabs) => {

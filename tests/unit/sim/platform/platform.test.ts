@@ -43,7 +43,7 @@ it(
 );
 
 it.each([0.1, 0.2, 0.3, 0.4, 0.6, 0.7])(
-  'a timer fires although its time is rounded, %f ms before a power of two',
+  'a timer fires despite floating-point rounding, %f ms before a power of two',
   async (beforeMs) => {
     const time = new VirtualTime(1);
     await time.run(time.sleep(65_536 - beforeMs));

@@ -48,7 +48,7 @@ describe('the JSON codec', () => {
     ['function', () => 1],
     ['symbol', Symbol('a')],
     ['bigint', 1n],
-  ])('rejects %s by name and path', (name, value) => {
+  ])('rejects %s with an error that names it and its path', (name, value) => {
     expect(() => put(value)).toThrow(expect.objectContaining({ code: 'invalid' }));
     expect(() => put(value)).toThrow(`${name} at value`);
     expect(() => put({ before: { a: [] }, list: [{}, { 'a b': value }] })).toThrow(
@@ -74,7 +74,7 @@ describe('the JSON codec', () => {
 });
 
 describe('a condition on a JSON value', () => {
-  it('holds for any value whose keys were stored in another order', () => {
+  it('matches an equal value whose keys were stored in a different order', () => {
     const reversed = (_: string, value: unknown): unknown =>
       typeof value === 'object' && value !== null && !Array.isArray(value)
         ? Object.fromEntries(Object.entries(value).reverse())

@@ -49,17 +49,17 @@ const DEEPEST = [
   [2000, 1000],
 ] as const;
 
-test.each(DEEPEST)('%i objects and %i arrays are the limit of a value', (objects, arrays) => {
+test.each(DEEPEST)('a value can nest %i objects and %i arrays, but no deeper', (objects, arrays) => {
   expect(toJson(nested(objects, arrays))).toBe(textOf(objects, arrays));
   expect(() => toJson(nested(objects + 1, arrays))).toThrow(new TypeError(TOO_DEEP));
 });
 
-test('values beside each other do not add up', () => {
+test('sibling values do not add to the nesting depth', () => {
   expect(() => toJson([nested(3000, 0), nested(3000, 0), nested(0, 1500)])).not.toThrow();
 });
 
 test.each(DEEPEST)(
-  'members and guests get %i objects and %i arrays, and no more',
+  'members and guests support nesting %i objects and %i arrays, but no deeper',
   async (objects, arrays) => {
     const { cluster, guest } = await openRoom();
     const depth = objects + arrays;
@@ -78,13 +78,13 @@ test.each(DEEPEST)(
   },
 );
 
-test('a channel refuses a value past the limit by name', async () => {
+test('a channel rejects a value over the nesting limit with a descriptive error', async () => {
   const { cluster } = await openRoom();
   expect(cluster.channel('deep').send(nested(0, 2000))).toBe(true);
   expect(() => cluster.channel('deep').send(nested(0, 2001))).toThrow(TOO_DEEP);
 });
 
-test('a stored value past the limit is still read', async () => {
+test('a stored value over the nesting limit can still be read', async () => {
   const { network, cluster, guest } = await openRoom();
   const { invitation } = cluster;
   const texts = await network.openTab().openCluster({ app: 'test', signaling: '/signaling', invitation });

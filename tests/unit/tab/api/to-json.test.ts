@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { toJson } from '../../../../src/tab/api/to-json.ts';
 import { isSameJson } from '../../../../src/core/kv/json-equality.ts';
 
-describe('two texts hold the same JSON value', () => {
+describe('comparing two JSON strings by value', () => {
   const nested = (depth: number): string => '['.repeat(depth) + ']'.repeat(depth);
 
   it.each([
@@ -15,7 +15,7 @@ describe('two texts hold the same JSON value', () => {
     ['[]', '{}', false],
     ['{}', 'null', false],
     ['{}', '0', false],
-  ])('%s and %s: %s', (one, other, isSame) => {
+  ])('for %s and %s returns %s', (one, other, isSame) => {
     expect([isSameJson(one, other), isSameJson(other, one)]).toEqual([isSame, isSame]);
   });
 
@@ -31,7 +31,7 @@ describe('two texts hold the same JSON value', () => {
     ['a depth of 501', nested(501), false],
     ['objects in a depth of 501', `${'{"a":'.repeat(501)}1${'}'.repeat(501)}`, false],
     ['many shallow parts', `[${'[],{},'.repeat(600)}1]`, true],
-  ])('only if all engines parse them alike, with %s', (_, text, isPortable) => {
+  ])('finds them equal only if all engines parse them identically: %s', (_, text, isPortable) => {
     expect(isSameJson(text, ` ${text}`)).toBe(isPortable);
   });
 });

@@ -8,7 +8,7 @@ afterEach(() => void vi.unstubAllGlobals());
 const stub = (globals: object): void =>
   Object.entries(globals).forEach(([name, value]) => vi.stubGlobal(name, value));
 
-describe('what a page lacks', () => {
+describe('browser feature detection', () => {
   const locks = { request: () => Promise.resolve() };
   const blocked = () => Promise.reject(new Error('Denied.'));
   const BROWSER = {
@@ -43,7 +43,7 @@ describe('what a page lacks', () => {
       'storage',
       'blocked (Denied).',
     ],
-  ])('is %s', async (_, changes, kind, reason) => {
+  ])('reports what is missing: %s', async (_, changes, kind, reason) => {
     stub({ ...BROWSER, ...changes });
     const missing = await findMissingNeed();
     expect([missing?.kind, missing?.reason ?? '']).toEqual([kind, expect.stringContaining(reason)]);
@@ -71,7 +71,7 @@ describe('a worker', () => {
   }
   const OPTIONS = { type: 'module', name: 'tabraft' };
 
-  it('starts from the file beside the library, from an address, or from a function', () => {
+  it('starts from the library’s own worker file, a URL, or a factory function', () => {
     const started = stubWorkers();
     for (const source of [null, '/own.js', () => new Worker('/made.js')]) workerStarter(source)();
     expect(started).toEqual([
@@ -81,7 +81,7 @@ describe('a worker', () => {
     ]);
   });
 
-  it('of another origin is imported by one script of the page', () => {
+  it('from another origin is loaded through a single reused blob URL', () => {
     const urls = stubWorkers();
     const file = 'https://cdn.test/worker-1234.js';
     workerStarter(file)();
@@ -89,7 +89,7 @@ describe('a worker', () => {
     expect(urls).toEqual([[expect.stringMatching(/^blob:/), OPTIONS], urls[0]]);
   });
 
-  it('leaves the page’s constructor as it was, also after a failure', () => {
+  it('leaves the global Worker constructor unchanged, even after a failure', () => {
     stubWorkers(new Error('blocked'));
     const original = Worker;
     expect(workerStarter(null)).toThrow('blocked');
@@ -97,7 +97,7 @@ describe('a worker', () => {
     expect(Worker).toBe(original);
   });
 
-  it('starts from a copy of its script and from its file in turn, after each failure to load', async () => {
+  it('alternates between its script file and a cached copy after each load failure', async () => {
     const started = stubWorkers();
     const start = workerStarter('/own.js');
     const fail = (message?: string) => {
@@ -123,7 +123,7 @@ describe('a worker', () => {
     ]);
   });
 
-  it('that cannot be created gives an error with the cause and an advice', () => {
+  it('that cannot be created gives an error with the cause and a suggested fix', () => {
     stubWorkers(new DOMException('blocked', 'NetworkError'));
     expect(() => workerStarter(null)()).toThrow(
       /has failed: blocked\. Its address is \S+ tabraft’s worker\.js/,
@@ -139,7 +139,7 @@ describe('a worker', () => {
         advice: { code: 'follow-message', text: expect.stringContaining('worker.js') as unknown },
       },
     ],
-  ])('whose error has the message %s fails with a fitting advice', async (message, expected) => {
+  ])('that fails with the message %s gets a matching suggested fix', async (message, expected) => {
     stubWorkers();
     const { worker, failure } = workerStarter(null)();
     (worker as Worker).dispatchEvent(Object.assign(new Event('error'), { message }));

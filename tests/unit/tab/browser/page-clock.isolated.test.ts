@@ -5,7 +5,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-test('a clock that is faked later does not turn the time back', () => {
+test('time does not go backwards if the clock is faked later', () => {
   const before = pageClock.exactNow?.() ?? NaN;
   let faked = 0;
   vi.stubGlobal('performance', { now: () => faked });
@@ -14,7 +14,7 @@ test('a clock that is faked later does not turn the time back', () => {
   expect(pageClock.exactNow?.()).toBeCloseTo(before + 250);
 });
 
-test('under a paused clock, each timer waits in real time, and the time passes with it', async () => {
+test('with a paused clock, each timer waits in real time and advances the page clock by its delay', async () => {
   const delays: number[] = [];
   vi.stubGlobal('performance', { now: () => 0 });
   vi.stubGlobal('scheduler', {
@@ -27,7 +27,7 @@ test('under a paused clock, each timer waits in real time, and the time passes w
   expect(pageClock.now() - start).toBeCloseTo(89_999.5);
 });
 
-test('the clock knows whether a test has replaced the date', () => {
+test('the clock detects whether a test has mocked Date', () => {
   expect(pageClock.isFaked?.()).toBe(false);
   vi.stubGlobal('Date', { now: () => 0 });
   expect(pageClock.isFaked?.()).toBe(true);

@@ -6,7 +6,7 @@ afterEach(() => void vi.unstubAllGlobals());
 
 const newPlatform = () => browserRoomPlatform(() => expect.fail('no worker is needed'));
 
-it('a page hears of its life cycle until it stops listening', () => {
+it('a page receives lifecycle events until it stops listening', () => {
   const window = new EventTarget();
   const document = Object.assign(new EventTarget(), { visibilityState: 'hidden', onfreeze: null });
   vi.stubGlobal('addEventListener', window.addEventListener.bind(window));
@@ -50,7 +50,7 @@ it.each([
   },
 );
 
-it('a browser without an estimate of its storage still says whether that is persistent', async () => {
+it('a browser without storage estimates still reports whether storage is persistent', async () => {
   const persisted = () => Promise.resolve(true);
   vi.stubGlobal('navigator', { storage: { persisted } });
   expect(await newPlatform().siteStorage?.()).toEqual({ isPersistent: true });
@@ -58,7 +58,7 @@ it('a browser without an estimate of its storage still says whether that is pers
   expect(await newPlatform().siteStorage?.()).toEqual({ isPersistent: true, usage: 7 });
 });
 
-it('a page keeps its own hints if Web Storage is cleared or missing, and prefers what another page has stored', () => {
+it('a page keeps its hints if Web Storage is cleared or missing, but prefers another page’s value', () => {
   const stored = new Map<string, string>();
   vi.stubGlobal('sessionStorage', undefined);
   vi.stubGlobal('localStorage', {
@@ -79,7 +79,7 @@ it('a page keeps its own hints if Web Storage is cleared or missing, and prefers
   expect(read()).toEqual([null, null]);
 });
 
-it('a full or missing Web Storage warns once, and its older value does not hide the page’s own', () => {
+it('full or missing Web Storage logs one warning, and a stale stored value does not override a hint', () => {
   let stored = 'older';
   vi.stubGlobal('sessionStorage', undefined);
   vi.stubGlobal('localStorage', {

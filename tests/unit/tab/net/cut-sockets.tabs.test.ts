@@ -29,7 +29,7 @@ it.each([
   { members: 3, apartMs: 3000 },
   { members: 3, apartMs: 0 },
 ])(
-  'nobody notices that a proxy cuts the sockets of $members members and a guest, $apartMs ms apart',
+  'no tab is disrupted if a proxy drops the sockets of $members members and a guest, $apartMs ms apart',
   (given) =>
     inTabs(
       async (tabs) => {

@@ -3,12 +3,12 @@ import { fragmentOf, fragmentWithOffer, offerIn, parseFragment } from '../../../
 
 const SECRET = 'AAECAwQFBgcICQoLDA0ODw';
 
-describe('a member’s link', () => {
-  it('is read back', () => {
+describe('a member invitation link', () => {
+  it('round-trips through the parser', () => {
     expect(parseFragment(fragmentOf(SECRET))).toEqual({ kind: 'secret', secret: SECRET });
   });
 
-  it('carries an offer beside the secret', () => {
+  it('can carry an offer along with the secret', () => {
     const hash = fragmentWithOffer(SECRET, 'an-offer_1');
     expect(parseFragment(hash)).toEqual({ kind: 'secret', secret: SECRET });
     for (const changed of [hash, `${hash}.`, encodeURIComponent(hash), hash.replace('&', '&amp;')])
@@ -32,7 +32,7 @@ describe('a member’s link', () => {
       `"${end}" at its end`,
       `#c=${SECRET}${end}`,
     ]),
-  ])('joins with %s', (_what, hash) => {
+  ])('is accepted with %s', (_what, hash) => {
     expect(parseFragment(hash)).toEqual({ kind: 'secret', secret: SECRET });
   });
 
@@ -46,7 +46,7 @@ describe('a member’s link', () => {
     ['small letters alone', '#c=AAECAwQFBgcICQoLDA0OAA'.toLowerCase()],
     ['capital letters alone', fragmentOf(SECRET).toUpperCase()],
     ['a word at its end', `#c=${SECRET}. See you`],
-  ])('is damaged with %s', (_what, hash) => {
+  ])('is reported as damaged with %s', (_what, hash) => {
     expect(parseFragment(hash)).toEqual({ kind: 'invalid' });
   });
 
@@ -55,11 +55,14 @@ describe('a member’s link', () => {
     expect([3, 4].map((times) => parseFragment(encoded(times)).kind)).toEqual(['secret', 'foreign']);
   });
 
-  it.each(['#top', '#x=1', '#/list?c=5', '#abc=5', `#${SECRET}`])('does not look like "%s"', (hash) => {
-    expect(parseFragment(hash)).toEqual({ kind: 'foreign' });
-  });
+  it.each(['#top', '#x=1', '#/list?c=5', '#abc=5', `#${SECRET}`])(
+    'is not detected in the unrelated fragment "%s"',
+    (hash) => {
+      expect(parseFragment(hash)).toEqual({ kind: 'foreign' });
+    },
+  );
 
-  it.each(['', '#', '#%20'])('is absent only where nothing stands: "%s"', (hash) => {
+  it.each(['', '#', '#%20'])('is reported as absent for the empty fragment "%s"', (hash) => {
     expect(parseFragment(hash)).toEqual({ kind: 'absent' });
   });
 });

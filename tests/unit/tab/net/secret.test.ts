@@ -15,32 +15,32 @@ beforeAll(async () => {
   keys = await deriveKeys(SECRET);
 });
 
-describe('what is derived from a secret', () => {
-  it('is the same in every version: a link that was kept still leads to its cluster', () => {
+describe('key derivation from a secret', () => {
+  it('is the same in every version, so a saved link still opens its cluster', () => {
     expect(keys).toMatchObject({ secret: SECRET, clusterId: CLUSTER_ID });
   });
 
-  it('seals with a key that never leaves the browser', async () => {
+  it('produces a non-extractable encryption key', async () => {
     expect(keys.sealKey.extractable).toBe(false);
     await expect(crypto.subtle.exportKey('raw', keys.sealKey)).rejects.toThrow();
   });
 
-  it('differs from secret to secret', async () => {
+  it('gives different results for different secrets', async () => {
     const other = await deriveKeys('AAECAwQFBgcICQoLDA0OEA');
     expect(other.clusterId).not.toBe(CLUSTER_ID);
     expect(other.clusterId).toMatch(/^[A-Za-z0-9_-]{22}$/);
   });
 
   it.each(['', 'AAECAw', `${SECRET}AA`, 'AAECAwQFBgcICQoLDA0OD!', 'AAECAwQFBgcICQoLDA0OD'])(
-    'is nothing where the secret is damaged: "%s"',
+    'fails for the malformed secret "%s"',
     async (damaged) => {
       await expect(deriveKeys(damaged)).rejects.toThrow('a cluster’s secret has 128 bits');
     },
   );
 });
 
-describe('random names', () => {
-  it('are ids and secrets of 128 bits, never the same', async () => {
+describe('random ids and secrets', () => {
+  it('have 128 bits, and do not repeat', async () => {
     const made = Array.from({ length: 1000 }, () => [createSecret(), createId()]).flat();
     expect(new Set(made).size).toBe(2000);
     for (const name of made) expect(name).toMatch(/^[A-Za-z0-9_-]{22}$/);
@@ -48,17 +48,17 @@ describe('random names', () => {
   });
 });
 
-describe('sealed messages', () => {
+describe('encrypted messages', () => {
   const plain = { type: 'signal', text: 'Grüße, 你好', list: [1, null, { deep: true }] };
   /** What is authenticated beside the message. */
   const AAD = Buffer.from(JSON.stringify([CLUSTER_ID, 'page-A', 'page-B']));
 
-  it('are opened by whoever they are for', async () => {
+  it('can be decrypted by their recipient', async () => {
     expect(await unseal(keys, A_TO_B, await seal(keys, A_TO_B, plain))).toEqual(plain);
     expect(await unseal(await deriveKeys(SECRET), A_TO_B, await seal(keys, A_TO_B, plain))).toEqual(plain);
   });
 
-  it('are AES-256-GCM under the derived key, as another implementation reads them', async () => {
+  it('use AES-256-GCM with the derived key, and another implementation can decrypt them', async () => {
     const whole = Buffer.from(await seal(keys, A_TO_B, plain), 'base64url');
     const decipher = createDecipheriv('aes-256-gcm', SEAL_KEY, whole.subarray(0, 12));
     decipher.setAAD(AAD).setAuthTag(whole.subarray(-16));
@@ -66,7 +66,7 @@ describe('sealed messages', () => {
     expect(JSON.parse(opened.toString())).toEqual(plain);
   });
 
-  it('are opened where another implementation has sealed them', async () => {
+  it('from another implementation can be decrypted', async () => {
     const nonce = Buffer.alloc(12, 7);
     const cipher = createCipheriv('aes-256-gcm', SEAL_KEY, nonce);
     cipher.setAAD(AAD);
@@ -74,7 +74,7 @@ describe('sealed messages', () => {
     expect(await unseal(keys, A_TO_B, Buffer.concat(sealed).toString('base64url'))).toEqual({ hello: 1 });
   });
 
-  it('never look the same twice', async () => {
+  it('never have the same ciphertext twice', async () => {
     const sealed = await Promise.all(Array.from({ length: 100 }, () => seal(keys, A_TO_B, plain)));
     expect(new Set(sealed).size).toBe(100);
     expect(new Set(sealed.map((text) => text.slice(0, 16))).size).toBe(100);
@@ -85,11 +85,11 @@ describe('sealed messages', () => {
     ['for somebody else', { from: 'page-A', to: 'page-X' }],
     ['the other way round', { from: 'page-B', to: 'page-A' }],
     ['with names that only together are the same', { from: 'page-A","page', to: 'B' }],
-  ])('are not opened %s', async (_who, envelope) => {
+  ])('cannot be decrypted if addressed %s', async (_who, envelope) => {
     expect(await unseal(keys, envelope, await seal(keys, A_TO_B, plain))).toBeNull();
   });
 
-  it('are not opened by another cluster', async () => {
+  it('cannot be decrypted by another cluster', async () => {
     const other = await deriveKeys(createSecret());
     expect(await unseal(other, A_TO_B, await seal(keys, A_TO_B, plain))).toBeNull();
     // Not even with the same key: the cluster is part of what is authenticated.
@@ -97,7 +97,7 @@ describe('sealed messages', () => {
     expect(await unseal(renamed, A_TO_B, await seal(keys, A_TO_B, plain))).toBeNull();
   });
 
-  it('are not opened with any byte changed', async () => {
+  it('are rejected if any byte is changed', async () => {
     const whole = Buffer.from(await seal(keys, A_TO_B, { short: 1 }), 'base64url');
     for (const [position, byte] of whole.entries()) {
       const damaged = Buffer.from(whole);
@@ -106,7 +106,7 @@ describe('sealed messages', () => {
     }
   });
 
-  it('are not opened with anything cut off', async () => {
+  it('are rejected if truncated', async () => {
     const sealed = await seal(keys, A_TO_B, { short: 1 });
     for (let length = 0; length < sealed.length; length += 1) {
       expect(await unseal(keys, A_TO_B, sealed.slice(0, length)), `${length} letters`).toBeNull();
@@ -114,7 +114,7 @@ describe('sealed messages', () => {
   });
 
   it.each(['', '=', 'not base64url!', 'A', 'AAAA', 'A'.repeat(5000)])(
-    'are not what anybody makes up: "%s"',
+    'are rejected if forged: "%s"',
     async (payload) => {
       expect(await unseal(keys, A_TO_B, payload)).toBeNull();
     },

@@ -67,7 +67,7 @@ async function start(port: number): Promise<void> {
   await once(http.listen(port, '127.0.0.1'), 'listening');
 }
 
-test('a page reports no loss while the next server takes over', async () => {
+test('a page reports no lost connection while the next server takes over', async () => {
   const { port } = http.address() as AddressInfo;
   http.close();
   await signaling.close();
@@ -81,7 +81,7 @@ test('a page reports no loss while the next server takes over', async () => {
 test.each([
   ['an undelivered message', 'q', 'c2VhbGVk', 'no-such-peer'],
   ['a throttled message', 'p', 'A'.repeat(30_000), 'rate-limited'],
-])('%s is not taken for the cause of a later cut', async (_name, peer, payload, code) => {
+])('%s is not mistaken for the cause of a later disconnection', async (_name, peer, payload, code) => {
   client.relay(peer.repeat(16), payload);
   await expect.poll(() => rejected).toEqual([code]);
   const laterMs = performance.now() + 60_000;
@@ -91,7 +91,7 @@ test.each([
   await expect.poll(() => states).toEqual(['connected', 'connecting', 'connected']);
 });
 
-test('a page reports the loss if no server takes over in time', async () => {
+test('a page reports a lost connection if no server takes over in time', async () => {
   vi.useFakeTimers({ toFake: ['performance'] });
   http.close();
   await signaling.close();

@@ -118,8 +118,8 @@ async function started(network?: object): Promise<Rig> {
   return rig;
 }
 
-describe('the start of a run', () => {
-  it('claims a member, and the run takes calls after the first report', async () => {
+describe('starting a node', () => {
+  it('claims a member, and accepts calls after the first status report', async () => {
     const rig = await started({ signalingUrl: null });
     const { handle, worker } = rig;
     expect(worker.claim.mock.calls).toMatchObject([
@@ -158,7 +158,7 @@ describe('the start of a run', () => {
     ],
     [{ outcome: 'stopped', reason: 'why', canRestart: false, code: 'newer-storage' }, false, FOLLOW],
     [{ outcome: 'bad-backup', reason: 'why' }, false, FOLLOW],
-  ])('that ends with %j stops the run', async (result, canRestart, advice) => {
+  ])('stops the node if the result is %j', async (result, canRestart, advice) => {
     const { handle, worker, stops, events } = new Rig();
     worker.start.mockReturnValue(result);
     expect(await handle.start()).toBeNull();
@@ -169,7 +169,7 @@ describe('the start of a run', () => {
     expect(handle.stopAdvice).toBe(advice.code);
   });
 
-  it('that throws because the cluster is newer advises a reload', async () => {
+  it('suggests a reload if it throws because the cluster is newer', async () => {
     const { handle, worker } = new Rig();
     worker.claim.mockReturnValue(null);
     worker.start.mockRejectedValue(Object.assign(new Error('why'), { name: new NewerVersionError().name }));
@@ -177,7 +177,7 @@ describe('the start of a run', () => {
     expect(handle.stopAdvice).toBe('reload');
   });
 
-  it('that throws stops the run for good', async () => {
+  it('stops the node permanently if it throws', async () => {
     const { handle, worker, stops } = new Rig();
     worker.claim.mockReturnValue(null);
     worker.start.mockRejectedValue(new Error('a bug'));
@@ -185,7 +185,7 @@ describe('the start of a run', () => {
     expect(stops).toEqual([{ reason: 'The node could not start: a bug', canRestart: false, advice: FOLLOW }]);
   });
 
-  it('ends if the worker fails, and the run may restart', async () => {
+  it('ends if the worker fails, and allows a restart', async () => {
     const rig = new Rig();
     rig.worker.start.mockImplementation(NEVER);
     const starting = rig.handle.start();
@@ -201,8 +201,8 @@ describe('the start of a run', () => {
   });
 });
 
-describe('the reports of a node', () => {
-  it('name the first leader once, and the browser remembers a member that has led', async () => {
+describe('a node’s status reports', () => {
+  it('signal the join once a leader is known, and store a hint when this member first leads', async () => {
     const rig = await started();
     rig.report({ leader: null });
     expect(rig.events).toEqual([]);
@@ -224,14 +224,14 @@ describe('the reports of a node', () => {
     [{ leader: null }, true],
     [{ removedWhileAway: true }, true],
     [{}, false],
-  ])('of a removal with %j make the member obsolete: %s', async (changes, isObsolete) => {
+  ])('of a removal with %j determine whether the member is obsolete (%s)', async (changes, isObsolete) => {
     const rig = await started();
     rig.report({ removed: true, ...changes });
     expect(rig.events.includes('obsolete')).toBe(isObsolete);
   });
 
   it.each([false, true])(
-    'of a stop end the run once, which restarts unless it was paused: %s',
+    'of a stop are handled once, and allow a restart unless the node was paused (paused: %s)',
     async (paused) => {
       const rig = await started();
       for (const stoppedReason of ['why', 'again']) rig.report({ stoppedReason, canRestart: true, paused });
@@ -240,13 +240,13 @@ describe('the reports of a node', () => {
     },
   );
 
-  it('of new space restart a node that a full disk has stopped', async () => {
+  it('of free space restart a node that a full disk has stopped', async () => {
     const rig = await started();
     for (const room of ['short', 'short', 'low'] as const) rig.report({ stoppedReason: 'full', room });
     expect(rig.stops).toMatchObject([{ canRestart: false }, { canRestart: true, isResolved: true }]);
   });
 
-  it('go to the mesh, which may know that others hear a member', async () => {
+  it('are passed to the mesh, and show a member as reachable if other pages can reach it', async () => {
     const rig = await started();
     const members = Array.from('ABC', (name) => ({
       id: name,
@@ -268,7 +268,7 @@ describe('the reports of a node', () => {
     expect([reach(), rig.onChange.mock.calls.length]).toEqual([[true, false, false], 3]);
   });
 
-  it('can be asked for, for a second at most', async () => {
+  it('can be requested, with a one-second timeout', async () => {
     const { handle, worker, clock } = await started();
     expect([await handle.refresh(), handle.status]).toEqual([true, nodeStatus()]);
     await vi.waitFor(() => expect(clock.pendingTimers).toBe(0));
@@ -279,7 +279,7 @@ describe('the reports of a node', () => {
   });
 });
 
-describe('the end of a run', () => {
+describe('stopping a node', () => {
   it.each([
     [false, 'stop'],
     [true, 'wipe'],
@@ -305,7 +305,7 @@ describe('the end of a run', () => {
   });
 });
 
-describe('the connections of a run', () => {
+describe('a node’s connections', () => {
   const channel = (): RTCDataChannel =>
     Object.assign(new EventTarget(), { close: vi.fn() }) as unknown as RTCDataChannel;
 
@@ -314,7 +314,7 @@ describe('the connections of a run', () => {
     ['auto', false, 'relay'],
     ['relay', true, 'relay'],
   ])(
-    'with the option %s hand their channels over (transferable: %s) as %s',
+    'with the option %s pass their data channels (transferable: %s) in %s mode',
     async (option, canTransfer, way) => {
       const rig = await started({ channel: option });
       rig.canTransfer = canTransfer;
@@ -331,7 +331,7 @@ describe('the connections of a run', () => {
     },
   );
 
-  it('give a circuit a port to the worker, while there is one', async () => {
+  it('give a relay circuit a port to the worker, unless the worker has been terminated', async () => {
     const { handle, host, commands } = await started();
     expect(host.addPort('link')).not.toBeNull();
     expect(commands).toEqual([
@@ -342,7 +342,7 @@ describe('the connections of a run', () => {
     expect(host.addPort('later')).toBeNull();
   });
 
-  it('keep a channel alive that no worker takes', async () => {
+  it('keep a data channel alive if there is no worker to receive it', async () => {
     const { handle, host, commands } = await started();
     handle.terminate();
     const carrier = channel();

@@ -49,7 +49,7 @@ function connected(handlers: Partial<OperationHandlers>): {
   return { calls, messages };
 }
 
-describe('the port for operations', () => {
+describe('the message port for operations', () => {
   it('ends a call that is made after the worker has ended', async () => {
     const { calls: port } = connected({ items: () => undefined });
     const earlier = port.call(readAll, 1000);
@@ -57,7 +57,7 @@ describe('the port for operations', () => {
     expect(await port.call(readAll, 1000)).toEqual(await earlier);
   });
 
-  it('carries what is called in one task as one message, and answers each', async () => {
+  it('batches calls from one task into one message, and responds to each', async () => {
     const { calls: port, messages } = connected({
       transact: (respond, id, { command }) =>
         respond(id, { ...WRITTEN, index: Number(decodeTransaction(command)[0]?.key) }),
@@ -69,7 +69,7 @@ describe('the port for operations', () => {
     expect(messages.count).toBe(2);
   });
 
-  it('hands over every call as it was made, and every answer as it was given', async () => {
+  it('passes every call and response through unchanged', async () => {
     const taken: { call: OperationCall; timeoutMs: Timeout }[] = [];
     const take =
       <R>(response: R) =>
@@ -108,7 +108,7 @@ describe('the port for operations', () => {
     expect(responses).toEqual([read, read, failed, failed, value, unknown, unknown]);
   });
 
-  it('refuses what cannot be written, and only that', async () => {
+  it('rejects only the call that cannot be serialized', async () => {
     const { calls: port } = connected({ transact: (respond, id) => respond(id, WRITTEN) });
     const odd = { method: 'items', of: new Set(['a']), consistency: 'local' } as unknown as CallOf<'items'>;
     const [before, rejected, after] = await Promise.allSettled(
@@ -123,7 +123,7 @@ describe('the port for operations', () => {
     expect([alone?.status, next?.status]).toEqual(['rejected', 'fulfilled']);
   });
 
-  it('tells of an answer that cannot be written, and of no other', async () => {
+  it('rejects only the call whose response cannot be serialized', async () => {
     const { calls: port } = connected({
       transact: (respond, id) => respond(id, WRITTEN),
       readRegister: (done) => done({ outcome: 'ok', value: 7 as unknown as string }),
@@ -136,7 +136,7 @@ describe('the port for operations', () => {
     expect(good).toEqual({ status: 'fulfilled', value: WRITTEN });
   });
 
-  it('hands on a bug of the worker as an error of that call', async () => {
+  it('reports a bug in the worker as an error of the affected call', async () => {
     const { calls: port } = connected({
       transact: () => {
         throw new Error('a bug');
@@ -149,7 +149,7 @@ describe('the port for operations', () => {
     expect(await read).toMatchObject({ outcome: 'ok' });
   });
 
-  it('answers whatever is under way as unknown once the node has ended', async () => {
+  it('resolves all in-flight calls as unknown once the node has stopped', async () => {
     const { calls: port } = connected({ transact: () => undefined });
     const waiting = port.call(transact('key'), 1000);
     port.close();

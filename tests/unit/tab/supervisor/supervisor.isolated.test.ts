@@ -142,8 +142,8 @@ function gate(): { readonly opened: Promise<void>; open(): void } {
   return { opened, open };
 }
 
-describe('a tab that founds a cluster', () => {
-  it('names and remembers the cluster once its node runs, and not before', async () => {
+describe('a tab that creates a cluster', () => {
+  it('announces and saves the cluster only once its node is running', async () => {
     const running = gate();
     plans = [{ until: running.opened }];
     const supervisor = await createSupervisor({ bootstrap: true });
@@ -158,7 +158,7 @@ describe('a tab that founds a cluster', () => {
     expect(happened()).toEqual(['end new 1', 'start new 1']);
   });
 
-  it('names no cluster where its node cannot run, and founds it at the next try', async () => {
+  it('announces no cluster if its node cannot start, and creates it on the next attempt', async () => {
     plans = [{ member: null }];
     const supervisor = await createSupervisor({ bootstrap: true });
     await supervisor.start();
@@ -169,7 +169,7 @@ describe('a tab that founds a cluster', () => {
 });
 
 describe('a tab that joins a cluster', () => {
-  it('remembers the cluster once a leader is known, and once only', async () => {
+  it('saves the cluster exactly once, when a leader is known', async () => {
     const supervisor = await createSupervisor();
     await supervisor.start();
     expect(happened()).toEqual(['name the cluster', 'start new 1']);
@@ -180,7 +180,7 @@ describe('a tab that joins a cluster', () => {
     expect(happened()).not.toContain('remember the cluster');
   });
 
-  it('goes on where the browser cannot remember the cluster, and says so', async () => {
+  it('continues and reports the problem if the browser cannot save the cluster', async () => {
     const supervisor = await startMember({ remember: () => Promise.reject(new Error('The disk is full.')) });
     runOf(supervisor).options.onJoined();
     const warning = 'warning: This browser could not save the cluster for new tabs: The disk is full.';
@@ -196,7 +196,7 @@ describe('a tab that joins a cluster', () => {
 });
 
 describe('a restart', () => {
-  it('begins when the former change is over: one member never runs twice', async () => {
+  it('waits for the previous restart, so that a member never runs twice at once', async () => {
     const supervisor = await startMember();
     await Promise.all([supervisor.restart(false), supervisor.restart(true), supervisor.restart(false)]);
     expect(happened()).toEqual([
@@ -209,7 +209,7 @@ describe('a restart', () => {
     ]);
   });
 
-  it('does not wipe a member that has replaced the one for which it was meant', async () => {
+  it('does not wipe the replacement of the member that it was meant to wipe', async () => {
     const supervisor = await startMember();
     plans = [{ member: 'other' }];
     await Promise.all([supervisor.restart(false), supervisor.restart(true)]);
@@ -218,7 +218,7 @@ describe('a restart', () => {
     expect(happened()).toEqual(['wipe other', 'start new 2']);
   });
 
-  it('keeps the member where its storage was not wiped, and says why', async () => {
+  it('keeps the member if its storage could not be wiped, and reports why', async () => {
     plans = [{ problem: 'the node did not answer.' }];
     const supervisor = await startMember();
     await expect(supervisor.restart(true)).rejects.toThrow(
@@ -229,14 +229,14 @@ describe('a restart', () => {
     expect(happened()).toEqual(['wipe new 1', 'start new 2']);
   });
 
-  it('starts a node that is gone once more to wipe its storage', async () => {
+  it('starts a stopped node again in order to wipe its storage', async () => {
     const supervisor = await startMember();
     runOf(supervisor).hasNode = false;
     await supervisor.restart(true);
     expect(happened()).toEqual(['end new 1', 'start new 1', 'wipe new 1', 'start new 2']);
   });
 
-  it('never wipes another member than the one that the tab ran', async () => {
+  it('wipes only the member that the tab was running', async () => {
     plans = [{}, { member: 'other' }];
     const supervisor = await startMember();
     runOf(supervisor).hasNode = false;
@@ -244,7 +244,7 @@ describe('a restart', () => {
     expect(happened()).toEqual(['end new 1', 'start other']);
   });
 
-  it('counts as a change until its end, and reports the end', async () => {
+  it('sets isChanging until it finishes, and then reports the change', async () => {
     const reports: boolean[] = [];
     const supervisor = await startMember({ onChange: (isChanging) => void reports.push(isChanging) });
     const restarts = [supervisor.restart(false), supervisor.restart(false)];
@@ -258,7 +258,7 @@ describe('a restart', () => {
 });
 
 describe('a member that the cluster has removed', () => {
-  it('is replaced by a new one, however often its node reports it', async () => {
+  it('is replaced only once, however often its node reports the removal', async () => {
     const supervisor = await startMember();
     const { options } = runOf(supervisor);
     options.onObsolete();
@@ -273,7 +273,7 @@ describe('a member that the cluster has removed', () => {
     ]);
   });
 
-  it('is reported where its storage cannot be wiped', async () => {
+  it('is reported if its storage cannot be wiped', async () => {
     plans = [{ problem: 'the node did not answer.' }];
     const supervisor = await startMember();
     runOf(supervisor).options.onObsolete();
@@ -282,7 +282,7 @@ describe('a member that the cluster has removed', () => {
   });
 });
 
-it('a tab that founds another cluster leaves the former one, and joins with a new member', async () => {
+it('a tab that creates another cluster leaves the previous one, and runs a new member', async () => {
   const supervisor = await startMember();
   runOf(supervisor).options.onJoined();
   happened();
@@ -300,8 +300,8 @@ it('a tab that founds another cluster leaves the former one, and joins with a ne
   expect(runOf(supervisor).options.keys).toBe(supervisor.keys);
 });
 
-describe('a tab that starts anew from its data', () => {
-  it('founds a new cluster with it, and leaves its member stored', async () => {
+describe('a tab that calls startAnew()', () => {
+  it('creates a new cluster from its data, and keeps its old member in storage', async () => {
     const supervisor = await startMember();
     await supervisor.startAnew();
     expect(happened()).toEqual([
@@ -315,7 +315,7 @@ describe('a tab that starts anew from its data', () => {
     expect(happened()).toEqual(['end new 2', 'start new 2']);
   });
 
-  it('founds one cluster, however often it is asked meanwhile', async () => {
+  it('creates only one cluster for concurrent calls', async () => {
     const supervisor = await startMember();
     await Promise.all([supervisor.startAnew(), supervisor.startAnew()]);
     expect(happened().filter((event) => event.startsWith('found'))).toEqual([
@@ -323,14 +323,14 @@ describe('a tab that starts anew from its data', () => {
     ]);
   });
 
-  it('stays where it is if it has no data', async () => {
+  it('stays in its cluster if it has no data', async () => {
     plans = [{ isEmpty: true }];
     const supervisor = await startMember();
     await expect(supervisor.startAnew()).rejects.toThrow('holds no data');
     expect(happened()).toEqual([]);
   });
 
-  it('does not count as stopped while it returns to its member', async () => {
+  it('does not count as stopped while it falls back to its old member', async () => {
     const running = gate();
     plans = [{}, { member: null, until: running.opened }];
     const supervisor = await startMember();
@@ -347,7 +347,7 @@ describe('a tab that starts anew from its data', () => {
     expect(runOf(supervisor).options.onStopped({ ...stop, canRestart: false }).isRestarting).toBe(false);
   });
 
-  it('returns to its member if the new one cannot run', async () => {
+  it('falls back to its old member if the new one cannot start', async () => {
     plans = [{}, { member: null }];
     const supervisor = await startMember();
     await expect(supervisor.startAnew()).rejects.toThrow('could not be created');
@@ -356,7 +356,7 @@ describe('a tab that starts anew from its data', () => {
   });
 });
 
-it('a run that has been replaced can neither wipe the next member nor have its cluster remembered', async () => {
+it('late events from a replaced node neither wipe the next member nor save the old cluster', async () => {
   const running = gate();
   plans = [{}, { until: running.opened }];
   const supervisor = await startMember();
@@ -390,7 +390,7 @@ describe('a node that has stopped', () => {
     return happened();
   }
 
-  it('starts again by itself as the same member, if the reason may pass', async () => {
+  it('restarts automatically as the same member if the error is transient', async () => {
     const supervisor = await startMember();
     const { options } = runOf(supervisor);
     expect(options.isSameMember).toBe(false);
@@ -399,7 +399,7 @@ describe('a node that has stopped', () => {
     expect(runOf(supervisor).options).toMatchObject({ isSameMember: true, preferredMember: 'new 1' });
   });
 
-  it('stays stopped if the reason cannot pass', async () => {
+  it('stays stopped if the error is permanent', async () => {
     const supervisor = await startMember();
     const full = {
       reason: 'The disk is full.',
@@ -410,7 +410,7 @@ describe('a node that has stopped', () => {
     expect(await after(60_000, supervisor)).toEqual([]);
   });
 
-  it('is given up after five attempts with growing pauses, and gets new ones when the person comes back', async () => {
+  it('is restarted up to five times with backoff, and again when the user returns to the tab', async () => {
     const supervisor = await startMember();
     const stop = (): boolean => runOf(supervisor).options.onStopped(LOST).isRestarting;
     for (const pauseMs of [0, 1000, 3000, 10_000, 30_000]) {
@@ -448,7 +448,7 @@ describe('a node that has stopped', () => {
     expect(await after(30_000, supervisor)).not.toContain('start new 1');
   });
 
-  it('gets all attempts again once it has run for a minute', async () => {
+  it('resets its restart count once it has run for a minute', async () => {
     const supervisor = await startMember();
     for (let stops = 0; stops < 20; stops += 1) {
       await after(60_000, supervisor);
@@ -457,7 +457,7 @@ describe('a node that has stopped', () => {
     }
   });
 
-  it('counts an attempt that fails to start', async () => {
+  it('counts a failed start as a restart attempt', async () => {
     plans = [{}, { member: null }];
     const supervisor = await startMember();
     const { options } = runOf(supervisor);
@@ -468,7 +468,7 @@ describe('a node that has stopped', () => {
     expect(await after(1, supervisor)).toContain('start new 1');
   });
 
-  it('is not restarted twice if somebody is faster, nor after `close`', async () => {
+  it('is not restarted automatically after a manual restart or `close`', async () => {
     const supervisor = await startMember();
     runOf(supervisor).options.onStopped(LOST);
     await supervisor.restart(false);
@@ -480,7 +480,7 @@ describe('a node that has stopped', () => {
     expect(await after(60_000, supervisor)).toEqual([]);
   });
 
-  it('leaves it to the caller if it has never run, and says what to do', async () => {
+  it('is not restarted if it has never run, and its error suggests a reload', async () => {
     plans = [{ member: null }];
     const supervisor = await createSupervisor();
     await supervisor.start();
@@ -490,7 +490,7 @@ describe('a node that has stopped', () => {
 });
 
 describe('`close`', () => {
-  it('waits until the run has ended, each time that it is called', async () => {
+  it('waits until the node has stopped, on every call', async () => {
     const supervisor = await startMember();
     const first = supervisor.close();
     await supervisor.close();
@@ -499,7 +499,7 @@ describe('`close`', () => {
     expect(happened()).toEqual([]);
   });
 
-  it('waits for a restart in progress, and ends its run as well', async () => {
+  it('waits for a restart in progress, and stops the restarted node too', async () => {
     const running = gate();
     plans = [{}, { until: running.opened }];
     const supervisor = await startMember();
@@ -510,7 +510,7 @@ describe('`close`', () => {
     expect(happened()).toEqual(['end new 1', 'start new 1', 'end new 1']);
   });
 
-  it('is the end: nothing starts afterwards', async () => {
+  it('prevents any later start', async () => {
     const supervisor = await startMember();
     await supervisor.close();
     happened();

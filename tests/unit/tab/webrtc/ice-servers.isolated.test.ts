@@ -26,7 +26,7 @@ afterEach(() => {
   vi.unstubAllGlobals();
 });
 
-test('a function is asked before the first connection, and again once its response is old', async () => {
+test('an ICE server function is called before the first connection, and again once its result is stale', async () => {
   let asked = 0;
   const servers = new IceServers([], () => [server(`user ${(asked += 1)}`)], onFailure);
   const { list } = servers;
@@ -41,7 +41,7 @@ test('a function is asked before the first connection, and again once its respon
   expect(failures).toEqual([]);
 });
 
-test('servers that never change stay as they are', async () => {
+test('a static list of ICE servers is used unchanged', async () => {
   const servers = new IceServers([server('ada')], null, onFailure);
   vi.advanceTimersByTime(3_600_000);
   await servers.renew();
@@ -53,14 +53,17 @@ test.each<[string, () => unknown, string]>([
   ['returns no list', () => ({ urls: 'stun:x' }), 'iceServers: expected a list'],
   ['returns servers that the browser refuses', () => [{ urls: 'refused' }], 'iceServers: invalid URL'],
   ['never answers', () => new Promise(() => undefined), 'no answer within 5 seconds'],
-])('the former servers stay if the function %s, and the failure is told once', async (_name, ask, reason) => {
-  const servers = new IceServers([server('ada')], ask as () => RTCIceServer[], onFailure);
-  for (let round = 0; round < 2; round += 1) {
-    vi.advanceTimersByTime(60_000);
-    const renewed = servers.renew();
-    await vi.advanceTimersByTimeAsync(10_000);
-    await renewed;
-  }
-  expect(servers.list).toEqual([server('ada')]);
-  expect(failures).toEqual([expect.stringContaining(reason)]);
-});
+])(
+  'the previous ICE servers are kept if the function %s, and the failure is reported once',
+  async (_name, ask, reason) => {
+    const servers = new IceServers([server('ada')], ask as () => RTCIceServer[], onFailure);
+    for (let round = 0; round < 2; round += 1) {
+      vi.advanceTimersByTime(60_000);
+      const renewed = servers.renew();
+      await vi.advanceTimersByTimeAsync(10_000);
+      await renewed;
+    }
+    expect(servers.list).toEqual([server('ada')]);
+    expect(failures).toEqual([expect.stringContaining(reason)]);
+  },
+);

@@ -27,16 +27,16 @@ it.each([
   ['x = a && b', [';', 'x = true && b', 'x = a && true', 'x = a || b']],
   ['const ms: 5 = given ?? 5;', ['const ms: 5 = undefined ?? 5;', 'const ms: 5 = given ?? 50;']],
   ['assert(a < b);', []],
-])('the edits of `%s` change one thing each', (source, expected) => {
+])('each mutant of `%s` changes one thing', (source, expected) => {
   expect(editsOf('a.ts', source).map(({ after }) => after)).toEqual(expected);
 });
 
-it('a statement of several lines is dropped whole', () => {
+it('a multiline statement is removed as a whole', () => {
   const source = 'let a;\nf(\n  a,\n);\nlet b;';
   expect(editsOf('a.ts', source).map((edit) => applyEdit(source, edit))).toEqual(['let a;\n;\nlet b;']);
 });
 
-it('a seed chooses the same edits after their lines have moved, and another seed others', () => {
+it('a seed selects the same mutants after their lines move, and another seed selects different ones', () => {
   const source = 'f();\n'.repeat(50);
   const ids = (text: string, seed: number) =>
     shuffled(editsOf('a.ts', text), seed)
@@ -47,7 +47,7 @@ it('a seed chooses the same edits after their lines have moved, and another seed
   expect(ids(source, 2)).not.toEqual(ids(source, 1));
 });
 
-it('the areas name files that exist', () => {
+it('all files listed in the mutation areas exist', () => {
   const named = Object.values(AREAS)
     .flat()
     .map((file) => (typeof file === 'string' ? file : file[0]));
@@ -62,7 +62,7 @@ it.each([
   expect(await runLimited(['-e', code], '.', limits)).toMatchObject({ outcome });
 });
 
-it('a run without any edit is no success', () => {
+it('a run without any mutants does not count as a success', () => {
   const args = ['--import', 'tsx', 'tools/mutate/main.ts', 'src/instruments/check/history/event-error.ts'];
   const { status, stderr } = spawnSync(process.execPath, args, { encoding: 'utf8' });
   expect(stderr).toContain('There are no edits to make');
@@ -87,7 +87,7 @@ function trialsOf(sources: Sources): Trials {
 const testFile = (...tests: string[]): string =>
   [`import { expect, it } from 'vitest';`, `import * as a from './a.ts';`, ...tests].join('\n');
 
-it('an edit is killed, survives or is not reached, and the source stays as it is', async () => {
+it('a mutant is killed, survives or is not reached, and the source file is unchanged', async () => {
   const source = ['tested', 'called', 'unused'].map((name) => `export const ${name} = () => 1;`).join('\n');
   const sources = projectWith({
     'a.ts': source,
@@ -113,7 +113,7 @@ it('an edit is killed, survives or is not reached, and the source stays as it is
   );
 });
 
-it('a test that needs an earlier one kills no edit by running alone', async () => {
+it('an order-dependent test that fails when run alone does not count as killing a mutant', async () => {
   const source = 'export const one = () => 1;';
   const tests = [
     'let isReady = false;',
@@ -128,7 +128,7 @@ it('a test that needs an earlier one kills no edit by running alone', async () =
   ]);
 });
 
-it('probes leave the result of the code as it is, and report the branch that has run', () => {
+it('coverage probes do not change the code’s result, and report which branch ran', () => {
   const source = 'let n = 0;\nif (n > 5) n = 7; else n = n === 0 ? 2 : 3;\nn;';
   const edits = editsOf('a.ts', source);
   const reached = new Set<string>();
@@ -139,7 +139,7 @@ it('probes leave the result of the code as it is, and report the branch that has
   ]);
 });
 
-it('only arguments of one type can be swapped', () => {
+it('only arguments of the same type can be swapped', () => {
   const source = `declare function f(a: string, b: string, c: number): void;\nexport const g = () => f('a', 'b', NaN);`;
   const compiles = typeCheckOf(projectWith({ 'a.ts': source, 'tsconfig.json': '{}' }), ['a.ts']);
   expect(
@@ -149,7 +149,7 @@ it('only arguments of one type can be swapped', () => {
   ).toEqual([`export const g = () => f('b', 'a', NaN);`]);
 });
 
-it('the tests of the edited file come first, and the budget leaves out the farthest', () => {
+it('the mutated file’s own tests run first, and slow, distant tests are dropped to fit the budget', () => {
   const sources = projectWith({ 'lease.test.ts': '', 'other.test.ts': '' });
   const tests = [
     { file: 'other.test.ts', name: 'far and slow', cpuMs: 9000, reaches: [] },
@@ -160,7 +160,7 @@ it('the tests of the edited file come first, and the budget leaves out the farth
   expect(plans).toMatchObject([[[{ name: 'near' }], [{ name: 'far' }]]]);
 });
 
-it('the lines since a commit are those that are changed, added or in a new file', () => {
+it('the diff since a commit includes changed lines, added lines and new files', () => {
   const sources = projectWith({ 'a.ts': 'a\nb\nc\nd\n' });
   const git = (line: string): unknown =>
     execFileSync('git', ['-c', 'user.name=test', '-c', 'user.email=test@example.com', ...line.split(' ')], {

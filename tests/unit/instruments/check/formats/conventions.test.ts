@@ -34,7 +34,7 @@ describe('the initial value', () => {
     expect(outcomeOf(zeros + lostWrite, initial)).toMatch(/^not linearizable; a read of nil means/);
   });
 
-  it('is nil in a history that starts like those recorded for Knossos', () => {
+  it('defaults to nil in a history that starts like a Knossos recording', () => {
     const text =
       call('cas', '[1 0]', '"7"', 'fail') + call('read', 'nil') + call('write', '0') + call('read', '0');
     expect(outcomeOf(text)).toBe('linearizable');
@@ -101,7 +101,7 @@ describe('EDN', () => {
     ['1', '2'],
     ['ni', 'l'],
     ['x', ':y}'],
-  ])('appends to "%s" the string "%s"', (first, second) => {
+  ])('supports appending to "%s" the string "%s"', (first, second) => {
     const writes = call('put', `"${first}"`) + call('append', `"${second}"`);
     expect(outcomeOf(writes + call('get', `"${first}${second}"`))).toBe('linearizable');
     expect(outcomeOf(writes + call('get', `"${first}"`))).toBe('not linearizable');

@@ -30,11 +30,11 @@ describe('a JSON array', () => {
     ['as the console copies it', JSON.stringify(events, null, 2)],
     ['without its brackets', events.map((event) => JSON.stringify(event, null, 2)).join('\n')],
     ['with an event a line', `[\n${lines.replaceAll('\n', ',\n')}\n]\n`],
-  ])('%s is the same history as JSON lines', (_, text) => {
+  ])('%s parses to the same history as JSON lines', (_, text) => {
     expect(told(operationsIn(text))).toEqual(told(operationsIn(lines)));
   });
 
-  it('is read in pieces of any size', () => {
+  it('can be read in chunks of any size', () => {
     const text = JSON.stringify(events, null, 2);
     for (const size of [1, 7, 1000]) {
       const reader = new HistoryReader();
@@ -43,7 +43,7 @@ describe('a JSON array', () => {
     }
   });
 
-  it('tells where each call stands', () => {
+  it('is parsed with the column of each call', () => {
     const call = (process: string): HistoryEvent => {
       return { index: 0, time: 0, process, type: 'invoke', f: 'get', key: 'x', value: null };
     };
@@ -68,7 +68,7 @@ const REGISTER = [
   '{:process 0, :type :ok, :f :read, :value 4}',
 ];
 
-describe('the EDN of Jepsen and Knossos', () => {
+describe('Jepsen and Knossos EDN', () => {
   it.each([
     ['one map a line', REGISTER.join('\n')],
     ['a vector', `[${REGISTER.join('\n ')}]`],
@@ -82,7 +82,7 @@ describe('the EDN of Jepsen and Knossos', () => {
       'more fields',
       REGISTER.map((map, at) => map.replace('{', `{:index ${at} :time ${at * 1000} `)).join(''),
     ],
-  ])('%s is a history', (_, text) => {
+  ])('%s parses as a history', (_, text) => {
     const operations = operationsIn(text);
     expect(operations).toMatchObject([
       { process: '0', f: 'get', output: null, outcome: 'ok' },
@@ -94,12 +94,12 @@ describe('the EDN of Jepsen and Knossos', () => {
     expect(verdictOf(text)).toBe('linearizable');
   });
 
-  it('judges a read of nil, which finds a register that is empty', () => {
+  it('treats a read of nil as a read of an empty register', () => {
     const lost = [...REGISTER.slice(0, 5), ...REGISTER.slice(0, 2)].join('\n');
     expect(verdictOf(lost)).toBe('not linearizable');
   });
 
-  it('has a register for each key of independent histories', () => {
+  it('uses one register per key in independent histories', () => {
     const one = (process: number, key: string, f: string, asked: string, response: string): string =>
       `{:process ${process} :type :invoke :f ${f} :value [${key} ${asked}]}
        {:process ${process} :type :ok :f ${f} :value [${key} ${response}]}`;
@@ -125,7 +125,7 @@ describe('the EDN of Jepsen and Knossos', () => {
     ['-1', '"-1"'],
     ['nil', '"nil"'],
     ['"\\"1\\""', '"1"'],
-  ])('does not take %s for %s', (written, read) => {
+  ])('distinguishes %s from %s', (written, read) => {
     const history = (value: string): string => `[
       {:process 0 :type :invoke :f :write :value ${written}} {:process 0 :type :ok :f :write :value ${written}}
       {:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read :value ${value}}]`;
@@ -134,7 +134,7 @@ describe('the EDN of Jepsen and Knossos', () => {
   });
 });
 
-describe('a file that is no history', () => {
+describe('a file that is not a history', () => {
   const map = '{:process 0 :type :invoke :f :write :value 1}';
 
   it.each([
@@ -156,7 +156,7 @@ describe('a file that is no history', () => {
     ['[[]]', '1:2: expected an event, which begins with {'],
     ['[{"index": 0', '1:13: the input ends before the "{" of line 1, column 2 is closed'],
     ['key,value\nx,1\n', '1:1: it is not JSON'],
-  ])('%j is rejected with place and cause', (text, problem) => {
+  ])('%j is rejected with the position and cause', (text, problem) => {
     expect(() => operationsIn(text)).toThrow(problem);
   });
 });

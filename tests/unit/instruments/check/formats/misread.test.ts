@@ -115,7 +115,7 @@ function asObject({ process, type, f, key, expected, value, applied, time }: Ste
 describe('a random history', () => {
   const seeds = Array.from({ length: 150 }, (_, seed) => seed);
 
-  it('gets the verdict of the oracle in every format', () => {
+  it('gets the same verdict as the reference checker in every format', () => {
     let valid = 0;
     for (const seed of seeds) {
       const operations = drawOperations(seed);
@@ -131,7 +131,7 @@ describe('a random history', () => {
     expect(Math.min(valid, seeds.length - valid)).toBeGreaterThan(25);
   });
 
-  it('that is sorted by process is rejected exactly if that changes the verdict', () => {
+  it('sorted by process is rejected if and only if the sorting changes the verdict', () => {
     let rejected = 0;
     for (const seed of seeds) {
       const operations = drawOperations(seed);
@@ -185,7 +185,7 @@ it.each([
   [ok('get', '"value":"1","notes":[1,{"a\\\\":1,"a\\\\":2}]'), 'a\\: this field appears twice'],
   [ok('entries', '"value":[{"key":"a","value":"1","rev":1}]'), 'value[].rev: this field is unknown'],
   [ok('entries', '"value":[{"key":"a","value":"1"},{"key":"a","value":"2"}]'), 'the key "a" appears twice'],
-])('%j is rejected by name', (text, reason) => {
+])('%j is rejected with a specific reason', (text, reason) => {
   expect(outcomeOf(text)).toContain(reason);
 });
 
@@ -198,7 +198,7 @@ it.each([
   expect(outcomeOf(write(`:value ${one}`, `:value ${other}`))).toBe('linearizable');
 });
 
-it('harmless fields are accepted and named', () => {
+it('harmless extra fields are accepted and reported', () => {
   const exception =
     '{:via [{:type java.io.IOException :at [a.b$c invoke "b.clj" 7]}] :data #object[Foo 0x1f "x"]}';
   const text = write(
@@ -209,7 +209,7 @@ it('harmless fields are accepted and named', () => {
   expect(parseHistory(text)).toMatchObject({ ok: true, ignored: [':node', ':latency', ':exception'] });
 });
 
-it('a field whose name is no keyword is named too', () => {
+it('a field whose name is not a keyword is also reported', () => {
   expect(parseHistory(write(':value 1 7 :x', ':value 1'))).toMatchObject({ ignored: ['7'] });
 });
 
@@ -220,7 +220,7 @@ it('`applied` matters only where an operation can succeed without an effect', ()
   expect(parseHistory(events.join('\n'))).toMatchObject({ ok: true, ignored: ['swapped'] });
 });
 
-it('an :info of a named process ends its call, and is a note if it has none', () => {
+it('an :info event ends a named process’s pending call, and is ignored if no call is pending', () => {
   const call = '{:process :ada :type :invoke :f :write :value 1}';
   expect(outcomeOf(`${call}\n{:process :ada :type :info :f :write :value 2}`)).toContain('value');
   const note = '{:process :ada :type :info :f :reconnect}';
@@ -231,7 +231,7 @@ it.each([
   ['mode', { f: 'acquire', mode: 'shared' }, { value: 1 }],
   ['limit', { f: 'entries', limit: 1 }, { value: [] }],
   ['result', { f: 'get' }, { value: null, result: '1' }],
-])('%s is rejected where it stands beside the value, and not in it', (name, call, completion) => {
+])('%s is rejected as a top-level field outside the value', (name, call, completion) => {
   const invoke = { time: 0, process: 1, key: 'x', type: 'invoke', ...call };
   const events = [invoke, { ...invoke, type: 'ok', ...completion }].map((event) => JSON.stringify(event));
   expect(outcomeOf(events.join('\n'))).toContain(`${name}: the checker reads only value`);

@@ -35,7 +35,7 @@ describe('a history', () => {
     ]);
   });
 
-  it('is read back as it was written', () => {
+  it('round-trips', () => {
     const events: HistoryEvent[] = [
       { index: 0, time: 5, process: 'c1', type: 'invoke', f: 'get', key: 'ключ', value: null },
       { index: 1, time: 9, process: 'c1', type: 'ok', f: 'get', key: 'ключ', value: '\n"' },
@@ -75,7 +75,7 @@ describe('a history', () => {
     [event({ type: 'ok', key: 'y' }), 'process c1 began a put of "x"'],
     [event({ type: 'ok', f: 'get' }), 'process c1 began a put of "x"'],
     [event({ type: 'ok', value: '2' }), 'process c1 began a put with a different value'],
-  ])('%s is rejected behind a call', (line, reason) => {
+  ])('%s is rejected after a pending call', (line, reason) => {
     expect(parseHistory(`${event({})}\n${line}`)).toEqual({ ok: false, line: 2, column: 1, reason });
   });
 });

@@ -180,7 +180,7 @@ describe('keys that are used together', () => {
     ],
   ])('%s: this is an error', (_, text) => expect(verdictOf(text)).toBe('not linearizable'));
 
-  it('are judged together, and others on their own', () => {
+  it('are checked together, and other keys separately', () => {
     const text = `${BOTH}${C2_GETS}\n c3 invoke put a/1 {"value":"1"}\n c3 ok put a/1
       c3 invoke put b {"value":"1"}\n c3 ok put b${reads(ONE, TWO)}`;
     const parsed = parseHistory(history(text));
@@ -193,7 +193,7 @@ describe('keys that are used together', () => {
   });
 });
 
-describe('an event of locks or several keys', () => {
+describe('a lock or multi-key event', () => {
   it.each([
     ['c1 invoke transact -', 'value: expected {if, then, else}, each a list'],
     ['c1 invoke transact - {"value":{"when":[]}}', 'value: expected {if, then, else}, each a list'],

@@ -84,7 +84,7 @@ const BEGIN: readonly Step[] = [
   ['B', commits(0, 2, 2)],
 ];
 
-describe('each promise is found broken', () => {
+describe('a violation of each invariant is detected', () => {
   it.each<[TraceInvariant, string, readonly Step[]]>([
     ['electionSafety', 'B and A are both leaders in term 2', [['B', leads(2)]]],
     [
@@ -162,7 +162,7 @@ describe('each promise is found broken', () => {
   });
 });
 
-describe('nothing is found broken', () => {
+describe('no violation is reported', () => {
   it.each<[string, readonly Step[]]>([
     ['in a good run', []],
     ['when somebody else leads another term', [['B', leads(3)]]],
@@ -248,14 +248,14 @@ describe('nothing is found broken', () => {
     expect(broken([...BEGIN, ...steps])).toEqual({});
   });
 
-  it('by gaps of a sampled trace', () => {
+  it('for gaps in a sampled trace', () => {
     expect(broken([...BEGIN, ['B', { skip: 50 }], ['B', leads(3)]], true)).toEqual({});
     const verdicts = judge([...BEGIN, ['B', { skip: 50 }], ['B', leads(3)]], true).verdicts();
     expect(verdicts.find(({ invariant }) => invariant === 'leaderCompleteness')?.checked).toBe(2);
   });
 });
 
-it('what the trace does not tell of is unknown, and what holds says how often it was checked', () => {
+it('an invariant without relevant events is unknown, and a satisfied one reports its check count', () => {
   const unknown = judge([['A', { kind: 'paused' }]]).verdicts();
   expect(unknown.map(({ verdict }) => verdict)).toEqual(Array(6).fill('unknown'));
   const verdicts = judge(BEGIN).verdicts();
@@ -269,7 +269,7 @@ it('what the trace does not tell of is unknown, and what holds says how often it
   });
 });
 
-describe('a deposed leader commits an entry after the next election', () => {
+describe('a deposed leader’s commit after the next election', () => {
   const late: readonly Step[] = [
     ['A', appends(3, 2, [2])],
     ['A', commits(2, 3, 2)],
@@ -297,7 +297,7 @@ describe('a deposed leader commits an entry after the next election', () => {
     ]);
   });
 
-  it('is found if a later term has reported the same commit first', () => {
+  it('is detected even if a later term reported the same commit first', () => {
     const relayed: readonly Step[] = [
       ['C', appends(3, 2, [2])],
       ['C', commits(2, 3, 4)],
@@ -311,7 +311,7 @@ describe('a deposed leader commits an entry after the next election', () => {
     expect(broken([...BEGIN, ['B', { skip: 5 }], ['B', leads(3)], ...late])).toEqual({});
   });
 
-  it('is found if only a follower has named the old leader', () => {
+  it('is detected even if only a follower has identified the old leader', () => {
     const withoutElection = BEGIN.filter(([, what]) => !('role' in what));
     const named: Step = ['B', { kind: 'leader', leader: id('A'), term: 2 }];
     expect(broken([...withoutElection, named, ['B', leads(3)], ...late]).leaderCompleteness).toHaveLength(1);
@@ -336,7 +336,7 @@ describe('a deposed leader commits an entry after the next election', () => {
     expect(broken([...BEGIN, ...restarted, ['B', leads(3)], ['A', commits(2, 3, 2)]])).toEqual({});
   });
 
-  it('stays the first violation when its consequences follow', () => {
+  it('remains the first reported violation when it causes others', () => {
     const consequence: readonly Step[] = [
       ['B', appends(3, 2, [3])],
       ['B', commits(2, 3, 3)],
@@ -347,7 +347,7 @@ describe('a deposed leader commits an entry after the next election', () => {
   });
 });
 
-it('a violation names the events that make it', () => {
+it('a violation lists the events that caused it', () => {
   const [verdict] = judge([...BEGIN, ['B', leads(2)]]).verdicts();
   const events = verdict?.violations[0]?.events.map(({ name, seq }) => [name, seq - RUN_LENGTH]);
   expect(events).toEqual([
@@ -356,7 +356,7 @@ it('a violation names the events that make it', () => {
   ]);
 });
 
-it('takes an event with whatever indexes in no time', () => {
+it('events with huge indexes are checked without stalling', () => {
   const far = Number.MAX_SAFE_INTEGER - 10;
   const steps: Step[] = [
     ...BEGIN,
@@ -385,11 +385,11 @@ describe.each([
     expect(logMatching).toContain('entries 399001 of term 2 at B and at A hold different commands');
   });
 
-  it('the first are forgotten', () => {
+  it('the oldest entries are discarded', () => {
     expect(broken([...long, ['B', block(0, 7)]], isSampled)).toEqual({});
   });
 
-  it('who leads must have what was committed last', () => {
+  it('a new leader must have the most recently committed entries', () => {
     const commit = commits((BLOCKS - 1) * BLOCK, BLOCKS * BLOCK, 2);
     const { leaderCompleteness } = broken(
       [['C', starts(0, 0)], ...long, ['A', commit], ['C', leads(3)]],

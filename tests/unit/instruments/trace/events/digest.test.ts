@@ -8,8 +8,8 @@ const commandOf = (command: Uint8Array): Parameters<typeof payloadDigest>[0] => 
   timeMs: 0,
 });
 
-describe('the digest of an entry', () => {
-  it('is a number of 30 bits, the same for the same command', () => {
+describe('an entry digest', () => {
+  it('is a 30-bit number that is equal for equal commands', () => {
     const arbitrary = fc.uint8Array({ maxLength: 60 });
     fc.assert(
       fc.property(arbitrary, (command) => {
@@ -23,7 +23,7 @@ describe('the digest of an entry', () => {
   });
 
   it.each([0, 1, 3, 4, 15, 16, 23, 24, 25, 60])(
-    'of %i bytes tells each change at the begin and at the end apart, and another length',
+    'of %i bytes changes when the first bytes, the last bytes or the length change',
     (length) => {
       const command = Uint8Array.from({ length }, (_, at) => 7 * at);
       const digests = new Set([payloadDigest(commandOf(command))]);

@@ -12,8 +12,8 @@ import { parseEvent, parseTrace } from '../../../../../src/instruments/trace/eve
 import { sample } from '../../../../../src/instruments/trace/events/sample.ts';
 import { A, B, DETAILS, eventOf } from '../../../../support/trace-events.ts';
 
-describe('a line', () => {
-  it('of every kind is read as it was written, and can be told', () => {
+describe('a trace line', () => {
+  it('of every kind round-trips and has a description', () => {
     expect(DETAILS.map(({ kind }) => kind)).toEqual(EVENT_KINDS);
     for (const detail of DETAILS) {
       const event = eventOf(detail);
@@ -28,7 +28,7 @@ describe('a line', () => {
     [2, [], 'put (2 operations starting at 7)'],
     [2, ['a', 'b'], 'put "a", "b" (2 operations starting at 7)'],
     [300, ['a', 'b'], 'put "a", "b", … (300 operations starting at 7)'],
-  ])('of %i operations of clients is told in words', (operations, keys, words) => {
+  ])('for %i client operations has a readable description', (operations, keys, words) => {
     const what = { first: 7, operations, f: 'put', keys };
     const asked = describeTraceEvent(eventOf({ kind: 'invoke', ...what }), () => 'X');
     expect(asked).toBe(`receives a client request: ${words}`);
@@ -44,12 +44,12 @@ describe('a line', () => {
     [0, 1, '1 register'],
     [2, 3, '2 entries and 3 registers'],
     [0, 0, 'its state'],
-  ])('of a write of %i entries and %i registers is told in words', (entries, registers, words) => {
+  ])('for a write of %i entries and %i registers has a readable description', (entries, registers, words) => {
     const event = eventOf({ kind: 'write', ms: 1.25, entries, registers });
     expect(describeTraceEvent(event, () => 'X')).toBe(`persists ${words} in 1.3 ms`);
   });
 
-  it('names the members that a message tells of', () => {
+  it('shows the names of the members that a message refers to', () => {
     const names = new Names();
     names.add({ node: B, name: 'B' });
     const facts = { term: 2, joiner: B, operation: 'command' };
@@ -58,7 +58,7 @@ describe('a line', () => {
     expect(describeTraceEvent(event, names.of)).toBe(told);
   });
 
-  it('that lacks any field, or has another kind of thing in it, is rejected with its name', () => {
+  it('with a missing or wrongly typed field is rejected with the field’s name', () => {
     for (const detail of DETAILS)
       for (const field of ['seq', 'node', 'name', 'time', 'clock', ...Object.keys(detail)]) {
         for (const wrong of [undefined, { x: [] }]) {
@@ -98,17 +98,17 @@ describe('a line', () => {
         ),
       ]),
     ),
-  ])('that makes no sense is rejected: %s', (reason, line) => {
+  ])('with invalid content is rejected: %s', (reason, line) => {
     expect(parseEvent(line)).toEqual({ ok: false, reason });
   });
 
-  it('has a time that there is', () => {
+  it('is rejected if its time is out of range', () => {
     const at = (time: number): boolean =>
       parseEvent(JSON.stringify({ ...eventOf({ kind: 'paused' }), time })).ok;
     expect([at(0), at(4e15), at(4.1e15), at(1e300), at(-1)]).toEqual([true, true, false, false, false]);
   });
 
-  it('of garbage never throws', () => {
+  it('containing garbage never makes the parser throw', () => {
     const damaged = fc
       .tuple(fc.constantFrom(...DETAILS), fc.nat(200), fc.string())
       .map(([detail, at, chunk]) => {
@@ -124,14 +124,14 @@ describe('a line', () => {
     );
   });
 
-  it('that is damaged costs no other', () => {
+  it('that is corrupt does not affect other lines', () => {
     const good = formatEvent(eventOf({ kind: 'paused' }));
     const { events, problem } = parseTrace(`${good}\n{"half\n${good}\n`);
     expect([events.length, problem]).toEqual([2, 'it is not JSON']);
   });
 });
 
-describe('a block', () => {
+describe('a trace block', () => {
   /** As a node records them: of one name, by rising number and time, and with the same nodes in the clock. */
   const events = Array.from({ length: 3 }, () => DETAILS)
     .flat()
@@ -153,14 +153,14 @@ describe('a block', () => {
     return block.finish();
   };
 
-  it('holds events of every kind as they were, in few bytes', () => {
+  it('stores every kind of event compactly and losslessly', () => {
     const bytes = written();
     expect(readBlock(bytes)).toEqual(events);
     const lines = events.map((event) => formatEvent(event)).join('\n');
     expect(bytes.length).toBeLessThan(lines.length / 5);
   });
 
-  it('that is damaged is rejected, or says something else, and never throws anything else', () => {
+  it('that is corrupt either decodes or throws a DecodeError', () => {
     const bytes = written();
     fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.nat(255), fc.boolean(), (at, value, isCut) => {
@@ -183,12 +183,12 @@ describe('a sample', () => {
       seq,
     );
 
-  it('of few events is all of them', () => {
+  it('of a few events keeps them all', () => {
     const events = [appendOf(1, 1, 1), eventOf({ kind: 'paused' }, 2)];
     expect(sample(events, 2)).toEqual({ events, skipped: 0 });
   });
 
-  it('of many keeps what logs, terms and roles depend on, and says how many it leaves out', () => {
+  it('of many events keeps those that affect logs, terms and roles, and counts the omitted ones', () => {
     const events: TraceEvent[] = [];
     const add = (detail: Record<string, unknown>): void => {
       events.push(eventOf(detail, events.length + 1));

@@ -25,8 +25,8 @@ class Scene {
   }
 }
 
-describe('the trace of clients’ operations', () => {
-  it('tells those of one task together, and what each took', async () => {
+describe('the client operation trace', () => {
+  it('groups the operations from one task and records their latency', async () => {
     const { operations, told } = new Scene();
     const ends = ['a', 'b'].map((key) => operations.follow('read', key, asIs, nothing));
     expect(told).toEqual([]);
@@ -45,7 +45,7 @@ describe('the trace of clients’ operations', () => {
     });
   });
 
-  it('measures from the question to the response, to the microsecond: the quickest and the slowest', () => {
+  it('records the minimum and maximum latency to the microsecond', () => {
     const scene = new Scene();
     const ends = [1000, 1000.5, 1001].map((time) => {
       scene.time = time;
@@ -60,7 +60,7 @@ describe('the trace of clients’ operations', () => {
     expect(scene.told.at(-1)).toEqual([1001.250_4, expect.objectContaining(took)]);
   });
 
-  it('tells apart what is answered out of turn', () => {
+  it('records out-of-order responses separately', () => {
     const scene = new Scene();
     const ends = ['a', 'b', 'c'].map((key) => scene.operations.follow('put', key, asIs, nothing));
     for (const at of [1, 2, 0]) ends[at]?.(OK);
@@ -71,14 +71,14 @@ describe('the trace of clients’ operations', () => {
     ]);
   });
 
-  it('hands the response on', () => {
+  it('passes the response to the callback', () => {
     const scene = new Scene();
     const responses: unknown[] = [];
     scene.operations.follow('read', null, asIs, (response) => responses.push(response))(OK);
     expect(responses).toEqual([OK]);
   });
 
-  it('keeps apart what differs: the operation, the outcome, the reason', () => {
+  it('does not group operations that differ in type, outcome or reason', () => {
     const scene = new Scene();
     const { operations } = scene;
     const ends = ['read', 'put', 'put', 'put', 'put'].map((f) => operations.follow(f, 'k', asIs, nothing));
@@ -109,7 +109,7 @@ describe('the trace of clients’ operations', () => {
     expect(named([null, 'a', null])).toEqual([[3, ['a']]]);
   });
 
-  it('looks for no more keys than it names', () => {
+  it('stops decoding commands once it has enough keys to list', () => {
     const scene = new Scene();
     const put = (key: string): Uint8Array => encodeTransaction([{ op: 'SET', key, val: 'v' }]);
     const unreadable = Uint8Array.of(1);
@@ -124,7 +124,7 @@ describe('the trace of clients’ operations', () => {
     ]);
   });
 
-  it('tells questions and answers in their order', () => {
+  it('records requests and responses in order', () => {
     const scene = new Scene();
     const { operations } = scene;
     const first = operations.follow('put', 'a', asIs, nothing);
@@ -135,7 +135,7 @@ describe('the trace of clients’ operations', () => {
     expect(scene.told[2]?.[1]).toMatchObject({ first: 2, keys: ['b'] });
   });
 
-  it('has nothing to tell of a response that is none, nor when nothing came', () => {
+  it('records no result for a refused or unanswered operation', () => {
     const scene = new Scene();
     const end = scene.operations.follow('wipe', null, asIs, nothing);
     scene.operations.settle();

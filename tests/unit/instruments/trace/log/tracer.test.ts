@@ -85,7 +85,7 @@ function storedEvents(tracer: Tracer): TraceEvent[] {
 }
 
 describe('vector clocks', () => {
-  it('order what is connected by messages, and nothing else', () => {
+  it('order only events that are causally connected by messages', () => {
     const scene = new Scene();
     const [a, b, c] = ['A', 'B', 'C'].map((name) => scene.tracer(name)) as [Tracer, Tracer, Tracer];
     const alone = recorded(c, { kind: 'campaign' });
@@ -114,7 +114,7 @@ describe('vector clocks', () => {
       expect([isBefore(one, other), isBefore(other, one)]).toEqual([false, false]);
   });
 
-  it('never go back for a message that comes late or twice, or that knows better than this node itself', () => {
+  it('are unaffected by late or duplicate messages, or by an inflated count for the receiver', () => {
     const scene = new Scene();
     const a = scene.tracer('A');
     const b = scene.tracer('B');
@@ -129,7 +129,7 @@ describe('vector clocks', () => {
     expect(countOf(seq)).toBe(4);
   });
 
-  it('stay small: whom a node has known longest is forgotten first, and never the node itself', () => {
+  it('stay bounded by evicting the oldest peer first, and never the node itself', () => {
     const tracer = new Scene().tracer('A');
     for (let peer = 0; peer < 300; peer += 1) {
       const from = id(`peer-${String(peer).padStart(3, '0')}x`);
@@ -146,8 +146,8 @@ describe('vector clocks', () => {
   });
 });
 
-describe('a run', () => {
-  it('has numbers of its own, even where the end of the one before was never stored', () => {
+describe('a restarted node', () => {
+  it('uses new sequence numbers, even if the previous run’s last events were never stored', () => {
     const scene = new Scene();
     const store = new MemoryTrace(MAX_BYTES);
     const before = scene.tracer('A', store);
@@ -164,8 +164,8 @@ describe('a run', () => {
   });
 });
 
-describe('a sleep that the node’s clock has not counted', () => {
-  it('is recorded before whatever happens next, with the time since the last event', () => {
+describe('a device sleep that the node’s clock missed', () => {
+  it('is recorded before the next event, with the time since the previous event', () => {
     const scene = new Scene();
     const tracer = scene.tracer('A');
     tracer.record({ kind: 'campaign' });
@@ -178,7 +178,7 @@ describe('a sleep that the node’s clock has not counted', () => {
     expect(events[1]).toMatchObject({ ms: 3_600_020, time: scene.clock.now() });
   });
 
-  it('is not seen where the device’s clock is corrected a little, or set back', () => {
+  it('is not reported when the device clock is slightly adjusted or set back', () => {
     const scene = new Scene();
     const tracer = scene.tracer('A');
     for (const aheadMs of [0, 900, -3_600_000]) {
@@ -190,8 +190,8 @@ describe('a sleep that the node’s clock has not counted', () => {
   });
 });
 
-describe('the log', () => {
-  it('looks at events only after what the node does next, and tells them as they were', () => {
+describe('the trace log', () => {
+  it('processes events lazily, but keeps their original name, time and clock', () => {
     const scene = new Scene();
     const a = scene.tracer('A');
     const b = scene.tracer('B');
@@ -227,7 +227,7 @@ describe('the log', () => {
     expect(looks).toBeGreaterThan(0);
   });
 
-  it('looks at many of them before any timer', () => {
+  it('processes a large backlog of events without waiting for a timer', () => {
     const tracer = new Scene().tracer('A');
     const looked = new Set<number>();
     for (let count = 0; count < 1000; count += 1) {
@@ -241,7 +241,7 @@ describe('the log', () => {
     expect(looked.size).toBe(1000);
   });
 
-  it('stores what is new together, a little later', () => {
+  it('stores new events in one batch after a short delay', () => {
     const scene = new Scene();
     const chunks: TraceChunk[] = [];
     const memory = new MemoryTrace(MAX_BYTES);
@@ -261,7 +261,7 @@ describe('the log', () => {
     expect(chunks.map(({ bytes }) => readBlock(bytes).length)).toEqual([3]);
   });
 
-  it('hands out pages that a data channel carries, and loses nothing between them', () => {
+  it('returns pages small enough for a data channel, with no events lost between pages', () => {
     const tracer = new Scene().tracer('A');
     for (let count = 0; count < 5000; count += 1) tracer.sent(ping('A', 'B', count));
     tracer.log.flush();
@@ -282,7 +282,7 @@ describe('the log', () => {
     expect([lines.trim().split('\n').length, next]).toEqual([2, RUN_LENGTH + 3]);
   });
 
-  it('goes on behind a block that it cannot read, as another release may have written it', () => {
+  it('skips an unreadable block, which another release may have written', () => {
     const scene = new Scene();
     const store = new MemoryTrace(MAX_BYTES);
     store.append({ last: RUN_LENGTH + 3, bytes: Uint8Array.of(0, 1, 2, 3) });
@@ -293,7 +293,7 @@ describe('the log', () => {
     expect(storedEvents(tracer).map(({ kind }) => kind)).toEqual(['paused']);
   });
 
-  it('has the newest at hand', () => {
+  it('returns the recent events after a given sequence number', () => {
     const tracer = new Scene().tracer('A');
     for (let count = 0; count < 20_000; count += 1) tracer.record({ kind: 'campaign' });
     const recent = tracer.log.recent(RUN_LENGTH + 19_990);
@@ -302,7 +302,7 @@ describe('the log', () => {
     expect(tracer.log.recent(0).length).toBeLessThanOrEqual(20_000);
   });
 
-  it('tells whoever goes on watching the same events as whoever comes late', () => {
+  it('returns the same events to a polling reader as to one that reads once at the end', () => {
     const tracer = new Scene().tracer('A');
     const watched: TraceEvent[] = [];
     for (let count = 0; count < 300; count += 1) {
@@ -315,7 +315,7 @@ describe('the log', () => {
     expect(watched).toEqual(tracer.log.recent(0));
   });
 
-  it('tells once that its store fails, and goes on without it', () => {
+  it('reports a store failure once and continues without the store', () => {
     const scene = new Scene();
     const tracer = scene.tracer('A', {
       run: 1,
@@ -334,7 +334,7 @@ describe('the log', () => {
   });
 });
 
-describe('a stamp', () => {
+describe('a vector clock stamp', () => {
   const read = (reader: StampReader, writer: Writer): Stamp | null => {
     const bytes = new Reader(writer.finish());
     const stamp = reader.read(bytes);
@@ -342,7 +342,7 @@ describe('a stamp', () => {
     return stamp;
   };
 
-  it('says to a link what it has not said before, and all of it to one that may be overtaken', () => {
+  it('carries only changes on an ordered link, and the full clock if it may be reordered', () => {
     const scene = new Scene();
     const a = scene.tracer('A');
     const b = scene.tracer('B');
@@ -378,15 +378,15 @@ describe('a stamp', () => {
     expect(read(new StampReader(), whole)?.clock).toEqual(stamp.clock);
   });
 
-  it('of a node that was never named is rejected', () => {
+  it('that refers to an undeclared node is rejected', () => {
     const writer = new Writer();
     for (const value of [1, 1, 1, 1, 3]) writer.integer(value);
     expect(() => read(new StampReader(), writer)).toThrow('a clock has the node 3 of 0');
   });
 });
 
-describe('clients’ operations', () => {
-  it('stand before whatever happens after they were asked for, and know no more', () => {
+describe('client operations', () => {
+  it('are recorded before later events, with the vector clock from when they were invoked', () => {
     const scene = new Scene();
     const a = scene.tracer('A');
     const b = scene.tracer('B');
@@ -398,7 +398,7 @@ describe('clients’ operations', () => {
     expect([asked?.clock[b.node], received?.clock[b.node]]).toEqual([undefined, stamp.seq]);
   });
 
-  it('count with the newest events, be they told or not', () => {
+  it('count among the newest events even before they are flushed', () => {
     const tracer = new Scene().tracer('A');
     const before = tracer.seq;
     tracer.operations.follow('read', 'k', asIs, () => undefined);

@@ -54,7 +54,7 @@ function expectCausal(events: readonly TraceEvent[]): void {
 }
 
 describe('merging', () => {
-  it('puts causes before effects, whatever the clocks say, and loses and doubles nothing', () => {
+  it('puts causes before effects despite clock skew, without losing or duplicating events', () => {
     fc.assert(
       fc.property(shapes, (shape) => {
         const { events } = randomTrace(shape);
@@ -66,7 +66,7 @@ describe('merging', () => {
     );
   });
 
-  it('orders by time what causality does not', () => {
+  it('orders concurrent events by time', () => {
     fc.assert(
       fc.property(shapes, (shape) => {
         const { events } = randomTrace({ ...shape, maxSkewMs: 0 });
@@ -77,7 +77,7 @@ describe('merging', () => {
     );
   });
 
-  it('goes on where clocks contradict each other, and says so', () => {
+  it('reports contradictory clocks and continues', () => {
     const a = id('A');
     const b = id('B');
     const event = (node: MemberId, time: number, clock: Record<string, number>): TraceEvent => ({
@@ -102,7 +102,7 @@ describe('merging', () => {
     expect(contradicted.map(({ node }) => node)).toEqual([b]);
   });
 
-  it('takes what stands in several files once, and leaves out what stands out of order', () => {
+  it('deduplicates events across files and drops out-of-order events', () => {
     const { events } = randomTrace({ seed: 1, nodes: 1, events: 50, maxSkewMs: 0 });
     const counts = { repeated: 0, misplaced: 0 };
     const problems = {
@@ -128,7 +128,7 @@ const bySeq = (a: TraceEvent, b: TraceEvent): number =>
   a.node === b.node ? a.seq - b.seq : a.node < b.node ? -1 : 1;
 
 describe('clock offsets', () => {
-  it('are found from messages in both directions, within what the messages took', () => {
+  it('are estimated from messages in both directions, to within the message latency', () => {
     fc.assert(
       fc.property(fc.nat(100_000), (seed) => {
         const { events, skewsMs } = randomTrace({ seed, nodes: 3, events: 600, maxSkewMs: 60_000 });
@@ -150,7 +150,7 @@ describe('clock offsets', () => {
     );
   });
 
-  it('are corrected, and what is within their uncertainty is left as it is', () => {
+  it('are corrected only if they exceed their uncertainty', () => {
     const a = id('A');
     const b = id('B');
     const at = (node: MemberId, time: number): TraceEvent => ({
@@ -177,7 +177,7 @@ describe('gaps', () => {
   }
   const shape: TraceShape = { seed: 3, nodes: 3, events: 400, maxSkewMs: 0 };
 
-  it('are none where nothing is missing, nor where a buffer began later', () => {
+  it('are not reported for a complete trace or a buffer that starts late', () => {
     const { events } = randomTrace(shape);
     expect(gapsIn(events)).toEqual([]);
     const late = byNode(events);
@@ -185,7 +185,7 @@ describe('gaps', () => {
     expect(gapsIn(merged(late))).toEqual([]);
   });
 
-  it('are numbers left out, ends that others depend on, and nodes of which there is nothing', () => {
+  it('are reported for skipped sequence numbers, truncated traces and missing nodes', () => {
     const nodes = byNode(randomTrace(shape).events);
     const b = nodes.get(id('B')) ?? [];
     // In the middle of a run.
@@ -205,27 +205,27 @@ describe('gaps', () => {
   });
 });
 
-describe('formats', () => {
+describe('exported traces', () => {
   const { events } = randomTrace({ seed: 9, nodes: 3, events: 300, maxSkewMs: 50 });
   const texts = [...byNode(events).values()].map((own) =>
     own.map((event) => `${formatEvent(event)}\n`).join(''),
   );
 
-  it('as JSON lines are events again', () => {
+  it('in JSON lines format parse back into events', () => {
     const again = parseTrace(exportTrace(texts, 'jsonl'));
     expect(again.problem).toBeNull();
     expectCausal(again.events);
     expect(again.events).toHaveLength(events.length);
   });
 
-  it('as text name node, place and what happened', () => {
+  it('in text format show the node, sequence number and description', () => {
     const lines = exportTrace(texts, 'text').trimEnd().split('\n');
     expect(lines).toHaveLength(events.length);
     for (const line of lines)
       expect(line).toMatch(/^2026-01-01T\d\d:\d\d:\d\d\.\d{6}Z [ABC] {2} +\d+:\d+ {2}\S/);
   });
 
-  it('keep a message of several lines together in text', () => {
+  it('in text format keep a multi-line message together', () => {
     const [first] = events;
     if (first === undefined) throw new Error('there are events');
     const error: TraceEvent = { ...first, kind: 'error', message: 'one\ntwo\nthree' };
@@ -233,7 +233,7 @@ describe('formats', () => {
     expect(line.split('\n').slice(1)).toEqual(['    two', '    three', '']);
   });
 
-  it('for ShiViz are read by its default expression, with clocks that it takes', () => {
+  it('in ShiViz format match its default regular expression and have valid clocks', () => {
     const text = exportTrace(texts, 'shiviz');
     const expression = /(?<event>.*)\n(?<host>\S*) (?<clock>{.*})/g;
     const found = [...text.matchAll(expression)].map(({ groups = {} }) => ({

@@ -53,8 +53,8 @@ function expectCausal(events: readonly TraceEvent[], times: ReadonlyMap<TraceEve
   }
 }
 
-describe('the common time of merged traces', () => {
-  it('is right when devices differ by seconds, hours or a year', () => {
+describe('the common timeline of merged traces', () => {
+  it('is correct when device clocks differ by seconds, hours or a year', () => {
     for (const aheadMs of [5000, -5000, HOUR_MS, YEAR_MS])
       expect(worstError([{ name: 'A' }, { name: 'B' }, { name: 'C', aheadMs }], 5000)).toBeLessThan(5);
   });
@@ -65,7 +65,7 @@ describe('the common time of merged traces', () => {
     expect(worstError([{ name: 'A', sleeps }, { name: 'B' }], 75_000, 200)).toBeLessThan(10);
   });
 
-  it('is right when the device of two tabs sleeps, and another does not', () => {
+  it('is correct when a device with two tabs sleeps and another device stays awake', () => {
     const sleeps = [{ at: 5000, ms: HOUR_MS / 60 }];
     for (const seed of [1, 2, 3, 4, 5, 6, 7, 8])
       expect(
@@ -83,14 +83,14 @@ describe('the common time of merged traces', () => {
     expect(worstError(nodes, 90_000, 200)).toBeLessThan(10);
   });
 
-  it('has the hour that all tabs of a machine slept, if their nodes noticed it', () => {
+  it('includes an hour in which all tabs slept, if their nodes detected the sleep', () => {
     const nodes = ['A', 'B', 'C'].map((name) => {
       return { name, sleeps: [{ at: 5000, ms: HOUR_MS }], notices: true };
     });
     expect(worstError(nodes, HOUR_MS + 10_000)).toBeLessThan(10);
   });
 
-  it('trusts the messages of others more than a node that claims to have slept', () => {
+  it('trusts other nodes’ messages over a node’s own report that it slept', () => {
     const { events, truth } = sleepyTrace([{ name: 'A' }, { name: 'B' }, { name: 'C' }], 10_000);
     // The clock of its device was set forward.
     const at = events.findIndex((event) => event.name === 'B' && event.time > START_MS + 5000);
@@ -113,7 +113,7 @@ describe('the common time of merged traces', () => {
     expect(Math.max(...delays)).toBeLessThan(25);
   });
 
-  it('leaves a trace alone whose clocks agree', () => {
+  it('leaves a trace unchanged if its clocks agree', () => {
     const { events } = sleepyTrace([{ name: 'A' }, { name: 'B' }], 2000);
     for (const [event, { time }] of mergedTimes(events)) expect(time).toBe(event.time);
   });

@@ -75,7 +75,7 @@ class Scene {
 }
 
 describe('a recording', () => {
-  it('has the newest of what comes slowly', () => {
+  it('keeps the newest inputs when they arrive slowly', () => {
     const scene = new Scene();
     scene.ask(100, 500);
     const [first, last] = scene.replay();
@@ -85,7 +85,7 @@ describe('a recording', () => {
     expect(scene.rests()).toEqual([]);
   });
 
-  it('rests where there would be room for less than ten seconds, and keeps what it has', () => {
+  it('pauses and keeps its contents if less than ten seconds of input would fit', () => {
     const scene = new Scene();
     scene.ask(1000, 10);
     const [first, last] = scene.replay();
@@ -94,7 +94,7 @@ describe('a recording', () => {
     expect(last).toBeLessThan(200);
   });
 
-  it('goes on resting for as long as they come so fast', () => {
+  it('stays paused while inputs keep arriving too fast', () => {
     const scene = new Scene();
     scene.ask(3000, 10);
     const [first, last] = scene.replay();
@@ -104,7 +104,7 @@ describe('a recording', () => {
     expect(scene.rests()).toEqual([{ core: 'raft', since: last }]);
   });
 
-  it('goes on with the first that comes after a long silence', () => {
+  it('resumes at the first input after a long idle period', () => {
     const scene = new Scene();
     scene.ask(1000, 10);
     expect(scene.rests()).toHaveLength(1);
@@ -112,7 +112,7 @@ describe('a recording', () => {
     expect(scene.rests()).toEqual([]);
   });
 
-  it('goes on once they come slowly enough, from the state of that moment on', () => {
+  it('resumes from the current state once inputs slow down', () => {
     const scene = new Scene();
     scene.ask(1000, 10);
     scene.ask(30, 500);
@@ -123,7 +123,7 @@ describe('a recording', () => {
     expect(scene.rests()).toEqual([]);
   });
 
-  it('a recording begins anew with a snapshot that is larger than its room, and holds no copy of it', () => {
+  it('restarts at a snapshot that exceeds its capacity', () => {
     const scene = new Scene();
     scene.ask(3, 500);
     scene.compact(100);
@@ -136,7 +136,7 @@ describe('a recording', () => {
   });
 });
 
-it('what no recording can hold is rejected, and not read in part', () => {
+it('malformed recording JSON is rejected instead of being partly read', () => {
   for (const text of ['{"$map":[1]}', '{"$bytes":"?"}', '{"$integers":[[1]', '{"$integers":[3]}'])
     expect(() => fromJson(text), text).toThrow(SyntaxError);
 });

@@ -64,8 +64,8 @@ const INPUTS: readonly (Input | Parameters<Registers['step']>[0][number])[] = [
   },
 ];
 
-describe('inputs as they are recorded', () => {
-  it('are read as they were written, one behind the other', () => {
+describe('recorded inputs', () => {
+  it('round-trip when written consecutively', () => {
     const writer = new Writer();
     for (const input of INPUTS) writeInput(writer, input);
     const reader = new Reader(writer.finish());
@@ -159,12 +159,12 @@ function withCommand(command: Uint8Array): Effect {
 }
 
 describe('the digest of effects', () => {
-  it.each(PAIRS)('tells apart %s', (_, one, other) => {
+  it.each(PAIRS)('distinguishes %s', (_, one, other) => {
     expect(effectDigest([one])).toBe(effectDigest([structuredClone(one)]));
     expect(effectDigest([other])).not.toBe(effectDigest([one]));
   });
 
-  it('tells their order apart', () => {
+  it('depends on their order', () => {
     const replies: Effect[] = [REPLY, { ...REPLY, request: 2 }];
     expect(effectDigest(replies.toReversed())).not.toBe(effectDigest(replies));
   });

@@ -51,8 +51,8 @@ function tellFrom(leader: string | null, ...told: Told[]): TraceStory {
   return storyOf(eventsOf(told), asked, { nameOf, clock: (time) => `${time} ms` });
 }
 
-describe('why an operation ended as unknown', () => {
-  it('names the fault, who has the entry, and that it is open what becomes of it', () => {
+describe('the explanation of an unknown outcome', () => {
+  it('names the fault and the nodes with the entry, and says that it may still be committed or lost', () => {
     const own = ['isolate:B:in', 'isolate:B:out'];
     const cut: Told = [900, 'B', { kind: 'faults', rules: own, own }];
     const { sentences, event, entry } = tell(LEAD, cut, WRITTEN, UNKNOWN);
@@ -68,7 +68,7 @@ describe('why an operation ended as unknown', () => {
     expect(tell(LEAD, cut, WRITTEN, UNKNOWN, healed).sentences[1]).toContain('until 4000 ms');
   });
 
-  it('tells that it was committed after all, or lost', () => {
+  it('reports whether the write was eventually committed or lost', () => {
     const stored: Told = [4000, 'C', APPEND];
     const committed: Told = [4100, 'B', { kind: 'commit', from: 11, to: 12, term: 5 }];
     expect(tell(LEAD, WRITTEN, UNKNOWN, stored, committed).sentences.slice(1)).toEqual([
@@ -83,7 +83,7 @@ describe('why an operation ended as unknown', () => {
     ]);
   });
 
-  it('does not guess which of several entries it became', () => {
+  it('does not guess which of several entries belongs to the write', () => {
     const other: Told = [1200, 'B', { ...APPEND, first: 13, digests: [2] }];
     const again: Told = [2001, 'B', { ...APPEND, first: 13 }];
     expect(tell(LEAD, WRITTEN, again, UNKNOWN).entry).toEqual({ index: 12, term: 5 });
@@ -94,7 +94,7 @@ describe('why an operation ended as unknown', () => {
     expect(entry).toBeNull();
   });
 
-  it('takes neither the first entry of a term nor a change of members for the write', () => {
+  it('does not mistake a term’s first entry or a membership change for the write', () => {
     const noop: Told = [2500, 'B', { ...APPEND, first: 13, terms: [6], digests: [0] }];
     const both: Told = [1001, 'B', { ...APPEND, first: 11, terms: [5, 5], digests: [7, 1] }];
     const members: Told = [
@@ -106,14 +106,14 @@ describe('why an operation ended as unknown', () => {
     expect(tell(LEAD, noop, UNKNOWN).sentences.at(-1)).toBe('It is not in B’s log.');
   });
 
-  it('leaves out what was stored before the node got the write, and after it gave up', () => {
+  it('ignores entries stored before the node received the write or after it gave up', () => {
     const other = (time: number): Told => [time, 'B', { ...APPEND, first: 11, digests: [time] }];
     const events = eventsOf([LEAD, other(700), WRITTEN, UNKNOWN, other(3200)]);
     const asked = { node: id('B'), key: 'k', from: 500, to: 3500, leader: id('B'), term: 5 };
     expect(storyOf(events, asked, { nameOf, clock: String }).entry).toEqual({ index: 12, term: 5 });
   });
 
-  it('names a fault of a test once, though it disturbed both members', () => {
+  it('mentions a test’s fault once, even if it affected both members', () => {
     const ids = ['test:flaky:drop:all'];
     const faults = (name: string): Told => [900, name, { kind: 'faults', rules: ids, own: ids }];
     expect(tellFrom('A', LEAD, faults('A'), faults('B'), UNKNOWN).sentences).toEqual([
@@ -123,7 +123,7 @@ describe('why an operation ended as unknown', () => {
     ]);
   });
 
-  it('follows it to the leader, and tells who was paused, gone or without a majority', () => {
+  it('traces the write to the leader, and reports nodes that were paused, absent or without a majority', () => {
     const paused: Told = [900, 'A', { kind: 'paused' }];
     const resumed: Told = [5000, 'A', { kind: 'resumed' }];
     expect(tellFrom('A', LEAD, paused, UNKNOWN, resumed).sentences).toEqual([
@@ -141,7 +141,7 @@ describe('why an operation ended as unknown', () => {
     );
   });
 
-  it('follows from the result alone, if it is known who led', () => {
+  it('can be derived from the result event if the leader is known', () => {
     const events = eventsOf([LEAD, WRITTEN, UNKNOWN]);
     const telling = { nameOf, clock: String };
     const [, , result] = events;
@@ -150,7 +150,7 @@ describe('why an operation ended as unknown', () => {
     expect(storyOfResult(events.slice(1), result, telling)).toBeNull();
   });
 
-  it('does not pretend to know what was never told', () => {
+  it('makes no claims that the trace does not support', () => {
     expect(tellFrom(null, LEAD, UNKNOWN).sentences).toEqual(['B had no leader to forward it to.']);
     expect(tell()).toEqual({
       sentences: ['The nodes have no trace events from that time.'],
@@ -160,7 +160,7 @@ describe('why an operation ended as unknown', () => {
   });
 });
 
-describe('what became of a write that a client tried several times', () => {
+describe('the explanation of a retried write', () => {
   const TRIES = [
     { node: id('B'), from: 1000, to: 3000 },
     { node: id('A'), from: 3100, to: 4000 },
@@ -182,7 +182,7 @@ describe('what became of a write that a client tried several times', () => {
     { kind: 'append', first, prevTerm: 5, terms: digests.map(() => term), digests },
   ];
 
-  it('is known by its entry, though others were written at the same time', () => {
+  it('identifies the write’s entry among others written at the same time', () => {
     const story = tellTries(
       leads(100, 'B', 5),
       stores(1001, 'B', 12, 5, [6, 7, 8]),
@@ -200,7 +200,7 @@ describe('what became of a write that a client tried several times', () => {
     expect(story.event).toEqual({ node: id('B'), seq: 5 });
   });
 
-  it('is that of the entry which counts, if two leaders made one of it', () => {
+  it('uses the committed entry if two leaders each appended the write', () => {
     const lost = [leads(100, 'B', 5), stores(1001, 'B', 12, 5)];
     const late = [leads(3000, 'A', 6), stores(3200, 'A', 14, 6)];
     const commit: Told = [3300, 'A', { kind: 'commit', from: 11, to: 14, term: 6 }];
@@ -216,7 +216,7 @@ describe('what became of a write that a client tried several times', () => {
     expect(event).toEqual({ node: id('A'), seq: 4 });
   });
 
-  it('is that nobody stored it, and why', () => {
+  it('reports that no node stored the write, and why', () => {
     const own = ['isolate:B:in'];
     const cut: Told = [900, 'B', { kind: 'faults', rules: own, own }];
     expect(tellTries(cut, stores(1100, 'C', 12, 5, [8]), UNKNOWN)).toEqual({

@@ -4,7 +4,7 @@ import type { LiveNode } from '../../../../../src/lab/model/view.ts';
 import { A, eventOf } from '../../../../support/trace-events.ts';
 import { liveNode } from '../../../../ui/fake-controller.ts';
 
-describe('what stands alone in a line with gaps', () => {
+describe('the isolated points in a series with gaps', () => {
   it.each<[(number | null)[], number[]]>([
     [[], []],
     [[3], [0]],
@@ -15,12 +15,12 @@ describe('what stands alone in a line with gaps', () => {
       [0, 5],
     ],
     [[0, null, null], [0]],
-  ])('of %j is at %j', (values, places) => {
+  ])('such as %j are at the indexes %j', (values, places) => {
     expect(placesAlone(values)).toEqual(places);
   });
 });
 
-describe('how far the slowest follower is behind', () => {
+describe('the slowest follower’s lag', () => {
   type Progress = LiveNode['detail']['progress'][number];
   const follower = (state: Progress['state'], matchIndex: number): Progress => ({
     name: 'B',
@@ -39,13 +39,13 @@ describe('how far the slowest follower is behind', () => {
     return collector.curves.lag[0];
   }
 
-  it('is what the leader knows that it lacks', () => {
+  it('is computed from the leader’s match indexes', () => {
     expect(lagWith(follower('replicate', 97), follower('replicate', 100))).toBe(3);
     expect(lagWith(follower('probe', 40), follower('replicate', 100))).toBe(60);
     expect(lagWith(follower('snapshot', 0))).toBe(100);
   });
 
-  it('follows from a member’s own report, if the leader has not reached it', () => {
+  it('uses the follower’s own report if the leader has not reached it', () => {
     const { detail } = liveNode('A');
     const withLast = (last: number) => ({ ...detail, log: { ...detail.log, last } });
     const progress = [follower('probe', 0), follower('replicate', 100)];
@@ -58,13 +58,13 @@ describe('how far the slowest follower is behind', () => {
     expect(collector.curves.lag).toEqual([7]);
   });
 
-  it('is unknown where the leader has not heard what it has', () => {
+  it('excludes followers whose match index is unknown', () => {
     expect(lagWith(follower('probe', 0), follower('replicate', 98))).toBe(2);
     expect(lagWith(follower('probe', 0))).toBeNull();
   });
 });
 
-it('commits from before the curves opened count, unless the leader was a follower then', () => {
+it('latency includes commits from before the charts opened, but only from the leader’s term', () => {
   const commit = (index: number, term: number, ms: number) => [
     { ...eventOf({ kind: 'append', first: index, terms: [term] }, 2 * index), node: A, time: 1000 * index },
     { ...eventOf({ kind: 'commit', to: index }, 2 * index + 1), node: A, time: 1000 * index + ms },
@@ -79,7 +79,7 @@ it('commits from before the curves opened count, unless the leader was a followe
 });
 
 it.each(['hidden', 'frozen'])(
-  'the time in which a page was %s has no throughput, and no spike follows',
+  'a period in which the page was %s shows no throughput, and no spike afterwards',
   (how) => {
     const collector = new CurveCollector();
     const take = (second: number, commitIndex: number, change: Partial<LiveNode> = {}): void => {
@@ -99,7 +99,7 @@ it.each(['hidden', 'frozen'])(
   },
 );
 
-it('an append whose commit the page missed has no latency', () => {
+it('no latency is recorded for an append whose commit the page missed', () => {
   const events = [
     { ...eventOf({ kind: 'append', first: 1, terms: [2] }, 1), node: A, time: 1000 },
     { ...eventOf({ kind: 'commit', from: 8, to: 9 }, 90), node: A, time: 9000 },

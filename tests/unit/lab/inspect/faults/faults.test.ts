@@ -38,7 +38,7 @@ describe('the list of faults', () => {
     expect(rowsOf(rules)[0]?.remedy?.commands).toEqual(rules.map(({ id }) => ({ kind: 'clear-rule', id })));
   });
 
-  test('says what is left of a preset after a rule was cleared or edited', () => {
+  test('describes a preset’s remaining rules after one is cleared or edited', () => {
     const half = isolation('C').slice(1);
     expect(sentencesOf(half)).toEqual(['C cannot receive messages']);
     expect(
@@ -46,7 +46,7 @@ describe('the list of faults', () => {
     ).toEqual(['C cannot receive messages. Messages from C: dropped (only heartbeat)']);
   });
 
-  test('joins both directions of a link, and of the isolation in a test', () => {
+  test('merges both directions of a link fault or a test’s isolation into one item', () => {
     const there: FaultRule = { id: 'link:B>A', kind: 'hold', from: 'B', to: 'A' };
     const back: FaultRule = { id: 'link:A>B', kind: 'hold', from: 'A', to: 'B' };
     expect(sentencesOf([there, ...transientIsolation('C'), back])).toEqual([
@@ -55,19 +55,19 @@ describe('the list of faults', () => {
     ]);
   });
 
-  test('has crashed and paused members, and no closed tab', () => {
+  test('includes crashed and paused members, but not closed tabs', () => {
     expect(rowsOf([], nodesIn('running', 'paused', 'stopped', 'gone'))).toMatchObject([
       { sentence: 'B is paused', remedy: { commands: [{ kind: 'resume', name: 'B' }] } },
       { sentence: 'C has crashed', remedy: { commands: [{ kind: 'restart', name: 'C' }] } },
     ]);
   });
 
-  test('leaves the faults of a lesson to the lesson', () => {
+  test('offers no Heal button for a lesson’s faults', () => {
     const rows = rowsOf([{ id: 'lesson:cut', kind: 'drop' }, ...isolation('A')], nodesIn('paused'));
     expect(rows.map(({ remedy }) => remedy?.name)).toEqual([undefined, undefined, 'Heal']);
   });
 
-  test('counts only on the links of the fault', () => {
+  test('counts only messages on the links that a fault affects', () => {
     const others = { sent: 99, delivered: 9, delayed: 9, held: 9, duplicated: 9, reordered: 9, lost: 9 };
     const links = [
       { from: 'A', to: 'C', dropped: 40, ...others },
@@ -88,7 +88,7 @@ describe('a preset', () => {
   }
 
   test.each(['isolate C', 'split A', 'bridge A', 'one-way A', 'flaky', 'slow', 'swizzle', 'majorities-ring'])(
-    'is "%s" without a ticked member, and the second click heals it',
+    'defaults to "%s" if no member is selected, and a second click heals it',
     (command) => {
       const [name = '', ...names] = command.split(' ');
       const rules = rulesOf(command);
@@ -97,12 +97,12 @@ describe('a preset', () => {
     },
   );
 
-  test('sets and heals only the ticked members', () => {
+  test('applies to and heals only the selected members', () => {
     expect(offer('isolate', isolation('C'), ['A'])).toMatchObject({ kind: 'set', names: ['A'] });
     expect(offer('isolate', rulesOf('isolate A C'), ['A'])).toEqual({ kind: 'heal', rules: isolation('A') });
   });
 
-  test('aims at a running member, and needs enough members', () => {
+  test('targets a running member, and requires enough members', () => {
     const nodes = nodesIn('running', 'stopped');
     expect(offer('isolate', [], [], nodes)).toMatchObject({ names: ['A'] });
     expect(offer('bridge', [], [], nodes)).toEqual({ kind: 'impossible' });

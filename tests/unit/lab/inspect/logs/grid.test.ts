@@ -54,8 +54,8 @@ const node = (
   },
 });
 
-describe('the grid of logs', () => {
-  it('says of each entry how far it has got, and its term', () => {
+describe('the log grid', () => {
+  it('shows each entry’s status and term', () => {
     const cells = [0, 3, 4, 7, 8, 9, 10, 11, 12, 13].map((index) => cellAt(LOG, index));
     expect(cells.map(({ kind, term }) => `${kind} ${term}`)).toEqual([
       'none null',
@@ -73,7 +73,7 @@ describe('the grid of logs', () => {
     expect(cellAt(null, 3)).toEqual({ kind: 'none', term: null });
   });
 
-  it('takes match and next from the leader of the highest term', () => {
+  it('takes the match and next indexes from the leader with the highest term', () => {
     const members = ['A', 'B', 'C'].map(member);
     const nodes = [
       node('A', 'leader', 2, [['B', 3, 4]]),
@@ -94,7 +94,7 @@ describe('the grid of logs', () => {
     expect(lastIndexOf(rows)).toBe(19);
   });
 
-  it('has no more columns than are in sight, and some', () => {
+  it('renders only the visible columns plus a margin', () => {
     expect(visibleColumns(0, 400, 40, 5000)).toEqual({ first: 1, last: 16 });
     expect(visibleColumns(40_000, 400, 40, 5000)).toEqual({ first: 995, last: 1016 });
     expect(visibleColumns(199_600, 400, 40, 5000)).toEqual({ first: 4985, last: 5000 });
@@ -119,11 +119,11 @@ it.each<[string, LogChange[]]>([
   ['B is 1 entry behind.', [{}, { last: 11 }]],
   ['A and C are up to 5 entries behind.', [{ last: 7 }, {}, { last: 11 }]],
   ['B and C have conflicting logs.', [{ last: 7 }, {}, { last: 11, terms: [[6, 2]] }]],
-])('the logs say "%s" for %j', (sentence, logs) => {
+])('the log summary reads "%s" for %j', (sentence, logs) => {
   expect(comparison(compareLogs(rowsWith(...logs)))).toBe(sentence);
 });
 
-describe('the cluster’s own entries', () => {
+describe('internal entries', () => {
   const applied = { first: 1, appliedIndex: 12, durableIndex: 12, terms: [[1, 1]] } as const;
   const entries = Array.from({ length: 12 }, (_, at) => ({
     index: at + 1,
@@ -147,12 +147,12 @@ describe('the cluster’s own entries', () => {
       },
       '1-4 6-8',
     ],
-  ])('fold around a write, and hide no difference, if another log %s', (_, other, expected) => {
+  ])('collapse around a write without hiding differences if another log %s', (_, other, expected) => {
     const folds = foldsOf(rowsWith(applied, other && { ...applied, ...other }), entries);
     expect(folds.map(({ from, to }) => `${from}-${to}`).join(' ')).toBe(expected);
   });
 
-  it('do not fold across the end of a term', () => {
+  it('do not collapse across a term boundary', () => {
     const terms = [
       [1, 1],
       [9, 2],

@@ -30,19 +30,19 @@ const leads = at(30, { kind: 'role', role: 'leader', term: 2 });
 const events = [campaign, paused, ping, leads];
 const ofC: TraceEvent = { ...at(35, { kind: 'resumed' }, C), name: 'C' };
 
-describe('the rows of the text', () => {
-  it('are the events that the picture shows, in their order', () => {
+describe('the event list’s rows', () => {
+  it('match the timeline’s filtered events, in order', () => {
     expect(rowsOf(events, ALL)).toEqual(events);
     expect(rowsOf(events, { ...ALL, groups: new Set(['elections']) })).toEqual([campaign, leads]);
     expect(rowsOf(events, { ...ALL, leftOut: new Set([A]) })).toEqual([paused]);
   });
 
-  it('end with the moment that the picture shows', () => {
+  it('end at the time that the timeline shows', () => {
     expect(rowsOf(events, ALL, 20)).toEqual([campaign, paused, ping]);
     expect(rowsOf(events, ALL, 9)).toEqual([]);
   });
 
-  it('are found by event, also among those of one moment, and by moment', () => {
+  it('can be looked up by time or by event, even among simultaneous events', () => {
     expect(events.map((event) => placeOf(events, event))).toEqual([0, 1, 2, 3]);
     expect(placeOf(events, at(20, { kind: 'resumed' }))).toBe(-1);
     expect([placeAt(events, 0), placeAt(events, 20), placeAt(events, 21), placeAt(events, 31)]).toEqual([
@@ -50,7 +50,7 @@ describe('the rows of the text', () => {
     ]);
   });
 
-  it('tell how many have come since they are held, of those that are shown', () => {
+  it('count the new events that match the filter while the list is frozen', () => {
     const held = [campaign, paused];
     expect(countNewer([...events, at(31, { kind: 'paused' })], held, ALL)).toBe(2);
     expect(countNewer(events, held, { ...ALL, groups: new Set(['faults']) })).toBe(0);
@@ -59,8 +59,8 @@ describe('the rows of the text', () => {
   });
 });
 
-describe('walking', () => {
-  it('goes from landmark to landmark, and behind the last begins anew', () => {
+describe('timeline navigation', () => {
+  it('jumps between notable events, and wraps around after the last one', () => {
     const next = (chosen: TraceEvent | null, direction: 1 | -1, start = 0) =>
       nextLandmark(events, 'election', direction, chosen, start, new Set());
     expect(next(null, 1)).toBe(campaign);
@@ -72,7 +72,7 @@ describe('walking', () => {
     expect(nextLandmark(events, 'election', 1, null, 0, new Set([A]))).toBeUndefined();
   });
 
-  it('goes along a lane, and to the nearest event of another', () => {
+  it('moves along a lane, or to the nearest event in another lane', () => {
     const { lanes } = timelineModel(events, new Map());
     const step = (chosen: TraceEvent | null, rows: number, along: number, filter = ALL) =>
       neighbour(lanes, filter, { rows, events: along }, chosen, 28);
@@ -85,7 +85,7 @@ describe('walking', () => {
     expect(step(null, 0, 1, { ...ALL, leftOut: new Set([A, B]) })).toBeUndefined();
   });
 
-  it('passes over who has told nothing, wherever its lane is', () => {
+  it('skips lanes without events', () => {
     const told = events.filter(({ node }) => node === A);
     const members = new Map([
       [id('first'), '0'],

@@ -43,7 +43,7 @@ function laneAfter(
   };
 }
 
-it('no role or fault carries over a gap', () => {
+it('roles and faults do not extend across a gap in the trace', () => {
   expect(laneAfter([at(70, { kind: 'commit' })], HEALTHY)).toEqual({
     roles: ['leader 10-20', 'unknown 20-80', 'follower 80-100'],
     bands: UNTIL_GAP_ENDS,
@@ -57,7 +57,7 @@ it('faults resume after a gap, unless the node reports that they have ended', ()
   expect(laneAfter(healed, faults).bands).toEqual(UNTIL_GAP_ENDS);
 });
 
-it('a restart ends the faults, and is a gap only if the page was hidden', () => {
+it('a restart ends a node’s faults, and leaves a trace gap only if the page was hidden', () => {
   const restart = [at(70, { kind: 'start' })];
   expect(laneAfter(restart, HEALTHY, {}).bands).toEqual(['cut off 10-15', 'paused 15-15']);
   expect(laneAfter(restart, HEALTHY).bands).toEqual(UNTIL_GAP_ENDS);

@@ -30,10 +30,10 @@ const at = (
   time,
 });
 
-describe('the scale', () => {
+describe('the time scale', () => {
   const whole = { from: 1000, to: 2000 };
 
-  it('keeps the moment that is pointed at where it is, and stays within what there is', () => {
+  it('zooms around the pointer, within the trace’s bounds', () => {
     fc.assert(
       fc.property(
         fc.double({ min: 1000, max: 1900, noNaN: true }),
@@ -53,13 +53,13 @@ describe('the scale', () => {
     );
   });
 
-  it('moves no further than to the ends', () => {
+  it('does not pan past either end', () => {
     expect(pan({ from: 1100, to: 1200 }, -500, whole)).toEqual({ from: 1000, to: 1100 });
     expect(pan({ from: 1100, to: 1200 }, 5000, whole)).toEqual({ from: 1900, to: 2000 });
     expect(centred({ from: 1100, to: 1200 }, 1500, whole)).toEqual({ from: 1450, to: 1550 });
   });
 
-  it('has round ticks, no more than asked for, at every zoom', () => {
+  it('has a bounded number of uniquely labelled ticks at every zoom level', () => {
     fc.assert(
       fc.property(
         fc.double({ min: 0.5, max: 3_600_000, noNaN: true }),
@@ -73,7 +73,7 @@ describe('the scale', () => {
     );
   });
 
-  it('labels a moment as exactly as it must', () => {
+  it('labels a time with only as much precision as needed', () => {
     const moment = new Date(2026, 0, 1, 12, 3, 7, 214).getTime();
     expect(timeLabel(moment, 1000)).toBe('12:03:07');
     expect(timeLabel(moment, 1)).toBe('12:03:07.214');
@@ -81,8 +81,8 @@ describe('the scale', () => {
   });
 });
 
-describe('the model', () => {
-  it('has a lane for a member that has told nothing yet, so that nothing moves once it does', () => {
+describe('the timeline model', () => {
+  it('reserves a lane for a member without events, so the layout does not shift later', () => {
     const members = new Map([
       [B, 'B'],
       [A, 'A'],
@@ -95,7 +95,7 @@ describe('the model', () => {
     expect(lanes.map(({ roles }) => roles)).toEqual([[{ from: 10, to: 20, role: 'unknown' }], []]);
   });
 
-  it('has the roles of a node as spans, from what it was at first on', () => {
+  it('represents a node’s roles as spans, starting with its initial role', () => {
     const events = [
       at(10, { kind: 'role', role: 'candidate', term: 2 }, 1),
       at(20, { kind: 'role', role: 'leader', term: 2 }, 2),
@@ -112,7 +112,7 @@ describe('the model', () => {
     expect(later.lanes[0]?.roles[0]).toEqual({ from: 5, to: 10, role: 'follower' });
   });
 
-  it('has faults as spans, up to now where they have no end', () => {
+  it('represents faults as spans, and extends active ones to the current time', () => {
     const events = [
       at(
         10,
@@ -138,12 +138,12 @@ describe('the model', () => {
     [['isolate:A:in:transient', 'link:A>B', 'link:B>A'], 'cut off, faulty link'],
     [['lesson:A:out', 'test:other'], 'lesson fault, test fault'],
     [['slow', 'constructor:1'], 'rule “slow”, rule “constructor:1”'],
-  ])('labels the band of the rules %j as %s', (own, label) => {
+  ])('labels the span for the fault rules %j as %s', (own, label) => {
     const { lanes } = timelineModel([at(10, { kind: 'faults', rules: own, own }, 1)], new Map(), 100);
     expect(lanes[0]?.faults).toMatchObject([{ label }]);
   });
 
-  it('draws messages between lanes, and those that were dropped to nowhere', () => {
+  it('draws messages as arrows between lanes, with no arrival time for dropped ones', () => {
     const facts = {};
     const events = [
       at(10, { kind: 'proxy', act: 'dropped', to: B, message: 'heartbeat', sent: 1 }, 1),
@@ -158,7 +158,7 @@ describe('the model', () => {
     ]);
   });
 
-  it('finds the first of a time', () => {
+  it('finds the first item at or after a given time', () => {
     fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: 50 })),
@@ -180,7 +180,7 @@ it('every kind of event belongs to a group', () => {
   }
 });
 
-it('tells past, future and independent events by their clocks', () => {
+it('vector clocks classify events as past, future or concurrent', () => {
   const sent = { ...at(1, { kind: 'paused' }, 5), clock: { [A]: 5 } } as TraceEvent;
   const received = { ...at(2, { kind: 'paused' }, 3, B), clock: { [A]: 5, [B]: 3 } } as TraceEvent;
   const before = { ...at(1, { kind: 'paused' }, 2, B), clock: { [B]: 2 } } as TraceEvent;
@@ -190,7 +190,7 @@ it('tells past, future and independent events by their clocks', () => {
   expect(relationTo(sent, sent)).toBe('self');
 });
 
-it('an election is one where somebody campaigns or leads', () => {
+it('becoming a candidate or leader counts as an election event', () => {
   const role = (name: string): TraceEvent =>
     at(1, { kind: 'role', role: name, term: 1 } as Partial<TraceDetail> & { kind: string }, 1);
   expect(['follower', 'candidate', 'leader'].map((name) => LANDMARKS.election(role(name)))).toEqual([
@@ -200,7 +200,7 @@ it('an election is one where somebody campaigns or leads', () => {
   ]);
 });
 
-it('what is pointed at is the nearest event that is shown, a telling one before a message', () => {
+it('the pointer selects the nearest visible event, preferring a role change to a message', () => {
   const events = [
     at(100, { kind: 'role', role: 'leader', term: 1 }, 1),
     at(101, { kind: 'send', to: B, message: 'heartbeat', facts: {} }, 2),
@@ -227,7 +227,7 @@ it.each([-4, -2, -1, 1, 2, 4])('a lost message across %i lanes ends just before 
   expect(rest).toBeLessThan(LANE_HEIGHT / 4);
 });
 
-it('a crashed leader leads only until its last event', () => {
+it('a crashed leader is shown as leader only until its last event', () => {
   const led = [at(10, { kind: 'role', role: 'leader' }, 1), at(20, { kind: 'commit' }, 2)];
   const roles = (events: TraceEvent[], away: string[]): string[] | undefined =>
     timelineModel(events, new Map(), 50, new Map(), new Set(away)).lanes[0]?.roles.map(
@@ -242,7 +242,7 @@ it('a crashed leader leads only until its last event', () => {
   ]);
 });
 
-it('the sentence counts what the picture shows, and at first no heartbeat or ping', () => {
+it('the summary counts the visible events, and excludes heartbeats and pings by default', () => {
   const events = [
     at(10, { kind: 'role', role: 'leader' }, 1),
     at(20, { kind: 'commit', from: 0, to: 7 }, 2),

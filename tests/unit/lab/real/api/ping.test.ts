@@ -17,7 +17,7 @@ it.each([
   ['B', { ok: false, reason: 'no link to B' }],
   ['E', { ok: true, rttMs: 5 }],
   ['F', { ok: false, reason: 'A does not hear F' }],
-])('a ping goes to %s, through a voter if there is no other way', async (name, result) => {
+])('a ping to %s is routed through a voter if there is no direct link', async (name, result) => {
   expect(await pingMember(deps, name)).toEqual(result);
 });
 

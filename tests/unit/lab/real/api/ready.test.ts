@@ -23,7 +23,7 @@ function outdatedPage(): { deps: ReadyDeps; findParent: () => void } {
   return { deps, findParent: () => void (shown = actual = viewOf('observer')) };
 }
 
-describe('ready, if the node’s new report contradicts the view,', () => {
+describe('if the node’s latest report contradicts the view, ready()', () => {
   it('waits until the node is ready again', async () => {
     const { deps, findParent } = outdatedPage();
     const ready = untilReady(deps, 60_000);

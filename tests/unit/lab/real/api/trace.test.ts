@@ -50,10 +50,10 @@ function setup(known: number) {
   return { trace: createTrace(deps), asked, deps };
 }
 
-describe('a part of a trace', () => {
+describe('a trace export', () => {
   const span = { from: BEGIN + 500_000, to: BEGIN + 503_000 };
 
-  it('is what happened in that time, and little else is read', async () => {
+  it('contains only the requested time range, and reads little else', async () => {
     const { trace, asked } = setup(BEGIN);
     const { events } = parseTrace(await trace.export('jsonl', 'cluster', span));
     const times = events.filter(({ name }) => name === 'B').map(({ time }) => (time - BEGIN) / 1000);
@@ -63,14 +63,14 @@ describe('a part of a trace', () => {
     expect(asked.filter((name) => name === 'B').length).toBeLessThanOrEqual(3);
   });
 
-  it('is read from the begin where the page has seen nothing from before it', async () => {
+  it('reads from the start if the page has seen no event before the range', async () => {
     const { trace, asked } = setup(BEGIN + 600_000);
     const { events } = parseTrace(await trace.export('jsonl', 'node', span));
     expect(events).toHaveLength(4);
     expect(asked.length).toBeGreaterThan(PAGES / 2);
   });
 
-  it('is all of it where none is asked for, and none where the times are in no order', async () => {
+  it('contains everything if no range is given, and rejects a reversed range', async () => {
     const { trace } = setup(BEGIN);
     expect(parseTrace(await trace.export('jsonl', 'cluster')).events).toHaveLength(2 * PAGE * PAGES);
     const backwards = trace.export('jsonl', 'node', { from: span.to, to: span.from });

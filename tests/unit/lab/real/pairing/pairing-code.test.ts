@@ -81,7 +81,7 @@ describe('a pairing code', () => {
   it.each([
     ['Chromium', CHROMIUM],
     ['Firefox', FIREFOX],
-  ])('carries all that a connection to %s needs', async (_browser, sdp) => {
+  ])('contains everything needed to connect to %s', async (_browser, sdp) => {
     const offer = offerOf(sdp);
     const answer: PairingMessage = {
       kind: 'answer',
@@ -93,34 +93,34 @@ describe('a pairing code', () => {
     expect(await readCode(keys, await writeCode(keys, answer))).toEqual(answer);
   });
 
-  it('fits into one QR code that a phone reads, and needs no letter that looks like a digit', async () => {
+  it('fits into one scannable QR code, and avoids letters that look like digits', async () => {
     const code = await writeCode(keys, offerOf(CHROMIUM));
     expect(code).toMatch(/^[0-9A-HJKMNP-TV-Z]+$/);
     expect(code.length).toBeLessThan(230);
   });
 
-  it('is read in small letters, in groups, and with letters for digits', async () => {
+  it('is accepted in lowercase, in groups, and with lookalike letters in place of digits', async () => {
     const offer = offerOf(CHROMIUM);
     const code = await writeCode(keys, offer);
     const typed = code.toLowerCase().replaceAll('1', 'l').replaceAll('0', 'o').replace(/.{5}/g, '$& ');
     expect(await readCode(keys, ` ${typed}\n`)).toEqual(offer);
   });
 
-  it('with a wrong or a missing character is damaged, and so is any other text', async () => {
+  it('is reported as damaged if a character is wrong or missing, or if it is arbitrary text', async () => {
     const code = await writeCode(keys, offerOf(CHROMIUM));
     const wrong = code.slice(0, 50) + (code[50] === 'A' ? 'B' : 'A') + code.slice(51);
     for (const text of [wrong, code.slice(1), code.slice(0, -2), '', 'A', 'Hello!', 'https://example.org/'])
       expect(await readCode(keys, text)).toEqual({ kind: 'damaged' });
   });
 
-  it('of another cluster is foreign', async () => {
+  it('from another cluster is reported as foreign', async () => {
     const code = await writeCode(await deriveKeys(createSecret()), offerOf(CHROMIUM));
     expect(await readCode(keys, code)).toEqual({ kind: 'foreign' });
   });
 });
 
 describe('a session description', () => {
-  it('is written anew from what the code has kept', () => {
+  it('is rebuilt from the pairing code', () => {
     const sdp = toSdp(described(CHROMIUM), true);
     expect(described(sdp)).toEqual(described(CHROMIUM));
     expect(described(CHROMIUM).candidates.map(({ kind, port }) => `${kind} ${port}`)).toEqual([
@@ -131,7 +131,7 @@ describe('a session description', () => {
     expect(toSdp(described(FIREFOX), false)).toContain('a=setup:active');
   });
 
-  it('without a candidate or a fingerprint is not understood', () => {
+  it('is rejected if it lacks a candidate or a fingerprint', () => {
     expect(parseDescription(CHROMIUM.replaceAll('a=candidate', 'a=other'))).toBeNull();
     expect(parseDescription(CHROMIUM.replaceAll('a=fingerprint', 'a=other'))).toBeNull();
     expect(parseDescription('')).toBeNull();

@@ -89,7 +89,7 @@ describe('two devices', () => {
     return { one, other, offer, answer, entering };
   }
 
-  it('connect by an offer and its answer, and the next offer is a new one', async () => {
+  it('connect by exchanging an offer and an answer, and do not reuse the offer', async () => {
     const { one, other, offer, answer, entering } = await exchanged();
     expect([await offerOf(one), offer.endsAtMs]).toEqual([offer, Date.now() + 600_000]);
     expect(
@@ -134,7 +134,7 @@ it('a second answer replaces the first', async () => {
   ]);
 });
 
-it('a device rejects a code that is damaged, foreign, its own, or for another device', async () => {
+it('a device rejects a code that is damaged, its own, or meant for another cluster or device', async () => {
   const one = device();
   const offer = await offerOf(one);
   const foreign = await offerOf(device('online', await deriveKeys(createSecret())));
@@ -145,7 +145,7 @@ it('a device rejects a code that is damaged, foreign, its own, or for another de
   );
 });
 
-it('an offer lasts for two minutes beyond its end, because clocks differ', async () => {
+it('an offer is accepted for two minutes after it expires, to allow for clock skew', async () => {
   const offer = await offerOf(device());
   vi.setSystemTime(offer.endsAtMs + 110_000);
   await answerTo(offer, device());
@@ -153,7 +153,7 @@ it('an offer lasts for two minutes beyond its end, because clocks differ', async
   expect(await device().pairing.enter(offer.text)).toEqual(rejected('ended'));
 });
 
-it('a link with an offer is answered, or leads to its own cluster', async () => {
+it('an offer link is answered in the same cluster, and redirects a device from another cluster', async () => {
   const { text } = await offerOf(device());
   const fragment = fragmentWithOffer(keys.secret, text);
   const link = `https://app.test/${fragment} `;

@@ -5,7 +5,7 @@ import { describeDevice } from '../../../../../src/lab/real/tabs/device.ts';
 const MOZILLA = 'Mozilla/5.0';
 const CHROMIUM = 'AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0';
 
-describe('what a page says about its device', () => {
+describe('device detection', () => {
   test.each([
     ['Firefox on Windows', `${MOZILLA} (Windows NT 10.0; Win64; x64; rv:140.0) Gecko/20100101 Firefox/140.0`],
     ['Firefox on Android phone', `${MOZILLA} (Android 15; Mobile; rv:140.0) Gecko/140.0 Firefox/140.0`],
@@ -28,7 +28,7 @@ describe('what a page says about its device', () => {
     ],
     ['Chrome on ChromeOS', `${MOZILLA} (X11; CrOS x86_64 14541.0.0) ${CHROMIUM} Safari/537.36`],
     ['a browser on an unknown system', 'curl/8'],
-  ])('%s, by the user agent', (expected, userAgent) => {
+  ])('recognizes %s from the user agent', (expected, userAgent) => {
     const { browser, system } = describeDevice({
       userAgent,
       maxTouchPoints: 5 * Number(userAgent.includes('iPhone')),
@@ -44,30 +44,30 @@ describe('what a page says about its device', () => {
     ['Chrome on ChromeOS', ['Google Chrome', 'Chromium'], 'Chrome OS', false],
     ['Chromium on Linux', ['Chromium', '(Not(A:Brand'], 'Linux', false],
     ['Chrome on Linux', ['Nobody knows it'], 'Linux', false],
-  ])('%s, by its brands', (expected, brands, platform, mobile) => {
+  ])('recognizes %s from the user agent brands', (expected, brands, platform, mobile) => {
     const userAgentData = { brands: brands.map((brand) => ({ brand })), mobile, platform };
     const { browser, system } = describeDevice({ userAgent: CHROMIUM, maxTouchPoints: 0, userAgentData });
     expect(`${browser} on ${system}`).toBe(expected);
   });
 
-  test('a Mac with a touch screen is an iPad', () => {
+  test('treats a Mac with a touch screen as an iPad', () => {
     const userAgent = `${MOZILLA} (Macintosh; Intel Mac OS X 10_15_7) AppleWebKit/605.1.15 Version/18.0 Safari/605.1.15`;
     expect(describeDevice({ userAgent, maxTouchPoints: 5 })).toEqual({ browser: 'Safari', system: 'iPad' });
   });
 });
 
-describe('what another page says about its device', () => {
+describe('another page’s device description', () => {
   const REPORT = { type: 'report', state: 'running', traffic: [], test: null, sight: null, paths: {} };
   const parse = (report: object) => parseLabMessage({ ...REPORT, ...report });
 
-  test('is short and plain, or the report is rejected', () => {
+  test('must be short plain text, or the report is rejected', () => {
     const device = { browser: 'Samsung Internet', system: 'Android phone' };
     expect(parse({ device })).toEqual({ ...REPORT, device });
     for (const words of ['', 'x'.repeat(25), '<b>', 'Chrome\nLeader', '\u202eemorhC', ' x', 7, null])
       expect(parse({ device: { browser: words, system: 'Linux' } })).toBeNull();
   });
 
-  test('may be missing: an older version does not tell', () => {
+  test('is optional, because older versions do not send it', () => {
     const older = { type: 'report', state: 'running', traffic: [], test: null };
     expect(parseLabMessage(older)).toEqual({ ...REPORT, device: null });
     expect(parse({ device: null })).toEqual({ ...REPORT, device: null });

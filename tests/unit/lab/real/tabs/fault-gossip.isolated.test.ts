@@ -102,8 +102,8 @@ afterEach(() => {
   vi.useRealTimers();
 });
 
-describe('rules in several tabs', () => {
-  it('set in one tab are in force in all before the call ends', async () => {
+describe('with fault rules in several tabs', () => {
+  it('a rule set in one tab is active in all tabs before the call resolves', async () => {
     const tabs = new Tabs();
     const a = tabs.open('A');
     const b = tabs.open('B');
@@ -116,7 +116,7 @@ describe('rules in several tabs', () => {
     expect([a, b, c].map(({ gossip }) => gossip.rules().length)).toEqual([2, 2, 2]);
   });
 
-  it('set in a tab that is alone are in force at once', async () => {
+  it('a rule set in the only open tab is active immediately', async () => {
     const a = new Tabs().open('A');
     await a.gossip.set([drop('x')]);
     expect(a.inForce).toEqual([['x']]);
@@ -137,7 +137,7 @@ describe('rules in several tabs', () => {
     expect(vi.getTimerCount()).toBe(0);
   });
 
-  it('heard a second time are confirmed no earlier than they are in force', async () => {
+  it('a rule received twice is not acknowledged until it is active', async () => {
     const tabs = new Tabs();
     const a = tabs.open('A');
     const b = tabs.open('B');
@@ -155,7 +155,7 @@ describe('rules in several tabs', () => {
     expect(confirmed).toHaveBeenCalledTimes(2);
   });
 
-  it('a tab that does not answer is named after 3 s, and the call ends', async () => {
+  it('an unresponsive tab is reported after 3 s, and the call resolves', async () => {
     const tabs = new Tabs();
     const a = tabs.open('A');
     const b = tabs.open('B');
@@ -169,7 +169,7 @@ describe('rules in several tabs', () => {
     expect(b.inForce).toEqual([['x']]);
   });
 
-  it('a confirmation of something else, or a late one, is nothing', async () => {
+  it('an unrelated or late acknowledgement is ignored', async () => {
     const tabs = new Tabs();
     const a = tabs.open('A');
     tabs.connected.push('frozen');
@@ -183,7 +183,7 @@ describe('rules in several tabs', () => {
     expect(a.unconfirmed).toEqual([[page('frozen')]]);
   });
 
-  it('a tab that comes later is told by greeting', async () => {
+  it('a tab that joins later receives the rules in the handshake', async () => {
     const tabs = new Tabs();
     const a = tabs.open('A');
     await a.gossip.set([drop('x')]);
@@ -196,8 +196,8 @@ describe('rules in several tabs', () => {
   });
 });
 
-describe('passing on', () => {
-  it('rules reach a tab by others, where the one that set them cannot reach it', async () => {
+describe('rule gossip', () => {
+  it('delivers rules through other tabs if there is no direct connection', async () => {
     const tabs = new Tabs();
     const a = tabs.open('A');
     const b = tabs.open('B');
@@ -212,7 +212,7 @@ describe('passing on', () => {
     expect([a, b, c].map(({ gossip }) => gossip.rules())).toEqual([[], [], []]);
   });
 
-  it('ends: what is known is not passed on', async () => {
+  it('terminates, because known rules are not forwarded', async () => {
     const tabs = new Tabs();
     const five = ['A', 'B', 'C', 'D', 'E'].map((name) => tabs.open(name));
     await Promise.all([five[0]?.gossip.set([drop('x')]), tabs.settle()]);
@@ -224,8 +224,8 @@ describe('passing on', () => {
   });
 });
 
-describe('clearing', () => {
-  it('returns the ids that were in force: those named, or all', async () => {
+describe('clearing rules', () => {
+  it('returns the ids of the active rules that it cleared, whether named or all', async () => {
     const { gossip } = new Tabs().open('A', [drop('from-config')]);
     await gossip.set([drop('x'), drop('y')]);
     expect(await gossip.clear(['y', 'never'])).toEqual(['y']);
@@ -235,7 +235,7 @@ describe('clearing', () => {
     expect(gossip.rules()).toEqual([]);
   });
 
-  it('wins over a tab that still knows the rule, whichever greets first', async () => {
+  it('overrides a tab that still has the rule, whichever tab starts the handshake', async () => {
     const tabs = new Tabs();
     const a = tabs.open('A');
     const b = tabs.open('B');
@@ -251,7 +251,7 @@ describe('clearing', () => {
     expect(b.inForce.at(-1)).toEqual([]);
   });
 
-  it('does not keep the rule from being set again, in any tab', async () => {
+  it('does not prevent any tab from setting the rule again', async () => {
     const tabs = new Tabs();
     const a = tabs.open('A');
     const b = tabs.open('B');
@@ -262,7 +262,7 @@ describe('clearing', () => {
   });
 });
 
-describe('the replicated set', () => {
+describe('the replicated rule set', () => {
   const arbitraryEntry = fc
     .record({
       id: fc.constantFrom('x', 'y'),
@@ -276,7 +276,7 @@ describe('the replicated set', () => {
   const initial = fc.constantFrom<FaultRule[]>([], [drop('x', 'A')], [drop('x', 'B')]);
   const sorted = ({ gossip }: Tab): FaultRule[] => gossip.rules().sort((a, b) => (a.id < b.id ? -1 : 1));
 
-  it('is the same whatever the order, the grouping and the repetition of what is heard', async () => {
+  it('converges regardless of message order, batching and duplication', async () => {
     const batches = fc.array(fc.array(arbitraryEntry, { maxLength: 4 }), { maxLength: 6 });
     const heardTwice = batches.chain((heard) => {
       const twice = [...heard.flat(), ...heard.flat()];
@@ -293,7 +293,7 @@ describe('the replicated set', () => {
     );
   });
 
-  it('is the same in tabs that began with different configurations and then greet each other', async () => {
+  it('converges after a handshake between tabs that started with different configurations', async () => {
     await fc.assert(
       fc.asyncProperty(initial, initial, async (first, second) => {
         const tabs = new Tabs();
@@ -307,7 +307,7 @@ describe('the replicated set', () => {
     );
   });
 
-  it('tells the node only of news', async () => {
+  it('notifies the node only of changes', async () => {
     const { gossip, inForce } = new Tabs().open('A');
     const heard = [entry('x', 1, 'B', drop('x'))];
     await gossip.receive(page('B'), heard, 1);
@@ -316,13 +316,13 @@ describe('the replicated set', () => {
     expect(inForce).toEqual([['x']]);
   });
 
-  it('takes the newest of one message, in whatever order they stand there', async () => {
+  it('keeps the newest entry in a message, regardless of entry order', async () => {
     const { gossip } = new Tabs().open('A');
     await gossip.receive(page('B'), [entry('x', 2, 'B', null), entry('x', 1, 'B', drop('x'))], 1);
     expect(gossip.rules()).toEqual([]);
   });
 
-  it('is bounded: the oldest tombstones go first, rules in force stay', async () => {
+  it('is bounded: it evicts the oldest tombstones first, and keeps active rules', async () => {
     const { gossip } = new Tabs().open('A');
     await gossip.set([drop('stays')]);
     for (let count = 0; count < 5; count += 1) {
@@ -340,7 +340,7 @@ describe('the replicated set', () => {
 describe('rules on the control channel', () => {
   const control = (entries: unknown): unknown => parseLabMessage({ type: 'rules', token: 1, entries });
 
-  it('are taken as they are sent', () => {
+  it('are parsed unchanged', () => {
     const entries = [entry('x', 1, 'A', drop('x')), entry('y', 2, 'B', null)];
     expect(control(entries)).toEqual({ type: 'rules', token: 1, entries });
   });
@@ -362,7 +362,7 @@ describe('rules on the control channel', () => {
 });
 
 describe('transient rules', () => {
-  it('go with the tab that set them, and other rules stay', async () => {
+  it('are cleared when the tab that set them leaves, while other rules remain', async () => {
     const tabs = new Tabs();
     const a = tabs.open('a');
     const b = tabs.open('b');
@@ -382,7 +382,7 @@ describe('transient rules', () => {
     expect(await leave('a')).toEqual([['isolate:B:out'], ['isolate:B:out']]);
   });
 
-  it('include the rules of a swizzle', async () => {
+  it('include the rules of the swizzle preset', async () => {
     const tabs = new Tabs();
     const a = tabs.open('a');
     const b = tabs.open('b');
@@ -398,7 +398,7 @@ describe('transient rules', () => {
     expect(b.inForce.at(-1)).toEqual([]);
   });
 
-  it('stay when a tab gets them before it has met their author', async () => {
+  it('are kept if a tab receives them before it connects to the tab that set them', async () => {
     const tabs = new Tabs();
     const late = tabs.open('late');
     await late.gossip.receive(

@@ -21,14 +21,14 @@ function report(known: KnownEntries, member: string, { from, to, term = 1, lastW
   known.take(member, log, { entries, lastWrite: lastWrite ?? null });
 }
 
-it('a question names the end of the log in that member’s last report', () => {
+it('a poll includes the last log position that the member reported', () => {
   const known = new KnownEntries();
   report(known, 'a', { from: 1, to: 5, term: 2 });
   expect(known.knownOf('a').logEnd).toEqual({ index: 5, term: 2 });
   expect(known.knownOf('b').logEnd).toBeNull();
 });
 
-it('the list stays the same array while no entry is new', () => {
+it('the list keeps its array identity until an entry is added', () => {
   const known = new KnownEntries();
   report(known, 'a', { from: 1, to: 3 });
   const { list } = known;
@@ -43,7 +43,7 @@ it('the page keeps an entry that was overwritten, because other logs may still h
   expect(known.list.map(({ term }) => term)).toEqual([1, 2]);
 });
 
-it('a busy log costs bounded memory, and leaves the entries of a log that has fallen behind', () => {
+it('a busy log uses bounded memory, and does not evict a lagging log’s entries', () => {
   const known = new KnownEntries();
   report(known, 'behind', { from: 1, to: 3 });
   for (let turn = 1; turn <= 40; turn += 1)
@@ -52,7 +52,7 @@ it('a busy log costs bounded memory, and leaves the entries of a log that has fa
   expect(known.list.slice(0, 3).map(({ index }) => index)).toEqual([1, 2, 3]);
 });
 
-it('the last write is that of the newest term, among the members that are left', () => {
+it('the last write is taken from the highest term among the remaining members', () => {
   const known = new KnownEntries();
   report(known, 'deposed', { from: 9, to: 9, lastWrite: { index: 9, term: 1, key: 'old' } });
   report(known, 'leader', { from: 6, to: 6, term: 2, lastWrite: { index: 6, term: 2, key: 'new' } });

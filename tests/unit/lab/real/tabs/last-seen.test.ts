@@ -7,7 +7,7 @@ import { logOf, momentWith } from '../../diagram/support.ts';
 
 const NOTHING = { nodes: [], entries: [] };
 
-test('a tab remembers the disks of its own cluster, and no roles', () => {
+test('a tab remembers the persisted state of its own cluster’s nodes, but not their roles', () => {
   const storage = hintStorage(new Map());
   const nodes = momentWith({ A: { role: 'leader' } }).nodes.map((node) => ({
     ...node,
@@ -23,7 +23,7 @@ test('a tab remembers the disks of its own cluster, and no roles', () => {
 });
 
 test.each([null, '{', 'null', '{"clusterId":"one","nodes":[{}],"entries":[]}'])(
-  'a tab takes %s for no memory',
+  'a tab treats the stored value %s as empty',
   (stored) => {
     expect(new LastSeen({ getItem: () => stored, setItem: () => undefined }, 'one').load()).toEqual(NOTHING);
   },

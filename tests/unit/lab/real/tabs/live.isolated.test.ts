@@ -10,36 +10,33 @@ it.each([
   [3, 80],
   [5, 48],
   [9, 27],
-])(
-  'of %i members no more events are asked for than anybody can follow: %i of each at a time',
-  async (members, limit) => {
-    const asked: [number, number][] = [];
-    const snapshot = { members: Array.from({ length: members }, () => ({})) } as unknown as LabStatus;
-    const live = new LiveFeed({
-      snapshot: () => snapshot,
-      watch: (after, most) => {
-        asked.push([after, most]);
-        return Promise.resolve(null);
-      },
-      others: () => [],
-      send: () => true,
-      faultsOf: () => ({ isPaused: false, rules: [] }),
-      needsQuickPace: () => false,
-      onChange: () => undefined,
-      onRejected: (reason) => {
-        throw new Error(reason);
-      },
-    });
-    await live.onWatch('a page', { after: 7, askedAt: null, known: null, rounds: 1 });
-    expect(asked).toEqual([[7, limit]]);
-  },
-);
+])('with %i members, a poll fetches at most %i events from each', async (members, limit) => {
+  const asked: [number, number][] = [];
+  const snapshot = { members: Array.from({ length: members }, () => ({})) } as unknown as LabStatus;
+  const live = new LiveFeed({
+    snapshot: () => snapshot,
+    watch: (after, most) => {
+      asked.push([after, most]);
+      return Promise.resolve(null);
+    },
+    others: () => [],
+    send: () => true,
+    faultsOf: () => ({ isPaused: false, rules: [] }),
+    needsQuickPace: () => false,
+    onChange: () => undefined,
+    onRejected: (reason) => {
+      throw new Error(reason);
+    },
+  });
+  await live.onWatch('a page', { after: 7, askedAt: null, known: null, rounds: 1 });
+  expect(asked).toEqual([[7, limit]]);
+});
 
 it.each([
   [3, [3, 0, 0]],
   [10, [4, 4, 2]],
 ])(
-  'of %i other nodes, a page asks a few at a time, and none again before it has responded',
+  'a page polls %i other nodes a few at a time, with at most one request in flight to each',
   (count, expected) => {
     vi.useFakeTimers();
     onTestFinished(() => void vi.useRealTimers());
@@ -69,7 +66,7 @@ it.each([
   },
 );
 
-it.each([9, 19, 99])('among %i other nodes, a page asks each voter ten times for each learner', (count) => {
+it.each([9, 19, 99])('with %i other nodes, a page polls voters ten times as often as learners', (count) => {
   const turns = new WatchTurns();
   const nodes = Array.from({ length: count }, (_, at) => at);
   const asked = Array.from({ length: 60 }, () => turns.take(nodes, (node) => node < 3)).flat();
@@ -77,7 +74,7 @@ it.each([9, 19, 99])('among %i other nodes, a page asks each voter ten times for
   expect(times).toEqual(nodes.map((node) => (node < 3 ? 20 : 2)));
 });
 
-it('heartbeats make room for elections, the oldest first', () => {
+it('the oldest message events are evicted before any election events', () => {
   const events = Array.from({ length: 100 }, (_, seq) => {
     const detail = seq % 10 === 0 ? { kind: 'role' } : { kind: 'send' };
     return { seq, ...detail } as unknown as TraceEvent;
@@ -96,7 +93,7 @@ it('heartbeats make room for elections, the oldest first', () => {
   expect(newest(events, 5).map(({ seq }) => seq)).toEqual([50, 60, 70, 80, 90]);
 });
 
-it('the last report of a member whose tab has gone stays as its disk, until the member is removed', async () => {
+it('a member’s last report is kept after its tab closes, until the member is removed', async () => {
   let members = [{ id: 'other' }];
   const live = new LiveFeed({
     snapshot: () => ({ memberId: 'own', members }) as unknown as LabStatus,

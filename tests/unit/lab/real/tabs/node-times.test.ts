@@ -65,15 +65,15 @@ const worst = (shown: readonly Shown[]): number => Math.max(...shown.map(({ erro
 const outside = (shown: readonly Shown[], from: number, to: number): Shown[] =>
   shown.filter(({ truly }) => truly < from || truly > to);
 
-describe('the times of the nodes in a page', () => {
-  it('are right at once when a device, or the page, is ahead by seconds, hours or a year', () => {
+describe('node timestamps in a page', () => {
+  it('are correct immediately if a device’s or the page’s clock is seconds, hours or a year ahead', () => {
     for (const aheadMs of [1000, -1000, 5 * HOUR_MS, 9000 * HOUR_MS]) {
       expect(worst(watch([{ name: 'A' }, { name: 'B', aheadMs }], 2000))).toBeLessThan(5);
       expect(worst(watch([{ name: 'A' }, { name: 'B' }], 2000, { aheadAt: () => aheadMs }))).toBeLessThan(5);
     }
   });
 
-  it('are right again with the second answer after all tabs of a machine slept', () => {
+  it('are correct again by the second response after all tabs on a machine have slept', () => {
     const sleeps = [{ at: 5000, ms: HOUR_MS }];
     const nodes = ['A', 'B', 'C'].map((name) => ({ name, sleeps }));
     const woke = 5000 + HOUR_MS;
@@ -87,7 +87,7 @@ describe('the times of the nodes in a page', () => {
     expect(worst(outside(noticed, 4800, woke - 1))).toBeLessThan(5);
   });
 
-  it('are right when one of several devices slept', () => {
+  it('are correct after one of several devices has slept', () => {
     const nodes = [{ name: 'A' }, { name: 'B', sleeps: [{ at: 3000, ms: 20_000 }] }, { name: 'C' }];
     expect(worst(outside(watch(nodes, 26_000), 2800, 23_000 + 2 * PERIOD_MS))).toBeLessThan(5);
   });
@@ -98,14 +98,14 @@ describe('the times of the nodes in a page', () => {
     expect(worst(outside(shown, 2800, 3000 + 2 * PERIOD_MS))).toBeLessThan(5);
   });
 
-  it('are near enough with pages of an earlier release, also after a sleep', () => {
+  it('are approximately correct with pages from an earlier release, even after sleep', () => {
     const sleeps = [{ at: 3000, ms: HOUR_MS }];
     const nodes = ['A', 'B'].map((name) => ({ name, sleeps }));
     const shown = watch(nodes, HOUR_MS + 8000, { sleeps, isOld: true });
     expect(worst(outside(shown, 2800, HOUR_MS + 3000 + 2 * PERIOD_MS))).toBeLessThan(600);
   });
 
-  it('show no message that arrives before it was sent', () => {
+  it('never show a message arriving before it was sent', () => {
     const nodes = [
       { name: 'A', aheadMs: 40 },
       { name: 'B', sleeps: [{ at: 3000, ms: 9000 }] },

@@ -13,10 +13,10 @@ function viewWithReportOf(term: number): PageView {
   };
 }
 
-it('the leader that this tab follows replaces the report of an older term', () => {
+it('this tab’s known leader overrides a report from an older term', () => {
   expect(observedLeader(viewWithReportOf(2))).toEqual({ leader: 'B', term: 3 });
 });
 
-it('the report of a newer term replaces the leader that this tab is a follower', () => {
+it('a report from a newer term overrides this tab’s known leader', () => {
   expect(observedLeader(viewWithReportOf(4))).toEqual({ leader: 'C', term: 4 });
 });

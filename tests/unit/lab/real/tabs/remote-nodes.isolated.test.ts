@@ -70,8 +70,8 @@ async function outcome(acting: Promise<void>): Promise<string> {
   );
 }
 
-describe('nodes of other tabs', () => {
-  it('a report counts as long as its page is connected', () => {
+describe('with nodes in other tabs', () => {
+  it('a report is valid only while its page is connected', () => {
     const { nodes, connected } = rig();
     nodes.onReport('page-B', 'B', RUNNING);
     nodes.onPages();
@@ -87,7 +87,7 @@ describe('nodes of other tabs', () => {
     ['visible', false],
     ['closing', false],
     [null, false],
-  ] as const)('are asleep once their page is gone whose last word was `%s`: %s', (sight, isAsleep) => {
+  ] as const)('a disconnected node whose page last reported `%s` counts as asleep: %s', (sight, isAsleep) => {
     const { nodes, connected } = rig();
     nodes.onReport('page-B', 'B', { ...RUNNING, sight });
     expect(nodes.isAsleep('B')).toBe(sight === 'frozen');
@@ -98,7 +98,7 @@ describe('nodes of other tabs', () => {
     expect(nodes.isAsleep('B')).toBe(false);
   });
 
-  it('are not asleep if they stopped in a hidden tab', () => {
+  it('a node that stopped in a hidden tab does not count as asleep', () => {
     const { nodes, connected } = rig();
     nodes.onReport('page-B', 'B', { ...RUNNING, state: 'stopped', sight: 'hidden' });
     connected.clear();
@@ -106,7 +106,7 @@ describe('nodes of other tabs', () => {
     expect(nodes.isAsleep('B')).toBe(false);
   });
 
-  it('are asked how they are while this page looks, and only then', async () => {
+  it('the page polls their status only while it is watching', async () => {
     const { nodes, sent } = rig();
     await vi.advanceTimersByTimeAsync(10_000);
     expect(sent).toEqual([]);
@@ -122,7 +122,7 @@ describe('nodes of other tabs', () => {
     expect(sent).toHaveLength(5);
   });
 
-  it('are asked every five seconds in an idle cluster, and so is this page’s own node', async () => {
+  it('the page polls all nodes, including its own, every five seconds in an idle cluster', async () => {
     const { nodes, sent, called } = rig(true);
     nodes.setWatching(true);
     sent.length = 0;
@@ -131,7 +131,7 @@ describe('nodes of other tabs', () => {
     nodes.close();
   });
 
-  it('are asked a few at a time where there are many', async () => {
+  it('the page polls a few nodes at a time in a large cluster', async () => {
     const { nodes, connected, sent } = rig();
     for (let count = 1; count <= 9; count += 1) connected.add(`page-${count}`);
     nodes.setWatching(true);
@@ -142,7 +142,7 @@ describe('nodes of other tabs', () => {
     nodes.close();
   });
 
-  it('are told how this one is when they ask, and when it is something else than they know', async () => {
+  it('the page sends its own status on request and whenever it changes', async () => {
     const { nodes, own, sent, called } = rig();
     await nodes.onAsk('page-B');
     expect([called, sent]).toEqual([['refresh'], [['page-B', RUNNING]]]);
@@ -161,7 +161,7 @@ describe('nodes of other tabs', () => {
     ]);
   });
 
-  it('that are asked for now are waited for, but not those that are frozen', async () => {
+  it('askNow() waits for all reports, but times out on frozen tabs', async () => {
     const { nodes, connected, sent } = rig();
     connected.add('page-C');
     const states: string[] = [];
@@ -183,7 +183,7 @@ describe('nodes of other tabs', () => {
     await nodes.askNow();
   });
 
-  it('an action is done when its tab says so, or says why not', async () => {
+  it('an action resolves or rejects according to the remote tab’s response', async () => {
     const { nodes } = rig();
     const pausing = outcome(nodes.act(B, 'pause'));
     const campaigning = outcome(nodes.act(B, 'campaign'));
@@ -196,7 +196,7 @@ describe('nodes of other tabs', () => {
     ['restart', 'done'],
     ['wipe', 'done'],
     ['pause', 'The connection to that tab was lost. The request may have taken effect.'],
-  ])('the end of the connection is the response to %s: %s', async (action, expected) => {
+  ])('a disconnect during %s gives the result: %s', async (action, expected) => {
     const { nodes, connected } = rig();
     const acting = outcome(nodes.act(B, action));
     connected.clear();
@@ -208,15 +208,18 @@ describe('nodes of other tabs', () => {
     ['B', 'stopped', /^done$/],
     ['B', 'running', /^B’s tab did not respond/],
     ['C', 'stopped', /^B’s tab did not respond/],
-  ] as const)('a crash of B loses its answer, and %s then reports `%s`: %s', async (id, state, expected) => {
-    const { nodes, connected } = rig();
-    const acting = outcome(nodes.act(B, 'crash'));
-    connected.clear();
-    nodes.onPages();
-    nodes.onReport(`page-${id}`, id, { ...RUNNING, state });
-    await vi.advanceTimersByTimeAsync(10_000);
-    expect(await acting).toMatch(expected);
-  });
+  ] as const)(
+    'if the response to crashing B is lost and %s then reports `%s`, the result matches %s',
+    async (id, state, expected) => {
+      const { nodes, connected } = rig();
+      const acting = outcome(nodes.act(B, 'crash'));
+      connected.clear();
+      nodes.onPages();
+      nodes.onReport(`page-${id}`, id, { ...RUNNING, state });
+      await vi.advanceTimersByTimeAsync(10_000);
+      expect(await acting).toMatch(expected);
+    },
+  );
 
   it('a report does not confirm the crash of a node that had already stopped', async () => {
     const { nodes } = rig();
@@ -273,7 +276,7 @@ describe('nodes of other tabs', () => {
     expect(sent).toMatchObject(Array(count).fill(['page-B', { method: 'node.restart' }]));
   });
 
-  it('who does not answer may be frozen, who has no connection is not asked', async () => {
+  it('an action times out on an unresponsive tab, and fails immediately without a connection', async () => {
     const { nodes } = rig();
     const acting = outcome(nodes.act(B, 'pause'));
     await vi.advanceTimersByTimeAsync(10_000);
@@ -283,7 +286,7 @@ describe('nodes of other tabs', () => {
     );
   });
 
-  it('carries out what another tab asks for, and answers also where it fails', async () => {
+  it('the page executes another tab’s request, and responds even if it fails', async () => {
     const { nodes, sent, called } = rig();
     await nodes.onCall('page-B', { type: 'call', token: 7, method: 'node.pause', args: [] });
     await nodes.onCall('page-B', { type: 'call', token: 8, method: 'node.campaign', args: [] });
@@ -296,7 +299,7 @@ describe('nodes of other tabs', () => {
     ]);
   });
 
-  it('an operation that was never sent did not happen; one whose connection ended may have', async () => {
+  it('a call distinguishes an unsent request from one that was interrupted by a disconnect', async () => {
     const { nodes, connected } = rig();
     const there = nodes.call(B, 'raft.get', ['k', {}], 1000);
     nodes.onResponse({ type: 'answer', token: 1, answer: { outcome: 'ok', value: 'v' }, problem: null });
@@ -309,7 +312,7 @@ describe('nodes of other tabs', () => {
     expect((await nodes.call({ id: 'C', name: 'C' }, 'abd.put', [], 1000)).kind).toBe('unsent');
   });
 
-  it('knows whose tab runs a test, and hears of it when that tab goes before the end', () => {
+  it('the page tracks which tab is running a test, and detects if that tab leaves early', () => {
     const { nodes, connected, called } = rig();
     nodes.onReport('page-B', 'B', { ...RUNNING, test: 'nemesis' });
     expect(nodes.testers()).toEqual(['B']);
@@ -319,7 +322,7 @@ describe('nodes of other tabs', () => {
   });
 });
 
-it('the counters of a link come from its two ends', () => {
+it('a link’s counters combine the reports from both ends', () => {
   const members = ['A', 'B'].map((name) => ({
     id: `id-${name}`,
     name,

@@ -24,7 +24,7 @@ function tab(stored: string | null = null) {
     });
 }
 
-it('a reload keeps the rules of the user, but none of a test, a lesson or a former configuration', async () => {
+it('a reload keeps the user’s rules, but not those from a test, a lesson or an old configuration', async () => {
   const load = tab();
   await load([drop('configured')]).set(['own', `${RULE_PREFIX}a`, 'lesson:a', 'a:transient'].map(drop));
   expect(load().rules()).toEqual([drop('own')]);
@@ -42,7 +42,7 @@ it('a received rule survives a reload, and an outdated tab cannot revive it once
 });
 
 it.each(['{', '{"clusterId":"one","entries":[{"id":"cut"}]}'])(
-  'a tab ignores the damaged record %s',
+  'a tab ignores the corrupt record %s',
   (text) => {
     expect(tab(text)().rules()).toEqual([]);
   },

@@ -118,8 +118,8 @@ const UNUSED: LiveDeps = {
   onRejected: expect.unreachable,
 };
 
-describe('a page that watches', () => {
-  it('gets a label with the first report of its entry, also if only another member has it', async () => {
+describe('a page watching the cluster', () => {
+  it('labels an entry as soon as it is reported, even if only another member has it', async () => {
     const { feed, played } = await Watcher.start();
     await played.play(isolate('A'), write('x', '1'), 1);
     feed.wake();
@@ -130,7 +130,7 @@ describe('a page that watches', () => {
     expect(labelsOf(entries)(lastIndex, lastTerm).text).toBe('x=1');
   });
 
-  it('learns that a member which is cut off lacks the key', async () => {
+  it('detects that an isolated member lacks the key', async () => {
     const watcher = await Watcher.start();
     await watcher.played.play(isolate('C'), write('x', '1'));
     await watcher.pass(1500);
@@ -139,7 +139,7 @@ describe('a page that watches', () => {
     );
   });
 
-  it('shows a member of release 0.3.0 without a copy, and with the labels that the others tell', async () => {
+  it('shows a 0.3.0 member without a value, using entry labels reported by other members', async () => {
     const watcher = await Watcher.start(['B']);
     await watcher.played.play(write('x', '1'));
     await watcher.pass(1500);
@@ -155,7 +155,7 @@ describe('a page that watches', () => {
 });
 
 describe('a page that watches an idle cluster', () => {
-  it('asks every 750 ms, renders once for each round, and gets every event', async () => {
+  it('polls every 750 ms, renders once per round, and receives every event', async () => {
     const watcher = await Watcher.start();
     const { changes } = watcher;
     const { entries } = watcher.feed.view;
@@ -168,7 +168,7 @@ describe('a page that watches an idle cluster', () => {
     expect(events).toHaveLength(watcher.played.view.picture().live.events.filter(isReported).length);
   });
 
-  it('asks at once when it is woken, for as many events as it would have got in quick rounds', async () => {
+  it('polls immediately when woken, with an event limit that covers the skipped rounds', async () => {
     const watcher = await Watcher.start();
     watcher.questions.length = 0;
     watcher.feed.wake();
@@ -176,7 +176,7 @@ describe('a page that watches an idle cluster', () => {
     expect(watcher.questions.map(({ rounds }) => rounds)).toEqual([5, 1, 1]);
   });
 
-  it('asks quickly after an answer with news, and rests again later', async () => {
+  it('polls faster after a response with changes, and slows down again later', async () => {
     const watcher = await Watcher.start();
     await watcher.played.play(write('x', '1'));
     await watcher.pass(750);
@@ -185,14 +185,14 @@ describe('a page that watches an idle cluster', () => {
     expect(await watcher.pass(1500)).toBe(2);
   });
 
-  it('asks quickly while it needs every event on time', async () => {
+  it('polls fast while it needs every event promptly', async () => {
     const watcher = await Watcher.start();
     watcher.needsQuickPace = true;
     watcher.feed.wake();
     expect(await watcher.pass(6000)).toBe(40);
   });
 
-  it('asks quickly while a page of release 0.3.0 answers', async () => {
+  it('polls fast while a 0.3.0 page is responding', async () => {
     const watcher = await Watcher.start(['B']);
     expect(await watcher.pass(6000)).toBe(40);
   });
@@ -213,7 +213,7 @@ it.each([
     'a key that is too long',
     { known: { logEnd: null, lastWrite: { index: 1, term: 1, key: 'k'.repeat(257) } } },
   ],
-])('a page rejects a question with %s', (_, change) => {
+])('a page rejects a poll request with %s', (_, change) => {
   const question = { type: 'watch', after: 0, askedAt: 1 };
   expect(parseLabMessage(question)).toEqual({ ...question, known: null, rounds: 1 });
   expect(parseLabMessage({ ...question, ...change })).toBeNull();

@@ -3,8 +3,8 @@ import { parseSigned, TeacherKey, TeacherVerifier } from '../../../../../src/lab
 
 const MESSAGE = { type: 'scene', text: 'B leads.' };
 
-describe('what a teacher sends to a class', () => {
-  it('is taken once, by all pages or by the one that it is for', async () => {
+describe('a teacher’s signed message', () => {
+  it('is accepted only once, and only by the pages it is addressed to', async () => {
     const key = await TeacherKey.create();
     const [phone, other] = ['phone', 'other'].map((page) => new TeacherVerifier(key.secret, page));
     const forAll = await key.sign(MESSAGE);
@@ -17,7 +17,7 @@ describe('what a teacher sends to a class', () => {
     expect(await phone?.open(await key.sign(MESSAGE))).toEqual(MESSAGE);
   });
 
-  it('cannot be said by a follower, who knows the secret and the public key', async () => {
+  it('cannot be forged by a viewer who knows the secret and the public key', async () => {
     const key = await TeacherKey.create();
     const phone = new TeacherVerifier(key.secret, 'phone');
     const signed = await key.sign(MESSAGE);

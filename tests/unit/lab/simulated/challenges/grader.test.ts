@@ -54,7 +54,7 @@ const missingIn = (grade: ReturnType<typeof gradeOf>) =>
   grade?.conditions.filter(({ isMet }) => !isMet).map(({ id }) => id);
 
 describe.for(CHALLENGES)('the challenge $name', ({ name, setup }) => {
-  test('is solved by its solution, and by the link to it, but not before', async () => {
+  test('is solved only once its solution is complete, whether played or opened from a link', async () => {
     const controller = await played(setup, SOLUTIONS[name]);
     expect(missingIn(gradeOf(controller))).toEqual([]);
     expect(gradeOf(controller)?.isSolved).toBe(true);
@@ -164,7 +164,7 @@ async function gradedAs(name: ChallengeName, { player }: SimulatedController) {
 }
 
 test.for(['stale-read', 'lost-write'] as const)(
-  'the solution of %s does no harm with the rule on',
+  'the solution to %s causes no violation with the safety rule enabled',
   async (name) => {
     const controller = await played({ ...challengeNamed(name).setup, mutant: null }, SOLUTIONS[name]);
     const missing = missingIn(await gradedAs(name, controller));
@@ -185,7 +185,7 @@ test('a goal that is reached with a violation or a stale read does not count', a
   }
 });
 
-test('a link with another cluster is not graded, and one with other steps does not open', async () => {
+test('a link with a modified setup is not graded, and one with modified steps is rejected', async () => {
   const { setup } = challengeNamed('two-at-once');
   for (const change of [
     { nodes: 5 },
@@ -202,7 +202,7 @@ test('a link with another cluster is not graded, and one with other steps does n
   expect(forged.view.simulated).toMatchObject({ grade: null, notice: { level: 'error' } });
 });
 
-test('a read that begins in the instant of the ok is stale', async () => {
+test('a read can count as stale if it starts at the instant a write is acknowledged', async () => {
   const steps = 'elect A, wait, cutOff A, elect B, wait, write B, commit, read A, wait';
   const controller = await played(challengeNamed('stale-read').setup, steps);
   const [write, read] = controller.player.run.calls.all;
@@ -210,7 +210,7 @@ test('a read that begins in the instant of the ok is stale', async () => {
   expect(missingIn(gradeOf(controller))).toEqual([]);
 });
 
-test('a stale read stays one when its value is written again', async () => {
+test('a stale read still counts after its value is written again', async () => {
   const controller = await played(
     challengeNamed('stale-read').setup,
     `${SOLUTIONS['stale-read']}, writeOne B, wait`,
@@ -218,7 +218,7 @@ test('a stale read stays one when its value is written again', async () => {
   expect(controller.view.simulated?.grade?.isSolved).toBe(true);
 });
 
-test('a challenge runs on through the violation that its rule causes, and only says which rule is off', async () => {
+test('a challenge does not pause at its expected violation, and shows only which rule is disabled', async () => {
   const controller = await played(challengeNamed('lost-write').setup, 'elect A');
   await controller.perform({ do: 'play' });
   await runUntil(controller, () => controller.player.run.violation !== null);
@@ -233,7 +233,7 @@ test('a challenge runs on through the violation that its rule causes, and only s
   ]);
 });
 
-test('a link cannot write a text that would read back as another one', () => {
+test('a link that writes a string with a lone surrogate is rejected', () => {
   const scriptWith = (val: string): Script => ({
     setup: challengeNamed('stale-read').setup,
     steps: [

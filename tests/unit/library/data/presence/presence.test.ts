@@ -25,7 +25,7 @@ async function setAll(all: readonly OpenTab[]): Promise<void> {
 
 describe('presence', () => {
   it(
-    'has one entry for each tab, and sets it again after a partition',
+    'has one entry per tab, and restores it after a partition',
     inTabs(async (tabs) => {
       const all = await tabs.gather('aabc');
       const people = all.map(({ cluster }) => cluster.presence('people'));
@@ -45,7 +45,7 @@ describe('presence', () => {
   );
 
   it(
-    'is set again although the entry of another tab cannot be decoded',
+    'is restored even if another tab’s entry cannot be decoded',
     inTabs(async (tabs) => {
       const [a] = await tabs.openThree();
       await a.cluster.put('people/other', 'no JSON');
@@ -65,7 +65,7 @@ describe('presence', () => {
   );
 
   it(
-    'never has a tab twice after a reload, even if its goodbye is lost',
+    'never lists a tab twice after a reload, even if its goodbye message is lost',
     inTabs(async (tabs) => {
       const [a, b] = await tabs.openThree();
       let most = 0;
@@ -79,9 +79,9 @@ describe('presence', () => {
   );
 });
 
-describe('the presence of a tab without a quorum', () => {
+describe('presence in a tab without a quorum', () => {
   it(
-    'never shows an absent tab of the day before, nor when the quorum returns',
+    'never shows an absent tab from the previous day, even when the quorum returns',
     inTabs(async (tabs) => {
       const all = await tabs.gather('abc');
       await setAll(all);
@@ -105,7 +105,7 @@ describe('the presence of a tab without a quorum', () => {
   );
 
   it(
-    'hides a closed tab for which another one stands in',
+    'hides a closed tab whose member is run by a stand-in worker',
     inTabs(async (tabs) => {
       tabs.policy = { voters: 5 };
       const all = await tabs.gather('aabcde');
@@ -121,7 +121,7 @@ describe('the presence of a tab without a quorum', () => {
   );
 
   it(
-    'shows the others again when it reaches them',
+    'shows the other tabs again once they are reachable',
     inTabs(async (tabs) => {
       const all = await tabs.openThree();
       await setAll(all);
@@ -138,7 +138,7 @@ describe('the presence of a tab without a quorum', () => {
   );
 
   it(
-    'shows a tab that is no member again, if the cluster has kept its entry',
+    'shows a non-member tab again if the cluster has kept its entry',
     inTabs(
       async (tabs) => {
         const all = await tabs.gather('abcd');
@@ -155,7 +155,7 @@ describe('the presence of a tab without a quorum', () => {
   );
 
   it(
-    'keeps the others during an election',
+    'keeps showing the other tabs during an election',
     inTabs(async (tabs) => {
       const all = await tabs.openThree();
       await setAll(all);
@@ -173,7 +173,7 @@ describe.each([
   ['follower', 1],
 ] as const)('the presence of a %s', (_, at) => {
   it(
-    'resolves each set while later ones keep coming',
+    'resolves each set() during a continuous stream of updates',
     inTabs(async (tabs) => {
       const people = (await tabs.openThree())[at].cluster.presence('people');
       const shownAtEnd: number[] = [];
@@ -188,7 +188,7 @@ describe.each([
   );
 
   it(
-    'resolves a set after a restart of the node, and one without a quorum when the cluster closes',
+    'resolves set() after a node restart, or on close if there is no quorum',
     inTabs(async (tabs) => {
       const { tab, cluster } = (await tabs.openThree())[at];
       const people = cluster.presence('people');
@@ -202,7 +202,7 @@ describe.each([
   );
 
   it(
-    'lasts until its last holder has closed it',
+    'stays open until its last handle is closed',
     inTabs(async (tabs) => {
       const all = await tabs.openThree();
       const header = all[at].cluster.presence('people');
@@ -224,7 +224,7 @@ describe.each([
   );
 
   it(
-    'is not disturbed by an earlier presence of its name',
+    'is unaffected by closing an earlier presence with the same name',
     inTabs(async (tabs) => {
       const all = await tabs.openThree();
       const shown = shownBy(all[2].cluster.presence('people'));

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
 
-it('an update leaves an ephemeral key with its tab, unless the key was deleted first', async () => {
+it('an update preserves an ephemeral key’s owner, unless the key was deleted first', async () => {
   const network = createTestNetwork({ seed: 1 });
   onTestFinished(() => network.close());
   const room = await network.openTab().openCluster({ app: 'test', signaling: '/signaling' });

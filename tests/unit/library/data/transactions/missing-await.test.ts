@@ -93,7 +93,7 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
         ),
       '"bad"',
     ],
-  ])('fails as a whole if a pending read leads to %s', async (_, body, message) => {
+  ])('fails atomically if a pending read leads to %s', async (_, body, message) => {
     const { run, stored, predicted } = await setUp(kind, body);
     const running = run();
     await expect(running).rejects.toThrow(message);
@@ -102,7 +102,7 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
     expect([await stored(), [...predicted]]).toEqual(['free', []]);
   });
 
-  it('fails as a whole if nested functions write after a read that ends alongside an awaited one', async () => {
+  it('fails atomically if nested functions write after a read that resolves with an awaited one', async () => {
     const { run, stored, view } = await setUp(kind, async (tx, forget) => {
       forget(readNested(tx, 'stock', 10).then(() => sell(tx)));
       await tx.get('price');
@@ -128,7 +128,7 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
     },
   );
 
-  it('warns once, with its name, if it has not awaited a check that reads', async () => {
+  it('logs one warning with its name if it does not await a check that reads data', async () => {
     const { run, warnings } = await setUp(kind, (tx, forget) =>
       forget(tx.get('host').then(() => Promise.reject(new Error('Only the host may do this.')))),
     );
@@ -148,7 +148,7 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
   });
 
   it.each(['paid', 'stock'])(
-    'fails as a whole if a read of %s ends alongside an awaited one, and a put follows',
+    'fails atomically if a put follows a read of %s that resolves with an awaited read',
     async (key) => {
       const { run, stored, view } = await setUp(kind, async (tx, forget) => {
         forget(sell(tx, key));
@@ -201,7 +201,7 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
     expect([...predicted]).toEqual(kind === 'transaction' ? [] : ['yes,free']);
   });
 
-  it('throws at a write that waited for a timer, and names the cause', async () => {
+  it('throws on a write made after waiting for a timer, and explains the cause', async () => {
     const { network, run, stored, strayErrors } = await setUp(kind, (tx, forget): void =>
       forget(
         tx
@@ -222,7 +222,7 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
 it.each<[string, Body]>([
   ['awaits concurrent reads', (tx) => Promise.all([tx.get('a'), tx.get('b')])],
   ['has an unused read', (tx) => void tx.get('a')],
-])('an action that %s is predicted within the task of its call', async (_, body) => {
+])('an action that %s is predicted in the same task as its call', async (_, body) => {
   const { run, predicted } = await setUp('action', body);
   const running = run();
   for (let left = 1000; left > 0 && predicted.size === 0; left -= 1) await Promise.resolve();
@@ -230,7 +230,7 @@ it.each<[string, Body]>([
   await running;
 });
 
-it('a prediction of half an action is withdrawn at once, without waiting for the executor', async () => {
+it('a partial prediction of an action is rolled back immediately, without waiting for the executor', async () => {
   const { network, run, view } = await setUp('action', (tx, forget) =>
     forget(afterMicrotasks(50).then(() => tx.put('stock', 'sold'))),
   );

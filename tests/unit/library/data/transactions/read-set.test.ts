@@ -47,7 +47,7 @@ const contentOf = (items: readonly { key: string; value: string }[]) =>
   items.map(({ key, value }) => [key, value]);
 const byKey = (list: readonly Write[]) => new Map(list.map((write) => [write.key, write]));
 
-it('a range’s conditions hold after the writes in flight, and fail if another write has changed what was read', async () => {
+it('a range read’s conditions pass after in-flight writes, and fail if another write changes the result', async () => {
   await fc.assert(
     fc.asyncProperty(writes, writes, writes, writes, ranges, async (stored, inFlight, own, others, range) => {
       const store = createStore();
@@ -86,7 +86,7 @@ it('a range that has reached its limit does not depend on the keys beyond it', a
   }
 });
 
-it('a cluster of release 0.2.0 has no conditions on ranges, and deletes reserved keys with the others', () => {
+it('a 0.2.0 cluster does not support range conditions, and deletes reserved keys along with other keys', () => {
   const condition = { op: 'ASSERT_RANGE', key: '', from: '', to: null, count: 0, revision: 0 } as const;
   expect(() => checkTransaction(encodeTransaction([condition]), RANGE_VERSION - 1)).toThrow(NotYetError);
   const sizes = [RANGE_VERSION - 1, RANGE_VERSION].map((version) => {
@@ -98,7 +98,7 @@ it('a cluster of release 0.2.0 has no conditions on ranges, and deletes reserved
   expect(sizes).toEqual([0, 1]);
 });
 
-it('a key that is read twice gives the same item and one condition, although the copy changes', async () => {
+it('reading a key twice returns the same item and adds one condition, even if the replica changes', async () => {
   let revision = 0;
   const item = (key: string) =>
     Promise.resolve({ key, value: 'x', revision: (revision += 1), createdRevision: 1, version: 1 });

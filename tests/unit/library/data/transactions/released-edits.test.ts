@@ -176,12 +176,12 @@ describe.runIf(hasReleases())('ordinary edits', () => {
   const isInherent = (regression: Regression): boolean =>
     Object.values(EXCEPTIONS).some((applies) => applies(regression));
 
-  it('never leak, lose or throw where 0.7.0 or 0.8.0 was right', () => {
+  it('never leak properties, lose them or throw in cases that 0.7.0 or 0.8.0 handled correctly', () => {
     const regressions = regressionsOf(current, v0_7_0, v0_8_0).filter((each) => !isInherent(each));
     expect(regressions.map((each) => JSON.stringify(each))).toEqual([]);
   });
 
-  it('show the leak, the loss and the exception that 0.8.0 introduced', () => {
+  it('reproduce the leak, data loss and exception that 0.8.0 introduced', () => {
     const regressions = regressionsOf(v0_8_0, v0_7_0).filter((each) => !isInherent(each));
     expect(new Set(regressions.map(({ kind }) => kind))).toEqual(new Set(['leak', 'loss', 'throw']));
   });

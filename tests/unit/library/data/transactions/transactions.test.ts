@@ -25,7 +25,7 @@ describe('60 concurrent increments from three tabs need at most three attempts e
 
 describe('update', () => {
   it(
-    'waits for all earlier updates of its key, also after the first of them has ended',
+    'waits for all earlier updates of its key, even after the first one has finished',
     inTabs(async (tabs) => {
       const { cluster } = await tabs.open();
       const attempts: string[] = [];
@@ -51,7 +51,7 @@ describe('update', () => {
   );
 
   it(
-    'is not repeated after an unknown outcome',
+    'is not retried after an unknown outcome',
     inTabs(async (tabs) => {
       const [leader, follower] = await tabs.openThree();
       let attempts = 0;
@@ -68,7 +68,7 @@ describe('update', () => {
   );
 
   it(
-    'ends with `conflict` at its deadline, and with the reason of its signal',
+    'rejects with `conflict` at its deadline, or with its signal’s abort reason',
     inTabs(async (tabs) => {
       const { cluster } = await tabs.open();
       const disturbed = async () => (await cluster.put('n', 'other'), 'mine');
@@ -116,7 +116,7 @@ describe('runTransaction', () => {
   );
 
   it(
-    'shows its own writes, and writes nothing if the callback throws',
+    'reads its own writes, and writes nothing if the callback throws',
     inTabs(async (tabs) => {
       const cluster = await tabs.openTab().openCluster<{ n: number }>({ app: 'test', codec: 'json' });
       const error = new Error('no');
@@ -134,7 +134,7 @@ describe('runTransaction', () => {
     }),
   );
 
-  it.each(['returns', 'throws'])('starts over if the callback %s after reading two states', (how) =>
+  it.each(['returns', 'throws'])('retries if the callback %s after inconsistent reads', (how) =>
     inTabs(async (tabs) => {
       const { cluster } = await tabs.open();
       const setBoth = (value: string) =>
@@ -158,7 +158,7 @@ describe('runTransaction', () => {
 });
 
 it(
-  'a prefix is deleted in one revision, with what the transaction has put before',
+  'a prefix is deleted in one revision, including keys that the transaction wrote earlier',
   inTabs(async (tabs) => {
     const [, { cluster }] = await tabs.openThree();
     await Promise.all(
@@ -191,7 +191,7 @@ it(
 );
 
 it.each(['returns', 'throws', 'reads a range'])(
-  'a callback that %s without a write does not end on a stale copy',
+  'a read-only callback that %s is retried if it read from a stale replica',
   (how) =>
     inTabs(async (tabs) => {
       // A learner gets no offers, so its copy lags by half a round trip.
@@ -241,7 +241,7 @@ it.each([
   { roundTripMs: 1000, timeoutMs: 5000 },
   { roundTripMs: 3000, timeoutMs: 60_000 },
 ])(
-  'a transaction does not starve at a round trip of $roundTripMs ms, beside writes with a timeout of $timeoutMs ms',
+  'with a $roundTripMs ms round trip, a transaction is not starved by writes with a $timeoutMs ms timeout',
   ({ roundTripMs, timeoutMs }) =>
     inTabs(
       async (tabs) => {
@@ -261,7 +261,7 @@ it.each([
 );
 
 it(
-  'a write waits for a claim at most half of its timeout, and later calls keep their order behind it',
+  'a write waits at most half its timeout for a claimed key, and later calls stay in order',
   inTabs(async (tabs) => {
     const [a, b] = await tabs.openThree();
     let attempts = 0;
@@ -298,7 +298,7 @@ it(
 );
 
 it(
-  'a slow transaction that only reads does not starve',
+  'a slow read-only transaction does not starve',
   inTabs(async (tabs) => {
     const [a, b] = await tabs.openThree();
     const puts = Array.from({ length: 100 }, (_, at) =>
@@ -317,7 +317,7 @@ it(
 );
 
 it(
-  'a transaction that only reads waits for a leader for as long as its timeout says',
+  'a read-only transaction waits for a leader until its timeout',
   inTabs(async (tabs) => {
     const [, { tab, cluster }] = await tabs.openThree();
     tab.browser.isOffline = true;

@@ -171,7 +171,7 @@ describe('array elements', () => {
   it.each<Json>([
     { text: 'a', style: {}, tag: 1 },
     { text: 'a', style: { tag: 1 } },
-  ])('warn once if one without an id may have replaced %j', async (stored) => {
+  ])('trigger one warning if an element without an id may have replaced %j', async (stored) => {
     const { update, warnings } = await setUp(z.array(z.object({ text: z.string(), style: z.object({}) })), [
       stored,
     ]);
@@ -219,12 +219,12 @@ describe('an update that spreads every object', () => {
   });
 });
 
-describe('a seat', () => {
+describe('a stored seat object', () => {
   const seat = z.object({ state: z.string(), buyer: z.string().optional() });
   const known = { state: 'sold', buyer: 'Ada' };
   const stored = { ...known, email: 'ada@example.com' };
 
-  it('does not pass its buyer’s address on once it was replaced', async () => {
+  it('does not leak its buyer’s address to the object that replaces it', async () => {
     const { update, raw, warnings } = await setUp(seat, stored);
     await update(() => ({ state: 'free' }));
     await update(() => ({ state: 'sold', buyer: 'Bob' }));
@@ -237,7 +237,7 @@ describe('a seat', () => {
     expect([await raw(), warnings]).toEqual([known, []]);
   });
 
-  it('keeps its properties under another key, and loses them under its own after a delete', async () => {
+  it('keeps unknown properties when moved to another key, but not when its deleted key is rewritten', async () => {
     const { room, raw, warnings } = await setUp(seat, stored);
     await room.runTransaction(async (tx) => {
       for (const { value } of await tx.entries()) {
@@ -320,7 +320,7 @@ describe('a write under another schema', () => {
     expect([result.published, result.source]).toEqual([known, source]);
   });
 
-  it('copies none from a named object or array', async () => {
+  it('does not copy unknown properties from an explicitly selected object or array', async () => {
     const result = await run((tx, read) => {
       tx.put('public', { address: read.address, pets: read.pets.map((pet) => ({ ...pet })) });
       tx.put('k', { ...read, pets: read.pets.slice(1) });
@@ -328,14 +328,14 @@ describe('a write under another schema', () => {
     expect(result.published).toEqual({ address: known.address, pets: known.pets });
   });
 
-  it('copies none into objects that are rebuilt within a spread copy', async () => {
+  it('does not copy unknown properties into objects rebuilt within a spread copy', async () => {
     const result = await run((tx, read) =>
       tx.put('public', { ...read, address: { city: read.address.city }, pets: structuredClone(read.pets) }),
     );
     expect(result).toEqual({ published: known, source: stored, warnings: [] });
   });
 
-  it('leaves them to a changed clone of the source if it redacts the original', async () => {
+  it('keeps unknown properties on the source’s edited clone if it publishes a redacted original', async () => {
     const result = await run((tx, read) => {
       tx.put('public', { ...read, name: undefined });
       tx.put('k', person.parse({ ...read, name: 'A' }));
@@ -347,7 +347,7 @@ describe('a write under another schema', () => {
     });
   });
 
-  it('moves them if the source is deleted, even after the write has been read back', async () => {
+  it('moves unknown properties if the source is deleted, even after the write was read back', async () => {
     const result = await run(async (tx, read) => {
       tx.put('public', read);
       await tx.get('public');
@@ -356,33 +356,39 @@ describe('a write under another schema', () => {
     expect(result).toEqual({ published: stored, source: undefined, warnings: [] });
   });
 
-  it.each(['public', 'plain'])('moves them if the copy in %s is read back and edited first', async (key) => {
-    const { room, raw, warnings } = await setUp<unknown>(person, stored, { public: person });
-    await room.runTransaction(async (tx) => {
-      tx.put(key, (await tx.get('k'))?.value);
-      tx.put(key, { ...((await tx.get(key))?.value as Person), name: 'A' });
-      tx.delete('k');
-    });
-    expect([await raw(key), warnings]).toEqual([{ ...stored, name: 'A' }, []]);
-  });
+  it.each(['public', 'plain'])(
+    'moves unknown properties if the copy in %s is read back and edited first',
+    async (key) => {
+      const { room, raw, warnings } = await setUp<unknown>(person, stored, { public: person });
+      await room.runTransaction(async (tx) => {
+        tx.put(key, (await tx.get('k'))?.value);
+        tx.put(key, { ...((await tx.get(key))?.value as Person), name: 'A' });
+        tx.delete('k');
+      });
+      expect([await raw(key), warnings]).toEqual([{ ...stored, name: 'A' }, []]);
+    },
+  );
 
   it.each<[string, (read: Person) => Person]>([
     ['written', (read) => read],
     ['cloned', (read) => structuredClone(read)],
-  ])('moves them if the source is %s and read back before it is deleted', async (_, version) => {
-    const result = await run(async (tx, read) => {
-      tx.put('k', version(read));
-      await tx.entries({ prefix: 'k' });
-      tx.put('public', read);
-      tx.delete('k');
-    });
-    expect(result.published).toEqual(stored);
-  });
+  ])(
+    'moves unknown properties if the source is %s and read back before it is deleted',
+    async (_, version) => {
+      const result = await run(async (tx, read) => {
+        tx.put('k', version(read));
+        await tx.entries({ prefix: 'k' });
+        tx.put('public', read);
+        tx.delete('k');
+      });
+      expect(result.published).toEqual(stored);
+    },
+  );
 
   it.each<[string, (tx: Tx, again: Person) => void]>([
     ['stays', () => undefined],
     ['is written again', (tx, again) => tx.put('k', { ...again })],
-  ])('copies none if the source is read back and %s', async (_, next) => {
+  ])('does not copy unknown properties if the source is read back and %s', async (_, next) => {
     const result = await run(async (tx, read) => {
       tx.put('k', read);
       next(tx, (await tx.get('k'))?.value as Person);
@@ -412,7 +418,7 @@ describe('a write under another schema', () => {
     expect(warnings).toContainEqual(expect.stringContaining('If guests must not read them'));
   });
 
-  it('moves them without a warning, although another key gets a similar new object', async () => {
+  it('moves unknown properties without a warning, even if another key gets a similar new object', async () => {
     const result = await run((tx, read) => {
       tx.put('public', read);
       tx.delete('k');
@@ -421,7 +427,7 @@ describe('a write under another schema', () => {
     expect([result.published, result.warnings]).toEqual([stored, []]);
   });
 
-  it('takes them back if a later write keeps the source', async () => {
+  it('does not move unknown properties if a later write restores the source', async () => {
     const result = await run(async (tx, read) => {
       tx.put('k', { name: 'Bob', address: { city: 'd' }, pets: [] });
       tx.put('public', read);
@@ -431,7 +437,7 @@ describe('a write under another schema', () => {
     expect([result.published, result.source]).toEqual([known, stored]);
   });
 
-  it('moves them if the source is replaced, and the replacement inherits none', async () => {
+  it('moves unknown properties if the source is replaced, and the replacement inherits none', async () => {
     const bob = { name: 'Bob', address: { city: 'd' }, pets: [] };
     const result = await run((tx, read) => {
       tx.put('k', bob);
@@ -441,7 +447,7 @@ describe('a write under another schema', () => {
     expect([result.published, result.source]).toEqual([stored, bob]);
   });
 
-  it('moves those of a row, alongside a copy of another object', async () => {
+  it('keeps the unknown properties of a moved row, but not those of a copied object', async () => {
     const result = await run((tx, read) => {
       tx.put('public', { address: read.address, pets: read.pets.slice(0, 1) });
       tx.put('k', { ...read, pets: read.pets.slice(1) });
@@ -449,7 +455,7 @@ describe('a write under another schema', () => {
     expect([result.published, result.warnings]).toEqual([{ address: known.address, pets: [pets[0]] }, []]);
   });
 
-  it('drops those of a redacted object with a warning if the source is deleted', async () => {
+  it('drops a redacted object’s unknown properties with a warning if the source is deleted', async () => {
     const result = await run((tx, read) => {
       tx.put('public', { ...read, name: undefined });
       tx.delete('k');
@@ -460,7 +466,7 @@ describe('a write under another schema', () => {
     ]);
   });
 
-  it('moves none with a clone', async () => {
+  it('does not move unknown properties with a clone', async () => {
     const result = await run((tx, read) => {
       tx.put('public', structuredClone(read));
       tx.delete('k');
@@ -564,7 +570,7 @@ it('cloned rows that differ only in a nested object keep their own properties', 
   expect(await raw()).toEqual(rows.toReversed());
 });
 
-it('a transform still migrates a property, and the unknown ones stay', async () => {
+it('a transform still migrates a property, and unknown properties are kept', async () => {
   const schema = z.union([
     z.object({ name: z.string() }).transform(({ name }) => ({ title: name })),
     z.object({ title: z.string() }),
@@ -574,7 +580,7 @@ it('a transform still migrates a property, and the unknown ones stay', async () 
   expect([await raw(), warnings.length]).toEqual([{ title: 'older', due: 5 }, 1]);
 });
 
-it('a property named __proto__ stays data, and a merged value must fit the size limit', async () => {
+it('a property named __proto__ is treated as data, and a merged value must fit the size limit', async () => {
   const text = `{"title":"a","__proto__":{"notes":"${'x'.repeat(60_000)}"}}`;
   const { update, raw } = await setUp(z.object({ title: z.string() }), JSON.parse(text) as Json);
   await update(() => ({ title: 'a' }));
@@ -582,7 +588,7 @@ it('a property named __proto__ stays data, and a merged value must fit the size 
   expect(JSON.stringify(await raw())).toBe(text);
 });
 
-it('views that hide an entry warn once, and give the logger no data', async () => {
+it('views that hide an entry warn once, without logging its data', async () => {
   const { network, room, warnings } = await setUp(v.number(), 'secret');
   const views = [room.live({ prefix: '' }), room.live({ key: 'k', predict: true })];
   await network.until(() => views.every((view) => view.getSnapshot().error !== null));
@@ -621,7 +627,7 @@ describe('in a list where only the first element has unknown properties', () => 
   });
 });
 
-it('any number of objects keep their properties if a strict object rejects them in copies', async () => {
+it('any number of objects keep unknown properties when a strict schema rejects them in copies', async () => {
   const shape = { n: z.number() };
   const schema = z.object({ copies: z.array(z.strictObject(shape)), items: z.array(z.object(shape)) });
   const items = Array.from({ length: 100 }, (_, n) => ({ n, tag: n }));

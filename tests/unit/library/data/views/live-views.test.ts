@@ -6,7 +6,7 @@ const keysOf = (view: LiveView<string>): string[] => view.getSnapshot().entries.
 
 describe('a view', () => {
   it(
-    'equals a read after each kind of change, with revisions and versions',
+    'matches a direct read after each kind of change, including revisions and versions',
     inTabs(async (tabs) => {
       const [, { cluster }] = await tabs.openThree();
       await cluster.put('k/m', 'loaded');
@@ -31,7 +31,7 @@ describe('a view', () => {
   );
 
   it(
-    'drops the keys that were deleted while its tab was away',
+    'drops the keys that were deleted while its node was down',
     inTabs(async (tabs) => {
       const [a, , c] = await tabs.openThree();
       for (const key of ['k/gone', 'k/kept', 'k/set']) await a.cluster.put(key, 'same');
@@ -47,7 +47,7 @@ describe('a view', () => {
   );
 
   it(
-    'delays a write by no more than a message, whether it shows the key, does not, or is closed',
+    'delays a write by at most one message, whether it covers the key, does not, or is closed',
     inTabs(async (tabs) => {
       const [{ cluster }] = await tabs.openThree();
       const view = cluster.live({ key: 'k' });
@@ -98,7 +98,7 @@ describe('a view', () => {
   );
 });
 
-describe('the listeners of a view', () => {
+describe('a view’s listeners', () => {
   it(
     'are separate subscriptions, even with the same function',
     inTabs(async (tabs) => {

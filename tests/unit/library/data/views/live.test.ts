@@ -6,7 +6,7 @@ import { inTabs } from '../../../../support/sim-tabs.ts';
 
 describe('a live view', () => {
   it(
-    'tells loading from empty, is frozen, and keeps unchanged entries, also across a restart of the node',
+    'distinguishes loading from empty, is frozen, and reuses unchanged entries across a node restart',
     inTabs(async (tabs) => {
       const tab = tabs.openTab();
       const cluster = await tab.openCluster<number[]>({ app: 'test', codec: 'json' });
@@ -43,7 +43,7 @@ describe('a live view', () => {
     ['a follower', 1, {}],
     ['a learner', 3, {}],
     ['an observer', 3, { limits: { maxMembers: 3 } }],
-  ] as const)('and the local reads of %s show each of its writes', (_, at, options) =>
+  ] as const)('on %s reflects each of that tab’s writes, as do local reads', (_, at, options) =>
     inTabs(
       async (tabs) => {
         const { cluster } = (await tabs.gather('abcd'))[at];
@@ -72,7 +72,7 @@ describe('a live view', () => {
   );
 
   it(
-    'says when its node has stopped',
+    'reports when its node has stopped',
     inTabs(async (tabs) => {
       const { tab, cluster } = await tabs.open();
       const view = cluster.live({ prefix: '' });
@@ -90,7 +90,7 @@ describe('a live view', () => {
 describe.each([
   ['zod', z.object({ guest: z.string() })],
   ['valibot', v.object({ guest: v.string() })],
-])('a schema of %s', (_, seat) => {
+])('a %s schema', (_, seat) => {
   it(
     'validates writes and reads of its prefix',
     inTabs(async (tabs) => {
@@ -129,7 +129,7 @@ describe.each([
 });
 
 it(
-  'the codec for bytes keeps every byte, and takes nothing else',
+  'the bytes codec preserves every byte, and rejects other types',
   inTabs(async (tabs) => {
     const cluster = await tabs.openTab().openCluster<Uint8Array>({ app: 'test', codec: 'bytes' });
     for (const length of [0, 1, 256, 49_152]) {

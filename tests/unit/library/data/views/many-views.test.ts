@@ -23,7 +23,7 @@ async function setUp() {
   return { network, cluster, actions, plain, predicting, ofActions };
 }
 
-it('a write and an action wait for the views of their keys, and visit no others', async () => {
+it('a write or action waits only for views of its keys, and does not touch other views', async () => {
   const { cluster, actions, plain, predicting, ofActions } = await setUp();
   const asked = vi.spyOn(Watch.prototype, 'reach');
   const updated = vi.spyOn(PredictedItems.prototype, 'update');
@@ -52,7 +52,7 @@ it('large writes send no message to the views of other keys', async () => {
   vi.restoreAllMocks();
 });
 
-it('views of actions that close one after the other share an update of their mirror', async () => {
+it('action views that close in succession share one mirror update', async () => {
   const { network, ofActions } = await setUp();
   const updates = vi.spyOn(Watch.prototype, 'watchAlso');
   for (const view of ofActions.slice(1)) {

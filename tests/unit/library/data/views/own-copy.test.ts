@@ -37,7 +37,7 @@ describe.each([
   ['a follower', 1],
   ['a learner', 3],
 ] as const)('%s without a majority', (_, at) => {
-  it.each(Object.entries(RESTARTS))('has its last write after an idle second and %s', (_, restart) =>
+  it.each(Object.entries(RESTARTS))('still has its last write after one idle second and %s', (_, restart) =>
     inTabs(async (tabs) => {
       const all = await tabs.gather('abcd');
       await all[at].cluster.put('seat', 'old');
@@ -50,7 +50,7 @@ describe.each([
 });
 
 it(
-  'an observer without a majority has the last write of another tab after a restart',
+  'an observer without a majority still has another tab’s last write after a restart',
   inTabs(
     async (tabs) => {
       const [a, , , observer] = await tabs.gather('abcd');
@@ -68,7 +68,7 @@ it(
 );
 
 it(
-  'an open view does not go back if the node restarts right after a write',
+  'an open view does not revert if the node restarts right after a write',
   inTabs(async (tabs) => {
     const [a, { tab, cluster }] = await tabs.openThree();
     await cluster.put('seat', 'old');
@@ -88,7 +88,7 @@ it(
 );
 
 it(
-  'a node stores its commit index alone only once, after a burst of writes',
+  'a node makes a separate disk write for its commit index only once, after a burst of writes',
   inTabs(async (tabs) => {
     const [, { tab, cluster }] = await tabs.openThree();
     await cluster.put('seat', 'first');

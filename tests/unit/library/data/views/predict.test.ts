@@ -36,7 +36,7 @@ describe.each([
   ['the second of two browsers', 2],
   ['a tab that is alone', 1],
 ])('in %s', (_, count) => {
-  it('put, update and delete show before they return, and the real write replaces each in one snapshot', async () => {
+  it('put, update and delete are visible immediately, and each is confirmed in a single snapshot', async () => {
     const { cluster, view, now } = await setUp(count);
     const plain = cluster.live({ prefix: '' });
     const seen = record(view);
@@ -77,7 +77,7 @@ it('a predicted entry has revision 0, and the other entries keep their identity'
   expect(view.getSnapshot()).toMatchObject({ revision, loaded: true, stale: false });
 });
 
-it('a write that fails is withdrawn before its error reaches the caller, and the next one works', async () => {
+it('a failed write is rolled back before its error reaches the caller, and the next write works', async () => {
   const { network, tab, cluster, now } = await setUp();
   await network.isolate(tab);
   await network.until(() => !cluster.status.hasQuorum);
@@ -113,7 +113,7 @@ it('a call that is invalid or throws predicts nothing', async () => {
   );
 });
 
-it('a view that opens later shows the pending writes, and a closed one shows no more', async () => {
+it('a view opened later shows pending writes, and a closed view stops updating', async () => {
   const { network, cluster, view, now } = await setUp();
   view.close();
   const written = Promise.all([cluster.put('b', 'new'), cluster.update('a', increment)]);
@@ -125,7 +125,7 @@ it('a view that opens later shows the pending writes, and a closed one shows no 
   expect([textOf(later.getSnapshot()), now()]).toEqual(['a=1 b=new', 'a=0']);
 });
 
-it('an update runs for no prediction while no view predicts its key', async () => {
+it('an update callback runs only once if no view predicts its key', async () => {
   const { cluster, view } = await setUp();
   view.close();
   cluster.live({ key: 'other', predict: true });
@@ -134,7 +134,7 @@ it('an update runs for no prediction while no view predicts its key', async () =
   expect(runs).toBe(1);
 });
 
-it('an async update shows once it has read its key, and a random one shows the value that it stores', async () => {
+it('an async update is visible once it has read its key, and a random update shows the value it stores', async () => {
   const { cluster, view } = await setUp();
   const seen = record(view);
   await cluster.update('a', (count) => Promise.resolve(increment(count)));
@@ -143,7 +143,7 @@ it('an async update shows once it has read its key, and a random one shows the v
   expect(seen).toEqual(['a=0', 'a=1? pending', 'a=1', 'a=11? pending', 'a=12? pending', 'a=12']);
 });
 
-it('closing the cluster withdraws its predictions', async () => {
+it('closing the cluster rolls back its predictions', async () => {
   const { cluster, view } = await setUp(1);
   const written = cluster.put('a', 'x').catch(() => undefined);
   await cluster.close();
@@ -152,7 +152,7 @@ it('closing the cluster withdraws its predictions', async () => {
 });
 
 describe.each([1, 2, 3, 4, 5, 6])('seed %i', (seed) => {
-  it('quick writes of one key never show an older value again', async () => {
+  it('rapid writes to one key never revert to an older value', async () => {
     const { network, cluster, view } = await setUp(3, seed);
     const seen = record(view);
     const toggle = (done?: string) => (done === undefined ? null : done === 'no' ? 'yes' : 'no');
@@ -166,7 +166,7 @@ describe.each([1, 2, 3, 4, 5, 6])('seed %i', (seed) => {
     expect(values.filter((value, at) => value !== values[at - 1])).toEqual(['-', 'no', 'yes', 'no', '-']);
   });
 
-  it('updates beside those of another tab count once each', async () => {
+  it('updates concurrent with another tab’s are each applied once', async () => {
     const { network, cluster, other, view } = await setUp(3, seed);
     const writes = [];
     const counts: number[] = [];
@@ -183,7 +183,7 @@ describe.each([1, 2, 3, 4, 5, 6])('seed %i', (seed) => {
   });
 });
 
-it('an update whose result is lost does not count again on top of a later write', async () => {
+it('an update whose result is lost is not reapplied on top of a later write', async () => {
   const { network, tab, cluster, other, view } = await setUp();
   const seen = record(view);
   const written = cluster.update('a', increment);
@@ -207,7 +207,7 @@ it('a view keeps its predictions when another one closes', async () => {
   await Promise.all(written);
 });
 
-it('an update that has met a conflict is predicted on the new value, and does not hide a later put', async () => {
+it('an update that conflicts is predicted from the new value, and does not hide a later put', async () => {
   const { network, cluster, other, view, now } = await setUp();
   const seen = record(view);
   const written = [other.put('a', '100'), cluster.update('a', increment)];
@@ -218,7 +218,7 @@ it('an update that has met a conflict is predicted on the new value, and does no
   expect(seen.slice(0, 4)).toEqual(['a=0', 'a=1? pending', 'a=101? pending', 'a=200? pending']);
 });
 
-it('a view of actions that opens later shows the pending actions of its own keys', async () => {
+it('an action view opened later shows the pending actions for its keys', async () => {
   const { network, tab, cluster } = await setUp();
   const { live, run } = withActions(cluster, {
     version: 1,
@@ -236,7 +236,7 @@ it('a view of actions that opens later shows the pending actions of its own keys
   await written;
 });
 
-it('a view of actions shows plain writes only with predict', async () => {
+it('an action view shows pending plain writes only with the predict option', async () => {
   const { network, cluster } = await setUp();
   const actions = withActions(cluster, { version: 1, actions: { set: (tx) => tx.put('c', 'action') } });
   const views = [actions.live({ prefix: '' }), actions.live({ prefix: '', predict: true })];
@@ -250,7 +250,7 @@ it('a view of actions shows plain writes only with predict', async () => {
   expect(now()).toEqual(['a=1 c=action', 'a=1 c=action']);
 });
 
-describe('a view of actions and writes', () => {
+describe('a view that predicts actions and writes', () => {
   async function setUpActions() {
     const { network, cluster, other } = await setUp();
     const rules = {
@@ -281,7 +281,7 @@ describe('a view of actions and writes', () => {
     await Promise.all(written);
   });
 
-  it('lets an action read the earlier writes of a range, until they are withdrawn', async () => {
+  it('lets an action read earlier pending writes in a range until they are rolled back', async () => {
     const { cluster, live, run, soon } = await setUpActions();
     await cluster.put('b0', 'deleted');
     live({ key: 'other', predict: true }).close();
@@ -296,7 +296,7 @@ describe('a view of actions and writes', () => {
   });
 });
 
-it('a burst of writes notifies a few times, and the snapshot is always current', async () => {
+it('a burst of writes triggers only a few notifications, and the snapshot is always current', async () => {
   const { network, cluster, view } = await setUp(1);
   const views = [view, withActions(cluster, { version: 1, actions: {} }).live({ prefix: '', predict: true })];
   await network.sleep(1000);

@@ -218,7 +218,7 @@ function runSeed(seed: number, createTab: (tabs: SimTabs) => SimTab): Promise<vo
   );
 }
 
-it.each(SEEDS)('every snapshot of a range is the true range at its revision (seed %i)', (seed) =>
+it.each(SEEDS)('every range snapshot matches the stored data at its revision (seed %i)', (seed) =>
   runSeed(seed, (tabs) => tabs.openTab()),
 );
 
@@ -239,34 +239,36 @@ describe.skipIf(!hasReleases())('with 0.7.0', () => {
     }
   }
 
-  it.each(SEEDS)('ranges stay true while each restart changes the worker’s release (seed %i)', (seed) =>
+  it.each(SEEDS)('ranges stay correct when each restart changes the worker’s release (seed %i)', (seed) =>
     runSeed(seed, (tabs) => new AlternatingTab(tabs, new SimBrowser(tabs.time, tabs.options.diskMs))),
   );
 
-  it.each(VIEW_KINDS)('%s of a guest refills after moving to an earlier member and back', (_, live) =>
-    inTabs(async (tabs) => {
-      const first = await tabs.open();
-      await first.cluster.transact({
-        then: Array.from({ length: KEYS }, (_, at) => ({ put: keyOf(at), value: `"${at}"` })),
-      });
-      const { guest } = await visit(tabs, await first.cluster.invite({ read: ['t/'] }));
-      const frames = framesIn(live(guest, { prefix: 't/', limit: 2 }));
-      await tabs.until(() => frames.at(-1) === 'loaded 0 1');
+  it.each(VIEW_KINDS)(
+    'a guest’s %s refills after moving to a member on the older release and back',
+    (_, live) =>
+      inTabs(async (tabs) => {
+        const first = await tabs.open();
+        await first.cluster.transact({
+          then: Array.from({ length: KEYS }, (_, at) => ({ put: keyOf(at), value: `"${at}"` })),
+        });
+        const { guest } = await visit(tabs, await first.cluster.invite({ read: ['t/'] }));
+        const frames = framesIn(live(guest, { prefix: 't/', limit: 2 }));
+        await tabs.until(() => frames.at(-1) === 'loaded 0 1');
 
-      const old = await tabs.open(new ReleaseTab(earlier, tabs));
-      await old.cluster.ready();
-      await first.cluster.leave();
-      await old.cluster.transact({ then: [{ deletePrefix: 't/0' }] });
-      await tabs.until(() => frames.at(-1) === 'loaded 100 101');
-      const newest = framesIn(live(guest, { prefix: 't/', limit: 1, reverse: true }));
-      await tabs.until(() => newest.at(-1) === 'loaded 119');
+        const old = await tabs.open(new ReleaseTab(earlier, tabs));
+        await old.cluster.ready();
+        await first.cluster.leave();
+        await old.cluster.transact({ then: [{ deletePrefix: 't/0' }] });
+        await tabs.until(() => frames.at(-1) === 'loaded 100 101');
+        const newest = framesIn(live(guest, { prefix: 't/', limit: 1, reverse: true }));
+        await tabs.until(() => newest.at(-1) === 'loaded 119');
 
-      const last = await tabs.open();
-      await last.cluster.ready();
-      await old.cluster.leave();
-      await last.cluster.transact({ then: [{ deletePrefix: 't/10' }] });
-      await tabs.until(() => frames.at(-1) === 'loaded 110 111');
-      expect([...new Set(frames)]).toEqual(['', 'loaded 0 1', 'loaded 100 101', 'loaded 110 111']);
-    })(),
+        const last = await tabs.open();
+        await last.cluster.ready();
+        await old.cluster.leave();
+        await last.cluster.transact({ then: [{ deletePrefix: 't/10' }] });
+        await tabs.until(() => frames.at(-1) === 'loaded 110 111');
+        expect([...new Set(frames)]).toEqual(['', 'loaded 0 1', 'loaded 100 101', 'loaded 110 111']);
+      })(),
   );
 });

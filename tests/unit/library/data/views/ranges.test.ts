@@ -36,7 +36,7 @@ describe.each(VIEW_KINDS)('%s with a range', (kind, live) => {
     ['member', 200],
     ['member', 2000],
     ['guest', 2000],
-  ])('gives a %s only the window’s part of %i keys', (role, size) =>
+  ])('sends a %s only the requested window out of %i keys', (role, size) =>
     inTabs(async (tabs) => {
       const { tab, cluster } = await tabs.open();
       await fill(cluster, 0, size);
@@ -112,7 +112,7 @@ describe.each(VIEW_KINDS)('%s with a range', (kind, live) => {
 });
 
 it(
-  'a member ignores a window that reaches keys which the guest may not read',
+  'a member ignores a window that covers keys the guest may not read',
   inTabs(async (tabs) => {
     const { cluster } = await tabs.open();
     await cluster.put('people/a/secret', '1');
@@ -147,7 +147,7 @@ it(
 );
 
 it(
-  'overlapping ranges of actions receive their shared keys once',
+  'overlapping action views receive their shared keys once',
   inTabs(async (tabs) => {
     const { tab, cluster, live } = await openWith(tabs, { version: 1, actions: { add } });
     await fill(cluster as Cluster, 0, 10);

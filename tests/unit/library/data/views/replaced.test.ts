@@ -43,7 +43,7 @@ async function setUp(tabs: SimTabs) {
   return { host, link, member, guest, guestTab, guestActions, live, load };
 }
 
-describe.each(KINDS)('a replacing view of %s', (kind) => {
+describe.each(KINDS)('a replacement view from %s', (kind) => {
   it(
     'shows the old entries until it has loaded, reuses the unchanged ones, and closes the old view',
     inTabs(async (tabs) => {
@@ -77,7 +77,7 @@ describe.each(KINDS)('a replacing view of %s', (kind) => {
   );
 
   it(
-    'starts empty after a view of another prefix, key or room object',
+    'starts empty if the old view had another prefix, key or room object',
     inTabs(async (tabs) => {
       const { host, live, load } = await setUp(tabs);
       const foreign = host.cluster.live({ prefix });
@@ -110,9 +110,9 @@ describe.each(KINDS)('a replacing view of %s', (kind) => {
   );
 });
 
-describe.each(GUEST_KINDS)('a replacing view of %s', (kind) => {
+describe.each(GUEST_KINDS)('a replacement view from %s', (kind) => {
   it(
-    'does not go back to an older cache entry of its range',
+    'does not revert to an older cache entry for its range',
     inTabs(async (tabs) => {
       const { host, live, load } = await setUp(tabs);
       const old = await load(kind, { prefix, limit: 1, replaces: await load(kind, { prefix }) });
@@ -144,7 +144,7 @@ describe.each(GUEST_KINDS)('a replacing view of %s', (kind) => {
   );
 
   it(
-    'shows the cache of its range after an offline reload',
+    'shows its cached range after an offline reload',
     inTabs(async (tabs) => {
       const { link, guest, guestTab, load } = await setUp(tabs);
       await load(kind, { prefix, replaces: await load(kind, { prefix, limit: 1 }) });
@@ -159,7 +159,7 @@ describe.each(GUEST_KINDS)('a replacing view of %s', (kind) => {
   );
 
   it(
-    'opens at the limit of views',
+    'opens even when the view limit is reached',
     inTabs(async (tabs) => {
       const { live, load } = await setUp(tabs);
       await load(kind, { prefix });

@@ -3,7 +3,7 @@ import { SortedList, sortKeyOf } from '../../../../../src/library/data/views/sor
 import { rangeOfPrefix } from '../../../../../src/core/kv/range.ts';
 import { RESERVED } from '../../../../../src/core/kv/reserved.ts';
 
-test('a list follows few and many changes as a sorted map does', () => {
+test('a list matches a sorted map after small and large batches of changes', () => {
   const list = new SortedList<readonly [string, number]>(([key]) => key);
   const model = new Map<string, number>();
   for (const [round, count] of [5, 400, 100, 300, 1].entries()) {
@@ -20,7 +20,7 @@ test('a list follows few and many changes as a sorted map does', () => {
   }
 });
 
-test('a range has its bounds, its direction and its limit, and hides reserved keys', () => {
+test('a range respects its bounds, direction and limit, and hides reserved keys', () => {
   const list = new SortedList<string>((key) => key);
   list.update(new Map(['a', 'b', 'b1', 'c', RESERVED].map((key) => [key, key])));
   expect(list.range(rangeOfPrefix('b'))).toEqual(['b', 'b1']);
@@ -28,7 +28,7 @@ test('a range has its bounds, its direction and its limit, and hides reserved ke
   expect(list.range(rangeOfPrefix(RESERVED))).toEqual([RESERVED]);
 });
 
-test('sort keys have the order of their numbers', () => {
+test('sort keys preserve numeric order', () => {
   const keys = [0, 9.5, 10, 2e12, 1e30].map((number) => sortKeyOf(number, 'id'));
   expect(keys.toReversed().sort()).toEqual(keys);
 });

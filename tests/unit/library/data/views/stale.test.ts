@@ -28,7 +28,7 @@ async function reload(tabs: SimTabs, { tab }: OpenTab): Promise<OpenTab> {
 
 describe.each(VIEW_KINDS)('%s', (_, live) => {
   it(
-    'shows the own copy at once, loads after a second, and is stale until a majority responds',
+    'shows local data immediately, loads after a second, and is stale until a majority responds',
     inTabs(async (tabs) => {
       const [, other] = await cutOff(tabs);
       const { tab, cluster } = await reload(tabs, other);
@@ -49,26 +49,24 @@ describe.each(VIEW_KINDS)('%s', (_, live) => {
     }),
   );
 
-  it.each([50, 2000])(
-    'stays stale if the node restarts after %i ms, until it has what it has missed',
-    (afterMs) =>
-      inTabs(async (tabs) => {
-        const [host, { tab, cluster }] = await cutOff(tabs);
-        await host.cluster.put('dish/1', 'soup');
-        const view = live(cluster, DISHES);
-        const frames = framesIn(view);
-        await tabs.sleep(afterMs);
-        tab.worker?.crash();
-        await tabs.sleep(5000);
-        expect(frames).toEqual(['', 'stale salad', 'loaded stale salad']);
-        tab.browser.isOffline = false;
-        await tabs.until(() => !view.getSnapshot().stale);
-        expect(frames.filter((frame) => !frame.includes('stale'))).toEqual(['', 'loaded soup']);
-      })(),
+  it.each([50, 2000])('stays stale until it has caught up if the node restarts after %i ms', (afterMs) =>
+    inTabs(async (tabs) => {
+      const [host, { tab, cluster }] = await cutOff(tabs);
+      await host.cluster.put('dish/1', 'soup');
+      const view = live(cluster, DISHES);
+      const frames = framesIn(view);
+      await tabs.sleep(afterMs);
+      tab.worker?.crash();
+      await tabs.sleep(5000);
+      expect(frames).toEqual(['', 'stale salad', 'loaded stale salad']);
+      tab.browser.isOffline = false;
+      await tabs.until(() => !view.getSnapshot().stale);
+      expect(frames.filter((frame) => !frame.includes('stale'))).toEqual(['', 'loaded soup']);
+    })(),
   );
 
   it(
-    'needs a confirmation of its own, and keeps it',
+    'is stale until its own quorum read succeeds, and does not become stale again',
     inTabs(async (tabs) => {
       const [host, { tab, cluster }] = await tabs.gather('ab');
       await cluster.put('dish/1', 'salad');
@@ -87,27 +85,25 @@ describe.each(VIEW_KINDS)('%s', (_, live) => {
     }),
   );
 
-  it.each(['first', 'second'])(
-    'does not share the confirmation of the %s view, which is in flight',
-    (which) =>
-      inTabs(async (tabs) => {
-        const [host, { tab, cluster }] = await tabs.gather('ab');
-        await cluster.put('dish/1', 'salad');
-        if (which === 'second') live(cluster, DISHES);
-        tab.browser.linkDelaysMs.set(host.tab.browser, 300);
-        await tabs.sleep(3000);
-        live(cluster, DISHES);
-        // The leader has responded to that view's read.
-        await tabs.sleep(450);
-        await host.cluster.put('dish/1', 'soup');
-        const frames = framesIn(live(cluster, DISHES));
-        await tabs.sleep(3000);
-        expect(frames.filter((frame) => !frame.includes('stale'))).toEqual(['', 'loaded soup']);
-      })(),
+  it.each(['first', 'second'])('does not reuse the %s view’s in-flight quorum read', (which) =>
+    inTabs(async (tabs) => {
+      const [host, { tab, cluster }] = await tabs.gather('ab');
+      await cluster.put('dish/1', 'salad');
+      if (which === 'second') live(cluster, DISHES);
+      tab.browser.linkDelaysMs.set(host.tab.browser, 300);
+      await tabs.sleep(3000);
+      live(cluster, DISHES);
+      // The leader has responded to that view's read.
+      await tabs.sleep(450);
+      await host.cluster.put('dish/1', 'soup');
+      const frames = framesIn(live(cluster, DISHES));
+      await tabs.sleep(3000);
+      expect(frames.filter((frame) => !frame.includes('stale'))).toEqual(['', 'loaded soup']);
+    })(),
   );
 
   it(
-    'of a further tab shows the copy as soon as that has arrived, and never an empty one',
+    'in another tab shows the replica as soon as it arrives, and never an empty one',
     inTabs(async (tabs) => {
       const [first] = await tabs.gather('a');
       await first.cluster.put('dish/1', 'salad');
@@ -126,7 +122,7 @@ describe.each(VIEW_KINDS)('%s', (_, live) => {
 });
 
 it(
-  'a watch and a presence do not start with the early copy',
+  'a watch and a presence do not emit unconfirmed local data before they have loaded',
   inTabs(async (tabs) => {
     const [, { tab, cluster }] = await cutOff(tabs);
     const present = cluster.presence('others');
@@ -142,7 +138,7 @@ it(
 );
 
 it(
-  'a view of actions shows a prediction on top of the early copy',
+  'an action view shows a prediction on top of unconfirmed local data',
   inTabs(async (tabs) => {
     const [, { cluster }] = await cutOff(tabs);
     const { run, live } = withActions(cluster, {
@@ -157,7 +153,7 @@ it(
 );
 
 it(
-  'a view of actions is stale while its guest has no watch left for a confirmation',
+  'a guest’s action view stays stale while the guest is at its watch limit',
   inTabs(async (tabs) => {
     const { cluster } = await tabs.open();
     const { guest } = await visit(tabs, await cluster.invite({ read: ['dish/'] }));

@@ -64,7 +64,7 @@ function atParty(body: (party: Party, tabs: SimTabs) => Promise<void>): () => Pr
   return inTabs(async (tabs) => body(await Party.start(tabs), tabs));
 }
 
-describe.each(VIEW_KINDS)('%s of a guest with a cache', (_, live) => {
+describe.each(VIEW_KINDS)('for a guest with a cache, %s', (_, live) => {
   it(
     'shows its last entries without a network, until a member replaces them',
     atParty(async (party, tabs) => {
@@ -92,7 +92,7 @@ describe.each(VIEW_KINDS)('%s of a guest with a cache', (_, live) => {
   );
 
   it(
-    'does not go back from its cache to the older copy of a member that lags',
+    'does not revert from its cache to a lagging member’s older data',
     inTabs(async (tabs) => {
       const [host, lagging] = await tabs.gather('ab');
       await host.cluster.put('dish/1', '"salad"');
@@ -190,7 +190,7 @@ describe('the cache', () => {
   );
 
   it(
-    'is written when the page goes',
+    'is written when the page closes',
     atParty(async (party, tabs) => {
       const view = (await party.open()).live(DISHES);
       await tabs.until(() => view.getSnapshot().loaded);
@@ -226,7 +226,7 @@ describe('the cache', () => {
   );
 
   it(
-    'is erased after the expiry, without a member',
+    'is erased when the invitation expires, without contacting a member',
     atParty(async (party, tabs) => {
       party.link = await party.host.invite({ ...RIGHTS, expiresAt: Math.round(party.host.now()) + 5000 });
       await party.browse();
@@ -239,7 +239,7 @@ describe('the cache', () => {
   );
 
   it(
-    'has the views of all tabs, and no tab brings it back after it was erased',
+    'holds the views of all tabs, and no tab restores it after it is erased',
     atParty(async (party, tabs) => {
       await party.browse([DISHES], tabs.openTab(party.tab.browser));
       await party.browse([{ key: 'dish/1' }]);
@@ -276,7 +276,7 @@ describe('the cache', () => {
     ['cut short', (text) => text.slice(0, -9)],
     ['changed', (text) => text.replace('salad', 'salsa')],
     ['replaced', () => 'null'],
-  ])('starts anew if its text was %s', (_, damage) =>
+  ])('is reset if its stored data was %s', (_, damage) =>
     atParty(async (party) => {
       await party.browse();
       for (const key of party.cacheKeys) party.storage.set(key, damage(party.storage.get(key) ?? ''));

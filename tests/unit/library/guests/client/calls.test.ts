@@ -64,7 +64,7 @@ describe('a guest', () => {
   );
 
   it(
-    'runs its actions in order, also those from before it knew its rights',
+    'runs its actions in order, including those called before its permissions loaded',
     inTabs(async (tabs) => {
       const [host] = await threeWith(tabs, () => APP);
       const link = await host.cluster.invite({ actions: ['add', 'who'], label: 'Bidders' });
@@ -81,7 +81,7 @@ describe('a guest', () => {
   );
 
   it(
-    'predicts an action only if it may read what that reads',
+    'predicts an action only if it has permission for the keys that the action reads',
     inTabs(async (tabs) => {
       const host = await openWith(tabs, APP);
       const link = await host.cluster.invite({ read: ['public/'], actions: ['add', 'seal'] });
@@ -148,7 +148,7 @@ describe('a guest', () => {
   );
 
   it(
-    'moves to another member, and loses or repeats no action',
+    'moves to another member without losing or repeating an action',
     inTabs(async (tabs) => {
       const members = await threeWith(tabs, () => APP);
       const link = await members[0].cluster.invite({ read: ['n'], actions: ['add'], presence: ['people'] });
@@ -170,7 +170,7 @@ describe('a guest', () => {
   );
 
   it(
-    'is out once its invitation is revoked',
+    'loses access once its invitation is revoked',
     inTabs(async (tabs) => {
       const [host, other] = await threeWith(tabs, () => APP);
       const link = await host.cluster.invite({ read: [''], actions: ['add'] });

@@ -38,7 +38,7 @@ function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number,
 }
 
 it(
-  'the pause after a failed dial doubles up to eight seconds, also if the member has let the guest wait',
+  'the backoff after a failed dial doubles up to eight seconds, even after a slow failure',
   inTabs(async (tabs) => {
     const { dialer, dials } = dial(tabs, [0.5], (count) => (count === 5 ? 11_500 : 500));
     await tabs.sleep(45_000);
@@ -49,7 +49,7 @@ it(
 );
 
 it(
-  'a guest dials the members in the order of their ranks',
+  'a guest dials members in rank order',
   inTabs(async (tabs) => {
     const { dialer, dials } = dial(tabs, [0.7, 0.2, 0.5], () => 100);
     await tabs.sleep(900);
@@ -84,7 +84,7 @@ it.each([
 );
 
 it(
-  'a guest dials a further member after a second and a half without a response, and at most three at once',
+  'a guest dials another member after 1.5 s without a response, and at most three at a time',
   inTabs(async (tabs) => {
     const { dialer, dials } = dial(tabs, [0.1, 0.2, 0.3, 0.4], () => 60_000);
     await tabs.sleep(9000);
@@ -95,7 +95,7 @@ it(
 );
 
 it(
-  'a guest stays with its member if a dial of one that it prefers fails',
+  'a guest stays with its member if dialling a preferred member fails',
   inTabs(async (tabs) => {
     // The best member fails at once, so the other one serves.
     const { dialer, dials } = dial(tabs, [0.1, 0.5], (count) => (count === 2 ? 600_000 : 100), 2);
@@ -109,7 +109,7 @@ it(
 );
 
 it(
-  'a member that refused while the serving one was overdue is dialled as soon as that one times out',
+  'a member that refused while the current one was unresponsive is redialled when that one times out',
   inTabs(async (tabs) => {
     const { dialer, dials } = dial(tabs, [0.1, 0.5], (count) => (count === 1 ? 600_000 : 100), 1);
     await tabs.sleep(100);
@@ -122,7 +122,7 @@ it(
 );
 
 it(
-  'a guest hangs up on another member as soon as its overdue one responds',
+  'a guest cancels dialling another member as soon as its current member responds again',
   inTabs(async (tabs) => {
     const { dialer, dials } = dial(tabs, [0.1, 0.5], () => 600_000, 1);
     await tabs.sleep(100);
@@ -139,7 +139,7 @@ it(
 );
 
 it(
-  'a guest closes its connection to an overdue member after a move, even if messages are still queued',
+  'after failover, a guest disconnects from the unresponsive member even if messages are still queued',
   inTabs(async (tabs) => {
     const { dialer, wires } = dial(tabs, [0.1, 0.5], () => 600_000, 1);
     await tabs.sleep(100);
@@ -156,7 +156,7 @@ it(
 );
 
 it(
-  'a ping to another member does not make the serving one overdue',
+  'a ping to another member does not mark the current member as unresponsive',
   inTabs(async (tabs) => {
     // The best member fails at once, and never admits the guest when it is dialled again.
     const { dialer, dials } = dial(tabs, [0.1, 0.5, 0.9], (count) => (count === 1 ? 100 : 600_000), 2);

@@ -100,7 +100,7 @@ describe.each(SEEDS)('with seed %i', (seed) => {
     }));
 });
 
-it('the guests of a member that is slow again and again stay, and dial another member at most once each', () =>
+it('guests stay with a repeatedly slow member, and each dials another member at most once', () =>
   inRoom(1, async (tabs, { follower, guests, dials, loads }) => {
     const before = await loads();
     for (let round = 0; round < 10; round += 1) {
@@ -116,7 +116,7 @@ it('the guests of a member that is slow again and again stay, and dial another m
     expect(dials.count).toBeLessThanOrEqual(before[1] ?? 0);
   }));
 
-it('a view that opens after the admission needs its own confirmation', () =>
+it('a view opened after the guest is admitted needs its own confirmation', () =>
   inRoom(1, async (tabs, { leader, follower, other, guests }) => {
     for (const { tab } of [leader, other]) {
       follower.tab.browser.blocked.add(tab.browser);
@@ -129,7 +129,7 @@ it('a view that opens after the admission needs its own confirmation', () =>
     expect(new Set(outdated.map(({ stale }) => stale))).toEqual(new Set([true]));
   }));
 
-it('a view that opens before the admission is confirmed together with it', () =>
+it('a view opened before the guest is admitted is confirmed on admission', () =>
   inRoom(1, async (tabs, { leader }) => {
     const { guest } = await visit(tabs, await leader.cluster.invite({ read: ['count'] }));
     const view = guest.live({ key: 'count' });

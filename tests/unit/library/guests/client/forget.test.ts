@@ -27,7 +27,7 @@ async function answer(tabs: SimTabs, link: string, text: string, tab = tabs.open
 }
 
 it(
-  'forget closes the guest in all tabs, and leaves nothing for the next person',
+  'forget() closes the guest in all tabs, and leaves no data for the next user',
   inTabs(async (tabs) => {
     const { room, links } = await openRoom(tabs);
     const first = await answer(tabs, links[0], 'private');
@@ -59,7 +59,7 @@ it(
 );
 
 it(
-  'forget works after close, and leaves the guests of other rooms',
+  'forget() works after close(), and does not affect guests of other rooms',
   inTabs(async (tabs) => {
     const one = await openRoom(tabs);
     const other = await openRoom(tabs);
@@ -75,7 +75,7 @@ it(
 );
 
 it(
-  'a tab that was frozen during the sign-out closes, and leaves the next person’s id',
+  'a tab that was frozen during sign-out closes, and does not erase the next user’s id',
   inTabs(async (tabs) => {
     const { links } = await openRoom(tabs);
     const { tab, guest } = await answer(tabs, links[0], 'private');

@@ -48,7 +48,7 @@ test.each([
   },
 );
 
-test('a guest of a healthy room has a code only while a call waits for long', () => {
+test('a guest in a healthy room has a status code only while a call is slow', () => {
   const stream = { wire: { path: 'direct' } };
   expect(statusWith({ stream })).toMatchObject({
     phase: 'ready',
@@ -74,7 +74,7 @@ test.each([
   });
 });
 
-test('no message has a technical term', () => {
+test('status messages contain no technical terms', () => {
   for (const { message } of Object.values(PROBLEMS))
     expect(message).not.toMatch(/signaling|server|relay|tab|quorum|member|execut/i);
 });

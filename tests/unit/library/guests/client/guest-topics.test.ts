@@ -14,13 +14,13 @@ function listen() {
   };
 }
 
-test('a guest drops a value that is not newer than the last one of its sender', () => {
+test('a guest drops a value that is not newer than the last one from the same sender', () => {
   const hear = listen();
   const heard = [hear('a', 0), hear('a', 0), hear('a', 2), hear('a', 1), hear('b', 1)];
   expect(heard).toEqual([true, false, true, false, true]);
 });
 
-test('a guest remembers the 1,024 senders that it has heard last', () => {
+test('a guest remembers the 1,024 most recent senders', () => {
   const hear = listen();
   for (let tab = 0; tab < 1024; tab += 1) hear(`tab ${tab}`, 1);
   expect(hear('tab 0', 1)).toBe(false);
@@ -29,7 +29,7 @@ test('a guest remembers the 1,024 senders that it has heard last', () => {
   expect([hear('tab 0', 2), hear('tab 2', 1), hear('tab 1', 1)]).toEqual([false, false, true]);
 });
 
-test('a guest has a page and a peer only while it is served, and sends nothing while it is far behind', () => {
+test('a guest has a page id and a peer only while connected, and drops messages if its send queue is full', () => {
   const stream = { queuedChars: 256 * 1024 - 1, send: vi.fn() };
   const served = new GuestTopics('own', () => stream as unknown as MessageStream);
   const alone = new GuestTopics('own', () => null);

@@ -23,7 +23,7 @@ function phasesOf(guest: Guest<unknown>): string[] {
 
 describe('guests', () => {
   it(
-    'spread over members that open later, without a gap',
+    'rebalance across members that open later, without interruption',
     inTabs(async (tabs) => {
       const loads = watchLoads(tabs);
       const { cluster } = await tabs.open();
@@ -71,7 +71,7 @@ describe('guests', () => {
   );
 
   it(
-    'leave a member that is cut off, and say why they wait',
+    'leave an isolated member, and report why they are waiting',
     inTabs(async (tabs) => {
       const [a, b, c] = await tabs.openThree();
       const link = await a.cluster.invite({ read: [''] });
@@ -101,7 +101,7 @@ describe('guests', () => {
 });
 
 it(
-  'a channel’s value arrives at most once while guests move',
+  'a channel value arrives at most once while guests switch members',
   inTabs(
     async (tabs) => {
       const { cluster } = await tabs.open();
@@ -130,7 +130,7 @@ it(
 );
 
 it(
-  'a connected guest is told of its revocation, without the signaling server',
+  'a connected guest is notified of its revocation without the signaling server',
   inTabs(async (tabs) => {
     const { cluster } = await tabs.open();
     const link = await cluster.invite({ channels: ['c'] });
@@ -146,7 +146,7 @@ it(
 );
 
 it(
-  'an invitation that has sent a guest away stays expired when the time goes back',
+  'an invitation that has expired for a guest stays expired if the clock is set back',
   inTabs(async (tabs) => {
     const { cluster, tab } = await tabs.open();
     const expiresAt = cluster.now() + 5000;
@@ -164,7 +164,7 @@ it(
 );
 
 it(
-  'a guest that moves over a slow link stays in its presences, and then leaves its former member',
+  'a guest that switches members over a slow link keeps its presence, and then leaves the old member',
   inTabs(
     async (tabs) => {
       const loads = watchLoads(tabs);
@@ -191,7 +191,7 @@ it(
 );
 
 it.each([1350, 1400, 1450, 1500, 1750, 2900])(
-  'a guest that is %i ms away is served, and stays so',
+  'a guest with %i ms of latency connects and stays connected',
   (oneWayMs) =>
     inTabs(
       async (tabs) => {
@@ -211,7 +211,7 @@ it.each([
   { writes: 5, misses: 0, values: [1, 2, 3, 4, 5] },
   { writes: 20, misses: 1, values: [20] },
 ])(
-  'a guest that a full member drops for $writes writes calls onMissed only if the history lacks them',
+  'a guest evicted by a full member during $writes writes calls onMissed only if the history lacks them',
   ({ writes, misses, values }) =>
     inTabs(
       async (tabs) => {

@@ -16,7 +16,7 @@ it.each([
   expect(isBetter({ ...SERVING, ...other }, SERVING)).toBe(moves);
 });
 
-it('a guest ignores the rank only if its member is in another browser and far from the cluster', () => {
+it('a guest considers a worse-ranked member only if its current one is remote and has high latency', () => {
   const servers = [SERVING, { ...SERVING, clusterTripMs: 250 }, { ...SERVING, member: { isLocal: true } }];
   expect(servers.map((each) => mayBeBetter({ ...SERVING, rank: 0.9 }, each))).toEqual([true, false, false]);
 });

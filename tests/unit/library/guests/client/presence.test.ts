@@ -40,7 +40,7 @@ it(
 );
 
 it(
-  'a guest’s presence ends with its last holder, and can be held again at once',
+  'a guest’s presence ends when its last handle closes, and can be reopened immediately',
   inTabs(async (tabs) => {
     const { guest, stored } = await room(tabs);
     const first = guest.presence('people');
@@ -61,7 +61,7 @@ it(
 );
 
 it(
-  'a guest’s `set` rejects for a value that a schema rejects and after a revocation, and resolves on close',
+  'a guest’s `set` rejects on a schema error or after a revocation, and resolves on close',
   inTabs(async (tabs) => {
     const { cluster, guest, link } = await room(tabs);
     const strict = await visit(tabs, link, undefined, { schemas: { 'people/': v.string() } });
@@ -75,7 +75,7 @@ it(
 );
 
 it(
-  'a value that the member rejects does not take the guest’s next value with it',
+  'a value that the member rejects does not cause the guest’s next value to fail',
   inTabs(async (tabs) => {
     const options = { app: 'test', signaling: '/signaling', codec: 'json' } as const;
     const cluster = await tabs.openTab().openCluster({ ...options, schemas: { 'people/': v.string() } });
@@ -107,7 +107,7 @@ it(
 );
 
 it(
-  'a member repeats the removal of a guest’s entry each second, until it succeeds',
+  'a member retries removing a guest’s entry every second until it succeeds',
   inTabs(async (tabs) => {
     const { guest, stored } = await room(tabs);
     await guest.presence('people').set(1);
@@ -124,7 +124,7 @@ it(
 );
 
 it(
-  'an entry that members have updated ends with its guest, unless one of them has taken it over',
+  'an entry updated by members is deleted when its guest closes, unless a member has taken ownership',
   inTabs(async (tabs) => {
     const [a, b, c] = await tabs.openThree();
     const link = await a.cluster.invite({ presence: ['updated', 'taken'] });

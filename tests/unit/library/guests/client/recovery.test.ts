@@ -17,13 +17,13 @@ function countDials(tabs: SimTabs): { dials: number } {
   return count;
 }
 
-describe('after a change of the network', () => {
+describe('after a network change', () => {
   it.each([
     { mover: 'guest', path: 'server', withinMs: 2500 },
     { mover: 'guest', path: 'direct', withinMs: 2500 },
     { mover: 'host', path: 'server', withinMs: 2500 },
     { mover: 'host', path: 'direct', withinMs: 4000 },
-  ])('of the $mover, a guest on the path $path reads within $withinMs ms', ({ mover, path, withinMs }) =>
+  ])('at the $mover, a guest on the $path path can read within $withinMs ms', ({ mover, path, withinMs }) =>
     inTabs(async (tabs) => {
       const host = await tabs.open();
       const { guest, tab } = await visit(tabs, await host.cluster.invite({ read: [''] }));
@@ -40,7 +40,7 @@ describe('after a change of the network', () => {
     })(),
   );
 
-  it.each([10, 1000])('a guest that is %i ms away keeps a path that still works', (oneWayMs) =>
+  it.each([10, 1000])('a guest with %i ms of latency keeps a path that still works', (oneWayMs) =>
     inTabs(
       async (tabs) => {
         const { cluster } = await tabs.open();
@@ -57,13 +57,13 @@ describe('after a change of the network', () => {
   );
 });
 
-describe('beside a slow member', () => {
+describe('with one slow member', () => {
   const servedBy = async ({ cluster }: OpenTab) => (await cluster.diagnose()).guests.servedTabs;
   const crowd = (tabs: SimTabs, link: string) =>
     Promise.all(Array.from({ length: 8 }, () => visit(tabs, link)));
 
   it(
-    'guests stay with the quick one, try the other less and less often, and spread once it is quick too',
+    'guests stay with the fast member, back off from the slow one, and rebalance once it recovers',
     inTabs(
       async (tabs) => {
         const [quick, slow] = await tabs.gather('ab');
@@ -97,7 +97,7 @@ describe('beside a slow member', () => {
   );
 
   it(
-    'guests that have started there move to the quick one, except those in its browser',
+    'guests that started on it move to the fast member, except those in the slow member’s browser',
     inTabs(async (tabs) => {
       const [quick, slow] = await tabs.gather('ab');
       slow.tab.browser.linkDelaysMs.set(quick.tab.browser, 300);

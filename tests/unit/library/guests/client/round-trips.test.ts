@@ -37,9 +37,9 @@ function loadingOf(tabs: SimTabs, views: { getSnapshot(): { loaded: boolean } }[
   return tabs.until(() => views.every((view) => view.getSnapshot().loaded));
 }
 
-describe('a guest that arrives', () => {
+describe('a connecting guest', () => {
   it(
-    'gets its views and reads together with its welcome, and each only once',
+    'receives its views and reads with the welcome message, each only once',
     inTabs(async (tabs) => {
       const { guest, texts } = await arrive(tabs);
       const views = [guest.live({ prefix: 'a/' }), withActions(guest, RULES).live({ prefix: 'a/' })];
@@ -52,7 +52,7 @@ describe('a guest that arrives', () => {
   );
 
   it(
-    'has the result of an early action one round trip after its welcome',
+    'gets an early action’s result one round trip after the welcome message',
     inTabs(async (tabs) => {
       const { guest } = await arrive(tabs);
       const rules = withActions(guest, RULES);
@@ -65,7 +65,7 @@ describe('a guest that arrives', () => {
   );
 
   it(
-    'needs one more round trip if it gets its actions after its welcome',
+    'needs one more round trip if its actions are registered after the welcome message',
     inTabs(async (tabs) => {
       const { guest } = await arrive(tabs);
       await guest.ready();
@@ -74,7 +74,7 @@ describe('a guest that arrives', () => {
   );
 
   it(
-    'sends long requests, and those beyond the sixteenth, after its welcome',
+    'defers large requests, and any beyond the first 16, until after the welcome message',
     inTabs(async (tabs) => {
       const { guest } = await arrive(tabs);
       const long = guest.live({ prefix: 'a/'.padEnd(1000, 'x') });
@@ -86,7 +86,7 @@ describe('a guest that arrives', () => {
   );
 
   it(
-    'loses only the early requests that are forbidden',
+    'has only its forbidden early requests rejected',
     inTabs(async (tabs) => {
       const { guest } = await arrive(tabs);
       const rules = withActions(guest, RULES);
@@ -100,7 +100,7 @@ describe('a guest that arrives', () => {
   );
 
   it(
-    'may open and close views between its hello and its welcome',
+    'can open and close views during the handshake',
     inTabs(async (tabs) => {
       const { cluster, guest, texts, admitting } = await arrive(tabs);
       const rules = withActions(guest, RULES);
@@ -132,7 +132,7 @@ describe('a guest that arrives', () => {
 });
 
 it(
-  'each action of a guest takes one round trip, whichever of its views it changes',
+  'each guest action takes one round trip, whichever views it changes',
   inTabs(async (tabs) => {
     const { guest } = await arrive(tabs);
     const rules = withActions(guest, RULES);

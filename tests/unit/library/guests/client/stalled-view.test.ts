@@ -46,7 +46,7 @@ it('a guest’s action resolves only once its views show the write', async () =>
   expect(tookMs).toBeGreaterThan(8000);
 });
 
-it('an action that has succeeded waits for a view no longer than its timeout', async () => {
+it('a successful action stops waiting for a stalled view at its timeout', async () => {
   const { tookMs, keys } = await bidWithStall(60_000);
   expect(keys).not.toContain('board/bid');
   expect(tookMs).toBeGreaterThanOrEqual(30_000);

@@ -2,7 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { JobLimiter } from '../../../../../src/library/guests/network/job-limiter.ts';
 import { systemClock } from '../../../../../src/shared/base/clock.ts';
 
-test('jobs start in order, within the number at once and the rate', () => {
+test('jobs start in order, within the concurrency and rate limits', () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const turns = new JobLimiter(

@@ -105,7 +105,7 @@ async function start(server: SignalingOptions | null = {}, own: Partial<GuestNet
   return { site, guestKeys, served, listener, dial, connect };
 }
 
-test('a pair of guest keys has an address of the agreed length, and a digest is the start of SHA-256', async () => {
+test('a guest key pair’s address has the specified length, and a digest is a truncated SHA-256 hash', async () => {
   expect((await network.createGuestKeys()).address).toMatch(new RegExp(`^[\\w-]{${ADDRESS_LENGTH}}$`));
   expect(await network.digest('abc')).toBe('ungWv48Bz-pBQUDeXa4iIw');
 });
@@ -124,7 +124,7 @@ describe.each([
   { name: 'over a server without a relay', server: { relay: false }, path: 'server', isUsable: false },
   { name: 'within one browser', server: null, path: 'local', isUsable: true },
 ])('a wire $name', ({ server, path, isUsable }) => {
-  test('carries texts in order, also those just before its end', async () => {
+  test('delivers messages in order, including those sent just before it closes', async () => {
     const { guest, member, search } = await (await start(server)).connect();
     expect([guest.wire.path, member.wire.path, await member.wire.admit()]).toEqual([path, path, isUsable]);
     const texts = [
@@ -142,7 +142,7 @@ describe.each([
     expect(guest.closes).toBe(0);
   });
 
-  test('closes when its member stops listening, and the host is gone', async () => {
+  test('closes when its member stops listening, and the guest no longer finds that member', async () => {
     const { listener, connect } = await start(server);
     const { guest, member, search } = await connect();
     member.wire.send('last');
@@ -160,7 +160,7 @@ describe.each([
   });
 });
 
-test('a member admits no data on the server if either end has the relay off', async () => {
+test('a member refuses to relay data through the server if either end has disabled the relay', async () => {
   expect(await (await (await start()).connect({ relay: false })).member.wire.admit()).toBe(false);
   expect(await (await (await start({}, { relay: false })).connect()).member.wire.admit()).toBe(false);
 });
@@ -169,20 +169,23 @@ test.each([
   { guestHasIt: true, memberHasIt: true, attempts: 1 },
   { guestHasIt: true, memberHasIt: false, attempts: 0 },
   { guestHasIt: false, memberHasIt: true, attempts: 0 },
-])('a member tries WebRTC only if both ends have it: %j', async ({ guestHasIt, memberHasIt, attempts }) => {
-  const setWebRtc = (isThere: boolean) =>
-    void vi.stubGlobal('RTCPeerConnection', isThere ? vi.fn() : undefined);
-  onTestFinished(() => setWebRtc(false));
-  const iceServers = new IceServers(null, null, () => undefined);
-  const renew = vi.spyOn(iceServers, 'renew').mockReturnValue(new Promise(() => undefined));
-  setWebRtc(guestHasIt);
-  const { member } = await (await start({}, { iceServers })).connect();
-  setWebRtc(memberHasIt);
-  expect(await member.wire.admit()).toBe(true);
-  expect(renew).toHaveBeenCalledTimes(attempts);
-});
+])(
+  'a member tries WebRTC only if both ends support it: %j',
+  async ({ guestHasIt, memberHasIt, attempts }) => {
+    const setWebRtc = (isThere: boolean) =>
+      void vi.stubGlobal('RTCPeerConnection', isThere ? vi.fn() : undefined);
+    onTestFinished(() => setWebRtc(false));
+    const iceServers = new IceServers(null, null, () => undefined);
+    const renew = vi.spyOn(iceServers, 'renew').mockReturnValue(new Promise(() => undefined));
+    setWebRtc(guestHasIt);
+    const { member } = await (await start({}, { iceServers })).connect();
+    setWebRtc(memberHasIt);
+    expect(await member.wire.admit()).toBe(true);
+    expect(renew).toHaveBeenCalledTimes(attempts);
+  },
+);
 
-test('both ends close a wire when the server goes', async () => {
+test('both ends close a wire when they lose the server', async () => {
   const { site, connect } = await start();
   const { guest, member, search } = await connect();
   await site.close();
@@ -190,7 +193,7 @@ test('both ends close a wire when the server goes', async () => {
   expect(search.signaling).not.toBe('connected');
 });
 
-test('a guest gets one handshake a second, and the end of its old wire leaves the new one alone', async () => {
+test('a guest is limited to one handshake per second, and closing its old wire does not affect the new one', async () => {
   vi.useFakeTimers({ toFake: ['performance'] });
   onTestFinished(() => void vi.useRealTimers());
   const { connect, served } = await start();
@@ -204,7 +207,7 @@ test('a guest gets one handshake a second, and the end of its old wire leaves th
   await until(() => later.texts).toEqual(['welcome']);
 });
 
-test('a member serves 100 guests of one address, and stays within the rate of a server without a relay', async () => {
+test('a member serves 100 guests on one address within the rate limit of a server without a relay', async () => {
   const { site, connect } = await start({ relay: false });
   const pairs = await Promise.all(Array.from({ length: 100 }, () => connect()));
   // These are more messages than the server allows at once.
@@ -242,7 +245,7 @@ describe('a guest that breaks the rules', () => {
     ['a record of an unknown kind', 'x'],
     ['a text that is too long', `t${'x'.repeat(MAX_WIRE_CHARS + 1)}`],
     ['a repeated record', null],
-  ])('loses its wire for %s', async (_, record) => {
+  ])('is disconnected for %s', async (_, record) => {
     const world = await start();
     const { send, seal } = await shakeHands(world, (await world.connect()).host.id);
     const hello = await seal('thello');
@@ -251,7 +254,7 @@ describe('a guest that breaks the rules', () => {
     await until(() => world.served[1]).toMatchObject({ texts: ['hello'], closes: 1 });
   });
 
-  test('pushes out only the oldest wire that is not admitted', async () => {
+  test('evicts only the oldest wire that has not been admitted', async () => {
     const world = await start(null);
     const admitted = await world.connect();
     const oldest = await world.connect();

@@ -70,7 +70,7 @@ async function initiateWith(answer: Bytes): ReturnType<typeof initiate> {
   );
 }
 
-test('both ends write and read the messages of the published vector', async () => {
+test('both ends write and read the messages of the published test vector', async () => {
   const responder = await respondTo(bytes(first));
   expect(responder.payload).toEqual(bytes(firstPayload));
   expect(responder.answer).toEqual(bytes(second));
@@ -83,7 +83,7 @@ test('both ends write and read the messages of the published vector', async () =
   }
 });
 
-test('a handshake fails for any changed byte, a short message, a key of low order or another prologue', async () => {
+test('a handshake fails on any changed byte, a short message, a low-order key or a different prologue', async () => {
   const changed = (hex: string, at: number): Bytes =>
     bytes(hex).map((byte, place) => (place === at ? byte ^ 1 : byte));
   for (let at = 0; at < second.length / 2; at += 1) {

@@ -8,7 +8,7 @@ test.each([
   { buffered: 30, left: [30, 0] },
   { buffered: 1, left: [30, 0] },
   { buffered: 0, left: [0, 0] },
-])('with $buffered bytes in the socket, two peers have $left there', ({ buffered, left }) => {
+])('with $buffered bytes buffered in the socket, the two peers’ backlogs are $left', ({ buffered, left }) => {
   const backlog = new SocketBacklog();
   backlog.add('a', 10);
   backlog.add('b', 20);

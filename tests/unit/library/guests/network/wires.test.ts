@@ -45,9 +45,9 @@ async function connect(...given: Parameters<typeof dial>) {
   return { ...dialled, far };
 }
 
-describe('the network of guests, in simulated browsers', () => {
+describe('the guest network in simulated browsers', () => {
   test(
-    'a wire keeps the order across a stall and an upgrade, and delivers its last texts before it closes',
+    'a wire preserves order across a stall and an upgrade, and delivers its last messages before closing',
     inTabs(async (tabs) => {
       const { guest, wire, far } = await connect(tabs);
       guest.browser.stalledUntil = tabs.time.now + 1100;
@@ -65,7 +65,7 @@ describe('the network of guests, in simulated browsers', () => {
   );
 
   test(
-    'a crash is silent on a direct path, but a reload is told',
+    'on a direct path, a guest is notified when its member reloads, but not when it crashes',
     inTabs(async (tabs) => {
       const crashed = await connect(tabs);
       const reloaded = await connect(tabs);
@@ -78,7 +78,7 @@ describe('the network of guests, in simulated browsers', () => {
   );
 
   test(
-    'the loss of the server closes only the wires that cross it',
+    'losing the server closes only the relayed wires',
     inTabs(async (tabs) => {
       const all = [await connect(tabs), await connect(tabs), await connect(tabs, { isLocal: true })] as const;
       await all[1].far.wire.admit();
@@ -95,7 +95,7 @@ describe('the network of guests, in simulated browsers', () => {
   );
 
   test(
-    'without the relay, only a direct path admits a guest',
+    'without the relay, a guest is admitted only over a direct path',
     inTabs(async (tabs) => {
       const open = await connect(tabs, { relay: false });
       const blocked = await connect(tabs, { relay: false });
@@ -104,23 +104,25 @@ describe('the network of guests, in simulated browsers', () => {
     }),
   );
 
-  test.each(['server', 'direct'])('a wire over the path %s carries more than may wait at once', (path) =>
-    inTabs(async (tabs) => {
-      const { guest, wire, far } = await connect(tabs);
-      if (path === 'server') tabs.links.paths.blockDirect(guest.browser);
-      await far.wire.admit();
-      await tabs.sleep(1000);
-      for (let count = 0; count < 250; count += 1) {
-        wire.send('x'.repeat(MAX_WIRE_CHARS));
-        await tabs.sleep(20);
-      }
-      await tabs.sleep(1000);
-      expect([wire.path, far.events.length, far.events.includes('(closed)')]).toEqual([path, 251, false]);
-    })(),
+  test.each(['server', 'direct'])(
+    'a wire on the %s path can carry more data in total than its buffer limit',
+    (path) =>
+      inTabs(async (tabs) => {
+        const { guest, wire, far } = await connect(tabs);
+        if (path === 'server') tabs.links.paths.blockDirect(guest.browser);
+        await far.wire.admit();
+        await tabs.sleep(1000);
+        for (let count = 0; count < 250; count += 1) {
+          wire.send('x'.repeat(MAX_WIRE_CHARS));
+          await tabs.sleep(20);
+        }
+        await tabs.sleep(1000);
+        expect([wire.path, far.events.length, far.events.includes('(closed)')]).toEqual([path, 251, false]);
+      })(),
   );
 
   test(
-    'a long text closes the wire',
+    'an oversized message closes the wire',
     inTabs(async (tabs) => {
       const long = await connect(tabs);
       long.wire.send('x'.repeat(MAX_WIRE_CHARS + 1));

@@ -43,7 +43,7 @@ function open(limitsOf?: (clock: { now(): number }) => StreamLimits) {
   return { stream: new MessageStream(wire, clock, owner, limitsOf?.(clock)), wire, state, timers, pass };
 }
 
-it('a message travels in parts that are whole Unicode, and waits for credit', async () => {
+it('a message is split into well-formed Unicode parts, and waits for flow-control credit', async () => {
   const sender = open();
   const receiver = open();
   const message = `x${'😀'.repeat(50_000)}a${'😀'.repeat(50_000)}`;
@@ -96,7 +96,7 @@ it.each([
   expect(state.sent.findLast((text) => text.startsWith('+'))?.slice(1).length).toBe(partChars);
 });
 
-it('a silent peer is pinged from the third tick, and lost with the seventh', () => {
+it('a silent peer is pinged from the third tick, and times out at the seventh', () => {
   const { stream, wire, state } = open();
   const tick = (count: number) => Array.from({ length: count }, () => stream.tick());
   tick(2);
@@ -112,7 +112,7 @@ it('a silent peer is pinged from the third tick, and lost with the seventh', () 
   expect([state.ends, state.sent.join(' '), state.received]).toEqual([1, 'p p p p closed', []]);
 });
 
-it('messages and their acks wait for a busy owner, and for the budgets', () => {
+it('messages and acks are delayed while the receiver is busy or a rate limit is exceeded', () => {
   const { stream, wire, state, pass, timers } = open((clock) => ({
     messageChars: 4,
     input: new Budget(clock, 66, 66),
@@ -151,7 +151,7 @@ it('a message that does not parse ends the stream, and is reported only if the p
   expect(trusted.state.thrown[0]).toThrow(SyntaxError);
 });
 
-it('`drained` resolves only once the last text has left', async () => {
+it('`drained` resolves only after the last message has been sent', async () => {
   const { stream, wire } = open();
   let isDrained = false;
   stream.send('x'.repeat(200_000));

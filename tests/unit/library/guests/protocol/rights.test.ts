@@ -27,9 +27,12 @@ test.each<[Want, boolean]>([
   [{ key: `${RECEIPTS_PREFIX}tab` }, true],
   [{ key: `${RECEIPTS_PREFIX}tab2` }, false],
   [{ prefix: `${RECEIPTS_PREFIX}tab` }, false],
-])('the right to read everything covers case %# only if it is the app’s or its own', (want, isAllowed) => {
-  expect(permitOf('').allows(want)).toBe(isAllowed);
-});
+])(
+  'permission to read everything covers only valid app keys and the guest’s action keys (case %#)',
+  (want, isAllowed) => {
+    expect(permitOf('').allows(want)).toBe(isAllowed);
+  },
+);
 
 test.each<[Want, boolean]>([
   [range('b/', 'b0'), true],
@@ -44,6 +47,6 @@ test.each<[Want, boolean]>([
   [{ prefix: 'people/' }, true],
   [{ prefix: 'people/a' }, false],
   [range('people/', 'people0'), false],
-])('two prefixes and a presence cover %j: %s', (want, isAllowed) => {
+])('permissions for two prefixes and one presence allow reading %j: %s', (want, isAllowed) => {
   expect(permitOf('a/', 'b/').allows(want)).toBe(isAllowed);
 });

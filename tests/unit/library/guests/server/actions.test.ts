@@ -25,9 +25,9 @@ const ALL = { actions: Object.keys(actions) };
 
 afterEach(() => vi.restoreAllMocks());
 
-describe('an action of a guest', () => {
+describe('a guest’s action', () => {
   it(
-    'cannot use reserved keys, and reveals only the errors that the app has worded',
+    'cannot use reserved keys, and reveals only error messages written by the app',
     inTabs(async (tabs) => {
       const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
       const host = await openWith(tabs, APP);
@@ -51,7 +51,7 @@ describe('an action of a guest', () => {
   );
 
   it(
-    'needs the version of the members',
+    'requires the same version as the members',
     inTabs(async (tabs) => {
       const { cluster } = await openWith(tabs, APP);
       const link = await cluster.invite(ALL);
@@ -67,7 +67,7 @@ describe('an action of a guest', () => {
   );
 
   it(
-    'is bounded, fails while no member is open, and ends with the guest',
+    'is subject to limits, fails while no member is open, and ends when the guest closes',
     inTabs(async (tabs) => {
       const host = await openWith(tabs, APP);
       const { run, guest, live } = await visitWith(
@@ -96,7 +96,7 @@ describe('an action of a guest', () => {
   );
 
   it(
-    'makes a member take over from an executor that has gone, while the leader has no actions',
+    'makes a member replace a lost executor when the leader has no actions',
     inTabs(async (tabs) => {
       const [leader, first, second] = await tabs.openThree();
       const app = { version: 1, actions: { who: (tx: { caller: string }) => tx.caller } };
@@ -111,7 +111,7 @@ describe('an action of a guest', () => {
   );
 
   it(
-    'has no effect after a revocation that its member has not heard of',
+    'has no effect after a revocation, even if its member has not received that revocation',
     inTabs(async (tabs) => {
       const [a, b, c] = await threeWith(tabs, () => APP);
       const link = await a.cluster.invite({ ...ALL, read: [''] });
@@ -172,7 +172,7 @@ describe('a guest’s call', () => {
   it.each([
     { hasActions: true, pages: 1 },
     { hasActions: false, pages: 2 },
-  ])('goes to $pages pages if its member has actions: $hasActions, and runs once', ({ hasActions, pages }) =>
+  ])('is sent to $pages pages and runs once (its member has actions: $hasActions)', ({ hasActions, pages }) =>
     inTabs(async (tabs) => {
       const who = vi.fn();
       const { run, serving } = await meet(tabs, { who }, hasActions);
@@ -189,7 +189,7 @@ describe('a guest’s call', () => {
   );
 
   it(
-    'that has blocked the executor does not reach the next one, although that has heard it',
+    'that blocked the executor is not run by the next executor, which also received it',
     inTabs(async (tabs) => {
       const block = vi.fn(() => {
         // The page responds to nothing from now on, and its node goes on.
@@ -211,7 +211,7 @@ describe('a guest’s call', () => {
 });
 
 it(
-  'the waiting calls of revoked guests do not count toward the size of another action',
+  'queued calls of revoked guests do not count towards another action’s size',
   inTabs(
     async (tabs) => {
       const fill = (tx: Tx, count: number): void => {

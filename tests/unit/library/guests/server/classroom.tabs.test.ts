@@ -7,7 +7,7 @@ const PUPILS = 300;
 const ACTION_MS = 30;
 
 it(
-  '300 guests answer in the last second while the executor is slow and then changes, and each answer that reached the next one in time counts',
+  'last-second answers from 300 guests count if they reach a slow executor’s replacement in time',
   inTabs(async (tabs) => {
     /** By the pupil's id: when its answer arrived at each member that has run it. */
     const arrivals = [0, 1, 2].map(() => new Map<string, number>());

@@ -12,7 +12,7 @@ it.each([
   { what: 'a long read', early: [{ ...READ, of: 'k'.repeat(1000) }], gets: [] },
   { what: 'a write', early: [{ type: 'presence', id: 1, name: 'people', text: '1' }], gets: [] },
   { what: 'one watch twice', early: [WATCH, WATCH], gets: ['welcome'] },
-])('a guest whose hello comes with $what gets no data, and is disconnected', ({ early, isRevoked, gets }) =>
+])('a guest that sends $what with its hello gets no data and is disconnected', ({ early, isRevoked, gets }) =>
   inTabs(
     async (tabs) => {
       // The admission needs another voter, so all requests arrive before its end.

@@ -52,7 +52,7 @@ afterEach(() => vi.restoreAllMocks());
 
 describe('a forked room', () => {
   it(
-    'sends all guests to the live successor, from its leader and its follower, also on the next day',
+    'redirects all guests from its leader and follower to the open successor, even the next day',
     inTabs(async (tabs) => {
       const { phone, link, reopen, reopenOld } = await startAnew(tabs);
       const early = await crowd(tabs, link);
@@ -76,7 +76,7 @@ describe('a forked room', () => {
   );
 
   it(
-    'serves guests with a warning while the successor is closed, and their views follow each move',
+    'serves guests with a warning while the successor is closed, and their views follow each switch',
     inTabs(async (tabs) => {
       const { phone, link, reopen, reopenOld } = await startAnew(tabs);
       await reopenOld();
@@ -95,7 +95,7 @@ describe('a forked room', () => {
   );
 
   it(
-    'serves a link of only one side on that side, and does not call it revoked on the other',
+    'serves a link on the only side that has it, and does not report it as revoked on the other',
     inTabs(async (tabs) => {
       const { phone, reopenOld } = await startAnew(tabs);
       const [old] = await reopenOld();
@@ -117,7 +117,7 @@ describe('a forked room', () => {
   );
 
   it(
-    'takes no guest from the successor if its members tell guests nothing, as in 0.4.0',
+    'keeps guests on the successor even if members do not report the fork to them, as in 0.4.0',
     inTabs(async (tabs) => {
       vi.spyOn(GuestServer.prototype, 'setProblems').mockReturnValue();
       vi.spyOn(Forks.prototype, 'sendsGuestsOn').mockReturnValue(false);
@@ -130,7 +130,7 @@ describe('a forked room', () => {
   );
 
   it(
-    'mixes no two histories in a view if both sides have one name, as copies of one cluster do',
+    'does not mix two histories in a view when both sides have the same history id',
     inTabs(async (tabs) => {
       const giveOneName = patch(MessageStream.prototype, 'send', (send) => (message) => {
         send(
@@ -177,7 +177,7 @@ describe('a forked room', () => {
   );
 
   it(
-    'needs no server to send guests to a successor in its own browser',
+    'redirects guests to a successor in the same browser without a server',
     inTabs(async (tabs) => {
       const [laptop, phone, sibling] = await tabs.gather('abb');
       const link = await laptop.cluster.invite(RIGHTS);

@@ -9,7 +9,7 @@ const RULES = { version: 1, actions: { add } };
 test.each([
   ['with its path', 2000],
   ['alone', 35_000],
-])('a guest leaves the list of another member, although that message is lost %s', (how, withinMs) =>
+])('another member stops listing a departed guest even if the notification is lost %s', (how, withinMs) =>
   inTabs(async (tabs) => {
     const host = await openWith(tabs, RULES);
     const guest = await visitWith(tabs, await host.cluster.invite({ actions: ['add'] }), RULES);

@@ -43,7 +43,7 @@ function calls(first: number, ...numbers: number[]) {
 
 const read = (of: unknown, isLocal = true) => ({ type: 'read', id: 1, of, isLocal });
 
-test('each request costs a guest what it makes the member do', () => {
+test('each request is charged to the guest’s budget according to the work it causes', () => {
   const { handle, input } = open();
   const costs: [object, number][] = [
     [read('public/a'), 512],
@@ -69,8 +69,8 @@ test('each request costs a guest what it makes the member do', () => {
   expect(costs.map(costOf)).toEqual(costs.map(([, cost]) => cost));
 });
 
-describe('the reads of a guest', () => {
-  test('run four at a time, and no further request is read while 64 wait', () => {
+describe('a guest’s reads', () => {
+  test('run four at a time, and no more requests are accepted while 64 are queued', () => {
     const { handle, member, session } = open();
     for (let count = 0; count < 4 + 61; count += 1) handle(read(RANGE));
     expect(member.data.items).toHaveBeenCalledTimes(4);
@@ -85,7 +85,7 @@ describe('the reads of a guest', () => {
     [[true, true], 'local'],
     [[true, false], 'linearizable'],
     [[false, true], 'linearizable'],
-  ])('that share a task with isLocal %j are %s', async (kinds, consistency) => {
+  ])('that are batched together with isLocal %j are %s', async (kinds, consistency) => {
     const { handle, member, session, stream } = open();
     Object.assign(stream, { resume: () => undefined });
     for (let count = 0; count < 4; count += 1) session.enqueue(() => Promise.resolve());
@@ -97,8 +97,8 @@ describe('the reads of a guest', () => {
   });
 });
 
-describe('the calls of a guest', () => {
-  test('go on in the form of release 0.3.0, with the caller that the member names', () => {
+describe('a guest’s calls', () => {
+  test('are forwarded in the 0.3.0 format, with the caller set by the member', () => {
     const { handle, member } = open();
     const { type, body } = calls(1, 1, 100);
     handle({ type, body: { ...body, caller: 'host', opening: 'other', grant: null } });
@@ -107,7 +107,7 @@ describe('the calls of a guest', () => {
     );
   });
 
-  test('are sent again for two seconds, also after a request without calls', () => {
+  test('are resent for two seconds, even after a request without calls', () => {
     const { handle, member, session, time } = open();
     session.calls.resend();
     handle(calls(1, 1));
@@ -119,7 +119,7 @@ describe('the calls of a guest', () => {
     expect(counts).toEqual([1, 0, 1]);
   });
 
-  test('do not reach the executor if the invitation names no action', () => {
+  test('do not reach the executor if the invitation permits no actions', () => {
     const { handle, member } = open({ ...RIGHTS, actions: [] });
     handle(calls(1));
     expect(member.calls.forward).not.toHaveBeenCalled();
@@ -130,7 +130,7 @@ test.each([
   { audience: 10, sent: 200 },
   { audience: 40, sent: 50 },
   { audience: 5000, sent: 1 },
-])('a guest sends $sent values at once to $audience guests', ({ audience, sent }) => {
+])('a guest can send a burst of $sent channel values to $audience guests', ({ audience, sent }) => {
   const { handle, member } = open();
   member.audienceOf.mockReturnValue(audience);
   for (let count = 1; count <= 300; count += 1)
@@ -143,7 +143,7 @@ test.each([
   );
 });
 
-test('a guest gets neither its own values, nor any while it is 32 KB behind', () => {
+test('a guest never receives its own channel values, and receives none while it is 32 KB behind', () => {
   const { session, stream } = open();
   const packet = { channel: 'chat', from: 'ada', json: '1', tab: 'page' };
   stream.queuedChars = 32 * 1024 - 1;
@@ -156,7 +156,7 @@ test('a guest gets neither its own values, nor any while it is 32 KB behind', ()
   ]);
 });
 
-test('a member tells a guest the time only while it is sure of it', () => {
+test('a member sends a guest the time only while its own clock is synchronized', () => {
   const { handle, member, stream } = open();
   handle({ type: 'clock', body: [1, 2] });
   member.sharedClock.isSure = false;
@@ -164,7 +164,7 @@ test('a member tells a guest the time only while it is sure of it', () => {
   expect(stream.send.mock.calls).toEqual([[{ type: 'topic', topic: 'clock', body: [1, 2, 77] }]]);
 });
 
-test('a response keeps its turn until the guest has taken it', async () => {
+test('sending a response completes only once the guest’s stream has drained', async () => {
   const { session, member, stream } = open();
   let drain = (): void => undefined;
   stream.drained = () => new Promise((resolve) => (drain = resolve));

@@ -28,7 +28,7 @@ const receiptsOf = async (cluster: Cluster<unknown>) =>
 
 describe('hidden keys', () => {
   it(
-    'below a presence are not read for a guest, and their changes cause no message',
+    'under a presence key are not read for a guest, and changes to them send no message',
     inTabs(async (tabs) => {
       const { cluster } = await openWith(tabs, APP);
       const visible = [
@@ -71,7 +71,7 @@ describe('hidden keys', () => {
 
 describe('a modified guest', () => {
   it(
-    'pays for the states that it asks for and does not take',
+    'is rate-limited for snapshots that it requests and then cancels',
     inTabs(async (tabs) => {
       const { cluster } = await openWith(tabs, APP);
       for (const at of times(20, String)) await cluster.put(`public/${at}`, 'x'.repeat(50_000));
@@ -91,7 +91,7 @@ describe('a modified guest', () => {
   );
 
   it(
-    'gets a megabyte a second, after four at once',
+    'is limited to 1 MB per second after a 4 MB burst',
     inTabs(async (tabs) => {
       const { cluster } = await openWith(tabs, APP);
       await cluster.put('a', 'x'.repeat(65_000));
@@ -118,7 +118,7 @@ describe('a modified guest', () => {
 });
 
 it(
-  'the cursors of guests hold up an action or a transaction that reads them for less than a second',
+  'guests’ cursor updates delay an action or transaction that reads them by less than a second',
   inTabs(
     async (tabs) => {
       const [a, b] = await threeWith(tabs, () => APP);
@@ -149,7 +149,7 @@ it(
 
 describe('receipts', () => {
   it(
-    'go with their guest and with their invitation, and others stay',
+    'are deleted with their guest or invitation, and other receipts are kept',
     inTabs(async (tabs) => {
       const [a, b] = await threeWith(tabs, () => APP);
       const one = await a.cluster.invite({ actions: ['add'] });
@@ -170,7 +170,7 @@ describe('receipts', () => {
   );
 
   it(
-    'are bounded for each invitation, and have room again once they are stale',
+    'are limited per invitation, and stale ones make space for new ones',
     inTabs(async (tabs) => {
       const { cluster, valueOf, tab } = await openWith(tabs, APP);
       const rights = { actions: ['long'] };
@@ -203,7 +203,7 @@ describe('receipts', () => {
 });
 
 it(
-  'a schema that throws reveals nothing to a guest, and one that rejects says why',
+  'a guest sees a schema’s validation message, but not an exception that the schema throws',
   inTabs(async (tabs) => {
     const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
     const key = z.string('Name a key.').refine(() => JSON.parse('hidden') as boolean);
@@ -217,7 +217,7 @@ it(
 );
 
 it(
-  'a guest whose invitation is revoked while it looks for a path is not welcomed',
+  'a guest is not admitted if its invitation is revoked while it connects',
   inTabs(async (tabs) => {
     const { cluster } = await openWith(tabs, APP);
     const link = await cluster.invite({ channels: ['chat'] });
@@ -231,7 +231,7 @@ it(
 );
 
 it(
-  'a guest is told that the cluster has no room for its presence, and the entry comes once there is',
+  'a guest is notified if the cluster is too full for its presence, which is stored once there is space',
   inTabs(async (tabs) => {
     const { cluster } = await openWith(tabs, APP);
     const { guest } = await visitWith(tabs, await cluster.invite({ presence: ['people'] }), APP);
@@ -249,7 +249,7 @@ it(
 );
 
 it(
-  'a member’s node forgets each watch that a guest ends',
+  'a member’s node removes each watch that a guest cancels',
   inTabs(async (tabs) => {
     const { cluster } = await openWith(tabs, APP);
     const { stream, received } = await rawGuest(tabs, await cluster.invite({ read: ['a'] }));

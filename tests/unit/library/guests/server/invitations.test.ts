@@ -21,7 +21,7 @@ const BAD_LINK = { code: 'bad-invitation', outcome: 'failed' };
 
 describe('invitations', () => {
   it(
-    'are made together on several members, and each member lists them with their guests',
+    'can be created concurrently on several members, and each member lists them with their guests',
     inTabs(async (tabs) => {
       const [a, b, c] = await threeWith(tabs, () => APP);
       expect(await a.cluster.invitations()).toEqual([]);
@@ -68,7 +68,7 @@ describe('invitations', () => {
   );
 
   it(
-    'keep listing a guest that has stayed for minutes, with one message in ten seconds',
+    'keep listing a guest that stays for minutes, using one message every ten seconds',
     inTabs(async (tabs) => {
       const members = await tabs.openThree();
       const { guest } = await visit(tabs, await members[0].cluster.invite({}));
@@ -84,7 +84,7 @@ describe('invitations', () => {
   );
 
   it(
-    'cost no message once their guests have gone, and no watch before the first one',
+    'send no messages after their guests have left, and need no watch until first used',
     inTabs(async (tabs) => {
       const post = vi.spyOn(OperationCalls.prototype, 'post');
       const [a, b] = await tabs.openThree();
@@ -108,7 +108,7 @@ describe('invitations', () => {
   );
 
   it(
-    'hold after a reload and `startAnew`, and views continue; a backup does not have them',
+    'survive a reload and `startAnew` with their guests’ views, but are not in a default backup',
     inTabs(async (tabs) => {
       const [a, b, c] = await threeWith(tabs, () => APP);
       const link = await a.cluster.invite(RIGHTS);
@@ -147,7 +147,7 @@ describe('invitations', () => {
   );
 
   it(
-    'expire, and the next invitation deletes them',
+    'expire, and are deleted when the next invitation is created',
     inTabs(async (tabs) => {
       const { cluster } = await openWith(tabs, APP);
       const expiresAt = cluster.now() + 10_000;
@@ -164,7 +164,7 @@ describe('invitations', () => {
   );
 
   it(
-    'lose one guest, which stays out after a reload, while its timer still fires',
+    'can be revoked for one guest, which stays locked out after a reload although its timer still fires',
     inTabs(async (tabs) => {
       const host = await openWith(tabs, APP);
       const link = await host.cluster.invite({ ...RIGHTS, label: 'Row 1', presence: ['people'] });
@@ -232,7 +232,7 @@ describe('invitations', () => {
 
 describe('a guest’s link', () => {
   it(
-    'opens as people pass it on, and only with openGuest',
+    'opens even when embedded in a URL or punctuation, and only with openGuest',
     inTabs(async (tabs) => {
       const { cluster } = await openWith(tabs, APP);
       const link = await cluster.invite({});
@@ -270,7 +270,7 @@ describe('a guest’s link', () => {
   );
 });
 
-it('ClusterError accepts the errors of another copy of its class, and its subclasses do not', () => {
+it('instanceof matches errors from another copy of ClusterError, but not for its subclasses', () => {
   const foreign = Object.create({ [Symbol.for('tabraft/ClusterError')]: true }) as unknown;
   class Own extends ClusterError {}
   const own = new Own('closed', 'failed', '');
@@ -284,7 +284,7 @@ it('ClusterError accepts the errors of another copy of its class, and its subcla
 });
 
 it(
-  'the guests of an invitation are listed in the order of their ids',
+  'an invitation’s guests are sorted by id',
   inTabs(async (tabs) => {
     const { cluster } = await tabs.open();
     const link = await cluster.invite({});
@@ -296,7 +296,7 @@ it(
 );
 
 it(
-  'the list of guests forgets a member that has fallen silent within 35 seconds',
+  'the guest list drops an unresponsive member’s guests within 35 seconds',
   inTabs(async (tabs) => {
     const [a, b] = await tabs.openThree();
     const link = await a.cluster.invite({});

@@ -15,7 +15,7 @@ test.each([
   ['label', 'x'.repeat(1000), 'x'.repeat(1001)],
   ['expiresAt', 51, 50],
   ['expiresAt', null, Infinity],
-])('invite takes the first %s of case %#, and rejects the second', (option, good, bad) => {
+])('invite accepts a valid %s option and rejects an invalid one (case %#)', (option, good, bad) => {
   expect(parseTerms({ [option]: good }, 50)).toMatchObject({ [option]: good });
   expect(() => parseTerms({ [option]: bad }, 50)).toThrow(`${option}: expected`);
 });

@@ -14,7 +14,7 @@ async function setUp() {
 }
 
 it.each(['host', 'leader'] as const)(
-  'an update that ended as unknown cannot undo a later call of the %s that finds its terms stored',
+  'an update with an unknown outcome cannot override a later no-op update by the %s',
   async (who) => {
     const tabs = await setUp();
     const { network, host, rights } = tabs;
@@ -29,7 +29,7 @@ it.each(['host', 'leader'] as const)(
   },
 );
 
-it('an update that is still waiting retries after a concurrent call that changes nothing', async () => {
+it('a pending update retries after a concurrent call that changes nothing', async () => {
   const { network, leader, host, rights } = await setUp();
   await network.hold({ from: host, messages: ['forwardRequest'] });
   const first = host.cluster.invite(WIDE);

@@ -25,7 +25,7 @@ function playRecipe({ tab, cluster }: Pick<Awaited<ReturnType<typeof openWith>>,
 }
 
 describe('the manual’s recipe for a leaked link', () => {
-  it.each(['leads', 'follows'])('ends the old links, and loses no action, if the host %s', (role) =>
+  it.each(['leads', 'follows'])('invalidates the old links without losing an action if the host %s', (role) =>
     inTabs(async (tabs) => {
       const both = [await openWith(tabs, APP), await openWith(tabs, APP)] as const;
       const [host, cohost] = role === 'leads' ? both : [both[1], both[0]];

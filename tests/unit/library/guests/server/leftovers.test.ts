@@ -7,7 +7,7 @@ import { ManualClock } from '../../../../support/manual-clock.ts';
 
 const settle = () => new Promise((resolve) => setImmediate(resolve));
 
-test('only the leader deletes receipts, a thousand at a time, and it tries again after a failure', async () => {
+test('only the leader deletes receipts, in batches of 1,000, and it retries after a failure', async () => {
   const keys = new Set(Array.from({ length: 1500 }, (_, at) => `${RECEIPTS_PREFIX}guest-${at}.gone.tab`));
   const commit = vi.fn((instructions: Instruction[]) => {
     for (const { op, key } of instructions) if (op === 'SET') keys.delete(key);

@@ -30,7 +30,7 @@ const times = <T>(length: number, create: (at: number) => T) => Array.from({ len
 
 describe('a modified guest', () => {
   it(
-    'gets forbidden for all that its invitation does not name',
+    'gets a forbidden error for everything that its invitation does not permit',
     inTabs(async (tabs) => {
       const { link, cluster } = await room(tabs);
       await cluster.put('people/notes/1', 'hidden');
@@ -72,7 +72,7 @@ describe('a modified guest', () => {
   );
 
   it(
-    'is disconnected for a request that no correct guest sends',
+    'is disconnected for a request that violates the protocol',
     inTabs(async (tabs) => {
       const { link, valueOf } = await room(tabs);
       const scripts = [
@@ -133,7 +133,7 @@ describe('a modified guest', () => {
   );
 
   it(
-    'hears only the channels that its invitation names',
+    'receives only the channels that its invitation permits',
     inTabs(async (tabs) => {
       const { link, cluster } = await room(tabs);
       const { received } = await rawGuest(tabs, link);
@@ -158,7 +158,7 @@ describe('a modified guest', () => {
   );
 
   it(
-    'is slowed down by its rates, and others are served meanwhile',
+    'is rate-limited while other guests are still served',
     inTabs(async (tabs) => {
       const { link, cluster, valueOf } = await room(tabs);
       const honest = await visitWith(tabs, link, APP);
@@ -207,7 +207,7 @@ describe('a modified guest', () => {
 
 describe('a member', () => {
   it(
-    'serves 8 tabs of a guest and 256 in all, and one link cannot lock out another',
+    'serves 8 tabs per guest and 256 in total, and one link cannot lock out another',
     inTabs(async (tabs) => {
       const { link, cluster } = await room(tabs);
       const typesOf = (all: Awaited<ReturnType<typeof rawGuest>>[]) =>
@@ -225,7 +225,7 @@ describe('a member', () => {
   );
 
   it(
-    'without a quorum refuses a guest at once, and its `invite` keeps the timeout',
+    'without a quorum refuses a guest immediately, and its `invite` respects the timeout',
     inTabs(async (tabs) => {
       const [a, b, c] = await tabs.openThree();
       const link = await a.cluster.invite({});
@@ -241,7 +241,7 @@ describe('a member', () => {
   );
 
   it(
-    'sends its guests away when its node restarts, because the next copy may be older',
+    'disconnects its guests when its node restarts, because the next replica may be older',
     inTabs(async (tabs) => {
       const { link, tab } = await room(tabs);
       const { stream } = await rawGuest(tabs, link);
@@ -252,7 +252,7 @@ describe('a member', () => {
   );
 
   it(
-    'lets a slow reader continue, from the history or with the state',
+    'lets a slow watcher resume from the change history or from the current state',
     inTabs(async (tabs) => {
       const { link, cluster } = await room(tabs);
       const { guest } = await visit(tabs, link);
@@ -279,7 +279,7 @@ describe('a member', () => {
 });
 
 it(
-  'a correct guest keeps its limits by itself, and large texts arrive whole',
+  'an unmodified guest enforces its own limits, and large strings arrive intact',
   inTabs(async (tabs) => {
     const { link, cluster } = await room(tabs);
     const { guest } = await visitWith(tabs, link, APP);

@@ -7,7 +7,7 @@ import { inTabs } from '../../../../support/sim-tabs.ts';
 const PUPILS = { name: 'pupils', read: ['a/', 'b/'], label: 'Class' };
 
 it(
-  'a name gives one link, from all members at once and later, and only for the same terms',
+  'concurrent and later invites with one name return the same link, provided that their options match',
   inTabs(async (tabs) => {
     const all = await tabs.openThree();
     const [a, b] = all;
@@ -25,7 +25,7 @@ it(
 );
 
 it(
-  'a name is free again after a revocation or an expiry, and leaves no key behind',
+  'a name can be reused after revocation or expiry, and leaves no key behind',
   inTabs(async (tabs) => {
     const [a, b] = await tabs.openThree();
     const first = await a.cluster.invite(PUPILS);
@@ -44,7 +44,7 @@ it(
 );
 
 it(
-  'a live view follows the invitations, their guests at any member, removals and expiries',
+  'a live view tracks invitations, their guests on any member, removals and expiry',
   inTabs(async (tabs) => {
     const [a, b] = await tabs.openThree();
     const view = b.cluster.liveInvitations();
@@ -85,7 +85,7 @@ it(
 );
 
 it(
-  'a name that is taken again right after a revocation survives the deletion of the old one',
+  'a name that is reused right after a revocation survives the old invitation’s deletion',
   inTabs(async (tabs) => {
     const [{ cluster }] = await tabs.openThree();
     let link = await cluster.invite(PUPILS);
@@ -101,7 +101,7 @@ it(
 );
 
 it(
-  'a member finds a name before its mirror has it',
+  'a member finds a named invitation that is not yet in its mirror',
   inTabs(async (tabs) => {
     const { tab, cluster } = await tabs.open();
     const link = await cluster.invite(PUPILS);
@@ -111,7 +111,7 @@ it(
 );
 
 it(
-  'invite and revoke read no other invitation, and a view keeps their objects',
+  'invite and revoke do not read other invitations, whose objects keep their identity in a view',
   inTabs(async (tabs) => {
     const { cluster } = await tabs.open();
     const view = cluster.liveInvitations();

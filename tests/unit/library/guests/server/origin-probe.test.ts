@@ -11,13 +11,13 @@ const OPTIONS = {
   iceServers: new IceServers([], null, () => undefined),
 } as const;
 
-describe('the probe of a restored room', () => {
+describe('a restored room’s origin probe', () => {
   it.each([
     ['of its own origin once', { type: 'origin', isSame: true }, 1, 0],
     ['of release 0.4.0 once', { type: 'refused', reason: 'version' }, 1, 0],
     ['of another origin every five seconds', { type: 'origin', isSame: false }, 3, 3],
     ['that is full every five seconds', { type: 'refused', reason: 'full' }, 3, 0],
-  ])('asks a member %s, until it is closed', (_name, answer, questions, forks) =>
+  ])('queries a member %s, and stops when closed', (_name, answer, questions, forks) =>
     inTabs(async (tabs) => {
       const host = tabs.openTab();
       const keys = await host.guestNetwork.createGuestKeys();

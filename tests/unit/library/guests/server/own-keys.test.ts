@@ -14,7 +14,7 @@ const APP = { version: 1, actions };
 const RIGHTS = { readOwn: ['answers/'], actions: ['answer'] };
 
 it(
-  'a guest reads, watches and predicts its own keys, and those of nobody else',
+  'a guest can read, watch and optimistically update its own keys, but not another guest’s',
   inTabs(
     async (tabs) => {
       const { cluster } = await openWith(tabs, APP);
@@ -47,7 +47,7 @@ it(
 );
 
 it(
-  'a guest does not ask for its own keys at a member that does not grant them, and its actions go on',
+  'a guest does not request its own keys from a member that lacks the feature, and actions still work',
   inTabs(async (tabs) => {
     const { cluster, tab } = await openWith(tabs, APP);
     const { guest, live, run } = await visitWith(tabs, await cluster.invite(RIGHTS), APP);

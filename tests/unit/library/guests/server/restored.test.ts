@@ -40,7 +40,7 @@ function forksOf(...members: { cluster: Cluster<unknown> }[]): boolean[] {
 
 describe('a room that is restored with its invitations', () => {
   it(
-    'keeps links, names, ids, own keys, revocations and removals, also through a second restore',
+    'keeps links, names, ids, guests’ own keys, revocations and removals, even after a second restore',
     inTabs(async (tabs) => {
       const { host, person, link } = await openRoom(tabs);
       for (const label of 'abcde')
@@ -74,7 +74,7 @@ describe('a room that is restored with its invitations', () => {
   );
 
   it(
-    'needs the option, and its backup has no member’s link',
+    'requires the invitations option, and its backup contains no member link',
     inTabs(async (tabs) => {
       const { host, backup } = await openRoom(tabs);
       expect(await tabs.time.holdFor(backup.text())).not.toContain(
@@ -99,7 +99,7 @@ describe('a room that is restored with its invitations', () => {
   );
 
   it(
-    'throws bad-backup for one changed character in a right',
+    'throws bad-backup if one character of a permission is changed',
     inTabs(async (tabs) => {
       const { backup } = await openRoom(tabs);
       const damaged = (await tabs.time.holdFor(backup.text())).replace('notes/', 'votes/');
@@ -111,7 +111,7 @@ describe('a room that is restored with its invitations', () => {
   );
 
   it(
-    'shows an open guest the restored state, and repeats no call that it has sent',
+    'shows a connected guest the restored state, without repeating the guest’s earlier calls',
     inTabs(async (tabs) => {
       const host = await openWith(tabs, APP);
       const { guest, run, live } = await visitWith(tabs, await host.cluster.invite(RIGHTS), APP);
@@ -143,7 +143,7 @@ describe('a room that is restored with its invitations', () => {
   );
 
   it(
-    'is no fork while the original has no quorum, and becomes one if that starts anew',
+    'is not a fork while the original has no quorum, but becomes one if the original calls startAnew()',
     inTabs(async (tabs) => {
       const { host, person, link, backup } = await openRoom(tabs);
       host.tab.crash();
@@ -175,7 +175,7 @@ describe('a room that is restored with its invitations', () => {
   );
 
   it(
-    'warns all hosts and guests while the original is open, until a host ends the report',
+    'warns all hosts and guests while the original is open, until a host dismisses the warning',
     inTabs(async (tabs) => {
       const { host, person, link, backup } = await openRoom(tabs);
       const early = await visitWith(tabs, link, APP);
@@ -205,7 +205,7 @@ describe('a room that is restored with its invitations', () => {
   );
 
   it(
-    'notices a second restore of its backup, and tells a member without a vote that opens later',
+    'detects a second restore of its backup, and notifies a learner that opens later',
     inTabs(async (tabs) => {
       const { host, person, backup } = await openRoom(tabs);
       for (const { tab } of [host, person]) tab.crash();
@@ -226,7 +226,7 @@ describe('a room that is restored with its invitations', () => {
   );
 
   it(
-    'cannot be imitated by a guest',
+    'cannot be impersonated by a guest',
     inTabs(async (tabs) => {
       const { host, person, link } = await openRoom(tabs);
       const id = tabs.time.createId();

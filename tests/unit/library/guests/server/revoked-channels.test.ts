@@ -106,7 +106,7 @@ describe('the channel gate', () => {
     expect(forwarded).toHaveLength(held);
   });
 
-  it('counts a revocation that the mirror lacks, until the tab moves to another cluster', () => {
+  it('accounts for a revocation that is not yet in the mirror, until the tab switches clusters', () => {
     const { replica, gate } = rig();
     gate.onRevoked(9);
     gate.onRevoked(8);

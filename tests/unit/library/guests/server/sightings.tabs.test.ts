@@ -155,7 +155,7 @@ async function replayAfterDismissal(tabs: SimTabs, skewMs = 0): Promise<void> {
 
 afterEach(() => vi.restoreAllMocks());
 
-describe('a guest reveals a fork whose sides are open in turns', () => {
+describe('a guest reveals a fork whose sides are never open together', () => {
   it('to the abandoned room, and warns before its own view goes backward', inTabs(returnToAbandonedRoom));
 
   it.each([false, true])('after a reload, and keeps warning after the next one (cache: %s)', (cache) =>
@@ -185,7 +185,7 @@ describe('a guest reveals a fork whose sides are open in turns', () => {
   );
 
   it(
-    'if it stayed connected to the old room while an offline member started anew',
+    'if it stayed connected to the old room while an offline member called startAnew()',
     inTabs(async (tabs) => {
       const { ada, bob, link } = await roomOfTwo(tabs);
       const visitor = await served(tabs, link);
@@ -278,9 +278,9 @@ describe('a guest reveals a fork whose sides are open in turns', () => {
   );
 });
 
-describe('the report that a guest has caused', () => {
+describe('a fork warning triggered by a guest', () => {
   it.each([-HOUR_MS, HOUR_MS])(
-    'ends for good when both sides meet and follow the advice (skew: %i)',
+    'clears permanently when both sides connect and follow the advice (skew: %i)',
     (skewMs) =>
       inTabs(async (tabs) => {
         const { ada, bob, link } = await afterStartAnew(tabs, skewMs);
@@ -314,7 +314,7 @@ describe('the report that a guest has caused', () => {
   );
 
   it.each([0, -HOUR_MS])(
-    'stays dismissed when another guest brings old evidence (clock set by %i)',
+    'stays dismissed when another guest presents old evidence (clock shifted by %i)',
     (skewMs) => inTabs((tabs) => replayAfterDismissal(tabs, skewMs))(),
   );
 
@@ -333,7 +333,7 @@ describe('the report that a guest has caused', () => {
   );
 
   it(
-    'returns after it has expired, but not after a dismissal of the same age',
+    'can reappear after it expires, but not after an equally old dismissal',
     inTabs(async (tabs) => {
       const { ada, bob, link } = await afterStartAnew(tabs);
       const first = await formerGuest(tabs, link);
@@ -357,7 +357,7 @@ describe('the report that a guest has caused', () => {
 });
 
 describe('a sighting', () => {
-  it.each([-HOUR_MS, HOUR_MS])('from before a recovery reports nothing (skew: %i)', (skewMs) =>
+  it.each([-HOUR_MS, HOUR_MS])('from before a recovery triggers no fork warning (skew: %i)', (skewMs) =>
     inTabs(async (tabs) => {
       const { ada, bob, link } = await roomOfTwo(tabs, skewMs);
       const first = await formerGuest(tabs, link);
@@ -441,7 +441,7 @@ describe('a sighting', () => {
   );
 });
 
-describe('with members that know no sightings, as in 0.8.0,', () => {
+describe('with members that do not support sightings, as in 0.8.0,', () => {
   /** Returns the function that upgrades the members again. */
   function downgradeMembers(): () => void {
     const spies = (['examine', 'renew'] as const).map((name) =>

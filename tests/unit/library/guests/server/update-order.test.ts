@@ -5,7 +5,7 @@ const CLOSED = { name: 'customers', update: true };
 const OPEN = { ...CLOSED, actions: ['take'] };
 
 it(
-  'a right that a tab grants and removes without waiting stays removed',
+  'a permission stays removed if a tab grants and removes it without awaiting either call',
   inTabs(async (tabs) => {
     for (const { cluster } of await tabs.openThree()) {
       await Promise.all([cluster.invite(OPEN), cluster.invite(CLOSED)]);

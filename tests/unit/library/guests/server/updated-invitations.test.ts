@@ -11,50 +11,52 @@ import { inTabs } from '../../../../support/sim-tabs.ts';
 const NAMED = { name: 'customers', update: true };
 const APP = { version: 1, actions: { add, other: add } };
 
-it.each([1, 2, 3])('an update ends removed rights, starts added ones and keeps the rest (seed %i)', (seed) =>
-  inTabs(
-    async (tabs) => {
-      const [, { cluster }] = await threeWith(tabs, () => APP);
-      const rightsFor = (...names: string[]) => ({
-        ...NAMED,
-        read: names.map((name) => `${name}-key`),
-        channels: names,
-        presence: names,
-      });
-      const link = await cluster.invite(rightsFor('kept', 'lost'));
-      const { guest, tab } = await visit(tabs, link, tabs.openTab(), { cache: true });
-      const heard: unknown[] = [];
-      const use = async (name: string) => {
-        guest.channel(name).subscribe(({ value }) => heard.push(value));
-        await guest.presence(name).set(1);
-        await cluster.put(`${name}-key`, `${name} before`);
-        return guest.live({ key: `${name}-key` });
-      };
-      const kept = await use('kept');
-      const lost = await use('lost');
-      const cached = () => [...tab.browser.localStorage.values()].join();
-      await tabs.until(() => cached().includes('lost before'));
+it.each([1, 2, 3])(
+  'an update revokes removed permissions, grants added ones and keeps the rest (seed %i)',
+  (seed) =>
+    inTabs(
+      async (tabs) => {
+        const [, { cluster }] = await threeWith(tabs, () => APP);
+        const rightsFor = (...names: string[]) => ({
+          ...NAMED,
+          read: names.map((name) => `${name}-key`),
+          channels: names,
+          presence: names,
+        });
+        const link = await cluster.invite(rightsFor('kept', 'lost'));
+        const { guest, tab } = await visit(tabs, link, tabs.openTab(), { cache: true });
+        const heard: unknown[] = [];
+        const use = async (name: string) => {
+          guest.channel(name).subscribe(({ value }) => heard.push(value));
+          await guest.presence(name).set(1);
+          await cluster.put(`${name}-key`, `${name} before`);
+          return guest.live({ key: `${name}-key` });
+        };
+        const kept = await use('kept');
+        const lost = await use('lost');
+        const cached = () => [...tab.browser.localStorage.values()].join();
+        await tabs.until(() => cached().includes('lost before'));
 
-      expect(await cluster.invite(rightsFor('kept', 'added'))).toBe(link);
-      cluster.channel('lost').send('lost');
-      await Promise.all([cluster.put('lost-key', 'lost after'), cluster.put('kept-key', 'kept after')]);
-      await tabs.until(() => guest.status.invitation?.channels.includes('added') === true);
-      const added = await use('added');
-      await tabs.sleep(1000);
-      for (const name of ['kept', 'lost', 'added']) cluster.channel(name).send(name);
-      await tabs.sleep(1000);
+        expect(await cluster.invite(rightsFor('kept', 'added'))).toBe(link);
+        cluster.channel('lost').send('lost');
+        await Promise.all([cluster.put('lost-key', 'lost after'), cluster.put('kept-key', 'kept after')]);
+        await tabs.until(() => guest.status.invitation?.channels.includes('added') === true);
+        const added = await use('added');
+        await tabs.sleep(1000);
+        for (const name of ['kept', 'lost', 'added']) cluster.channel(name).send(name);
+        await tabs.sleep(1000);
 
-      expect(lost.getSnapshot()).toMatchObject({ error: FORBIDDEN, entries: [{ value: 'lost before' }] });
-      expect(kept.getSnapshot()).toMatchObject({ error: null, entries: [{ value: 'kept after' }] });
-      expect(added.getSnapshot().entries).toHaveLength(1);
-      expect(heard).toEqual(['kept', 'added']);
-      expect(cached()).toContain('kept after');
-      expect(cached()).not.toContain('lost');
-      const present = (await cluster.entries()).filter(({ key }) => key.includes('/'));
-      expect(present.map(({ key }) => key.split('/')[0])).toEqual(['added', 'kept']);
-    },
-    { seed },
-  )(),
+        expect(lost.getSnapshot()).toMatchObject({ error: FORBIDDEN, entries: [{ value: 'lost before' }] });
+        expect(kept.getSnapshot()).toMatchObject({ error: null, entries: [{ value: 'kept after' }] });
+        expect(added.getSnapshot().entries).toHaveLength(1);
+        expect(heard).toEqual(['kept', 'added']);
+        expect(cached()).toContain('kept after');
+        expect(cached()).not.toContain('lost');
+        const present = (await cluster.entries()).filter(({ key }) => key.includes('/'));
+        expect(present.map(({ key }) => key.split('/')[0])).toEqual(['added', 'kept']);
+      },
+      { seed },
+    )(),
 );
 
 it(
@@ -90,7 +92,7 @@ it(
 );
 
 it(
-  'concurrent updates keep the link, its place and its removals, and never undo a revocation',
+  'concurrent updates preserve the link, list position and removed guests, and never undo a revocation',
   inTabs(async (tabs) => {
     const all = await tabs.openThree();
     const [{ cluster }, follower] = all;
@@ -137,7 +139,7 @@ it(
 );
 
 it(
-  'views of a presence follow the rights to its nested keys, and other watches miss nothing',
+  'presence views reflect permission changes for nested keys, and other watches miss nothing',
   inTabs(async (tabs) => {
     const { cluster } = await openWith(tabs, APP);
     const allow = (read: string[]) =>
@@ -167,7 +169,7 @@ describe('a lost update', () => {
   const COMMON = { read: ['a/1/', 'b/1/'], readOwn: ['c/'], actions: ['take'] };
 
   it(
-    'still restricts a link that is restored by a browser that saw it',
+    'still restricts a link if the browser that restores the link saw the update',
     inTabs(async (tabs) => {
       const [ada, bob] = await tabs.gather('ab');
       const link = await ada.cluster.invite(BEFORE);
@@ -207,7 +209,7 @@ describe('a lost update', () => {
 });
 
 it.runIf(hasReleases())(
-  'a member of 0.7.0 prevents an update, and obeys one that overlooked it',
+  'a 0.7.0 member blocks an update, but enforces one that was made without detecting that member',
   async () => {
     const release = await loadRelease('0.7.0');
     await inTabs(async (tabs) => {

@@ -39,13 +39,13 @@ function read(records: object[], reader = readBackup) {
 }
 
 describe('the invitations in a backup', () => {
-  it('may be of release 0.3.0, or absent', async () => {
+  it('may be in the 0.3.0 format, or absent', async () => {
     const { values } = stateOfBootstrap(await read(recordsOf(VALID)));
     expect(values.item(KEY)).toMatchObject({ modified: 3 });
     expect((await read(recordsOf({}))).data).toEqual((await read(recordsOf({}, 1))).data);
   });
 
-  it('have a checksum that later releases must compute alike', () => {
+  it('have a checksum that must stay the same in later releases', () => {
     const items = new Map(['a', 'b', 'c', 'd', 'é'].map((key) => [key, '1']));
     expect(checksumOfInvitations(items)).toBe(2_006_052_947);
   });
@@ -66,11 +66,11 @@ describe('the invitations in a backup', () => {
     ['a name has no valid id', { [`${NAMES_PREFIX}friends`]: `${ID}/guest-${ID}` }],
     ['a key is unknown', { [`${KEY}/somebody`]: '1' }],
     ['a key is unknown', { [ORIGIN_KEY]: ID }],
-  ])('are rejected although their checksum is right: %s', async (problem, items) => {
+  ])('are rejected despite a valid checksum: %s', async (problem, items) => {
     await expect(read(recordsOf({ ...VALID, ...items }))).rejects.toThrow(`are damaged: ${problem}`);
   });
 
-  it('need the guests’ key, version 2, and each key once', async () => {
+  it('require the guest key, version 2 and no duplicate keys', async () => {
     await expect(read(recordsOf(invitationWith({})))).rejects.toThrow('the guests’ key is missing');
     await expect(read(recordsOf(VALID, 1))).rejects.toThrow('version 1 cannot have invitations');
     await expect(read(recordsOf(VALID).toSpliced(1, 0, { key: KEY, value: '' }))).rejects.toThrow(

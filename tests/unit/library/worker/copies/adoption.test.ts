@@ -40,8 +40,8 @@ function browser() {
   return { disks, state, stored, adoptionOf };
 }
 
-describe('an adoption', () => {
-  it('keeps voters only if the others could elect no leader', () => {
+describe('adopting another replica', () => {
+  it('keeps voter identities only if the remaining voters could not elect a leader', () => {
     const { adoptionOf } = browser();
     const node = new GuardedNode('A', [[3, 7]]);
     const both = [id('A'), id('B')];
@@ -56,7 +56,7 @@ describe('an adoption', () => {
   it.each([
     [3, 4],
     [6, 6],
-  ])('lets a kept voter of term %i vote in no term up to %i', async (own, term) => {
+  ])('prevents a retained voter in term %i from voting in any term up to %i', async (own, term) => {
     const { disks, adoptionOf } = browser();
     const node = new GuardedNode('A', [[own, 7, 'AB']]);
     const adoption = adoptionOf(node);
@@ -69,7 +69,7 @@ describe('an adoption', () => {
     expect(await disks.get(id('N'))?.load()).toEqual(copyWith(ADOPTED));
   });
 
-  it('finds the closed copies of the side that it leaves', async () => {
+  it('finds the closed replicas of the abandoned side', async () => {
     const { stored, adoptionOf } = browser();
     await stored.create(id('D'), copyWith([[3, 7], 'write']));
     await stored.create(id('E'), copyWith([]));
@@ -80,7 +80,7 @@ describe('an adoption', () => {
     expect(parted).toEqual([id('D')]);
   });
 
-  it('frees the new member’s space before it reports that a kept voter’s copy does not fit', async () => {
+  it('frees the new member’s space before reporting that a retained voter’s replica does not fit', async () => {
     const { disks, stored, adoptionOf } = browser();
     vi.spyOn(stored, 'replace').mockRejectedValue(new Error('No space.'));
     vi.spyOn(stored, 'delete').mockImplementation(async (member) => {
@@ -105,7 +105,7 @@ describe('an adoption', () => {
 it.each([
   ['deleted', 'deleted'],
   ['corrupt', 'unreadable'],
-] as const)('a closed copy whose store is %s counts as %s', async (kind, result) => {
+] as const)('a closed replica whose store is %s is classified as %s', async (kind, result) => {
   const platform = { openMember: () => Promise.reject(new StorageError(kind, 'It cannot be opened.')) };
   const stored = new StoredCopies(platform as never, 'cluster', 'indexeddb');
   expect(await stored.readIfIntact(id('D'))).toBe(result);

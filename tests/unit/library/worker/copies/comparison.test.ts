@@ -39,7 +39,7 @@ const Y: Mark = [10, 4, 8];
 const WROTE = { lastWrite: 10 };
 const endsAt = (lastIndex: number, commitIndex = lastIndex) => ({ lastIndex, commitIndex });
 
-describe('two copies', () => {
+describe('comparing two replicas', () => {
   it.each([
     ['one lags', copy([], endsAt(9)), copy([X], WROTE), 'shared shared'],
     ['a deposed leader has a tail', copy([X], endsAt(20, 9)), copy([Y]), 'shared shared'],
@@ -86,29 +86,29 @@ describe('two copies', () => {
       'behind shared',
     ],
     ['one remembers the entry', copy([X], endsAt(20, 9)), copy([Y], { storedIndex: 9 }), 'shared shared'],
-  ])('are judged if %s', (_, one, other, expected) => {
+  ])('gives the expected verdicts if %s', (_, one, other, expected) => {
     expect(verdicts(one, other)).toBe(expected);
   });
 
-  it('of one member leave the more up-to-date one', () => {
+  it('of the same member prefers the more up-to-date one', () => {
     expect(verdicts(copy([], endsAt(20, 9)), copy([X], endsAt(10)), true)).toBe('behind prevails');
     expect(verdicts(copy([], { ...endsAt(19), run: 6 }), copy([]), true)).toBe('behind prevails');
     expect(verdicts(copy([]), copy([]), true)).toBe('prevails prevails');
     expect(verdicts(copy([], { run: 4 }), copy([]), true)).toBe('behind prevails');
   });
 
-  it('agree although one has forgotten its oldest mark', () => {
+  it('finds no conflict if one has discarded its oldest history mark', () => {
     const newer = copy([X, [30, 2 + MARKED_TERMS, 9]], endsAt(40));
     expect(verdicts(copy([X]), { ...newer, marks: newer.marks.slice(1) })).toBe('shared shared');
   });
 
-  it('give up no write if they have no mark in common', () => {
+  it('reports a fork if they have no history mark in common', () => {
     const late = (mark: Mark) => copy([mark], { marks: copy([mark]).marks.slice(1), lastWrite: 1 });
     expect(verdicts(late(X), late(Y))).toBe('forked forked');
   });
 });
 
-it('a summary survives its encoding, and a cut one is rejected', () => {
+it('a summary round-trips through its encoding, and a truncated one is rejected', () => {
   const summary = copy([X, [2 ** 25, 9, 2 ** 32 - 1]], {
     run: 2 ** 31,
     votedTerm: 3,
@@ -119,7 +119,7 @@ it('a summary survives its encoding, and a cut one is rejected', () => {
   expect(() => decodeSummary(encodeSummary(summary).subarray(0, -1))).toThrow(DecodeError);
 });
 
-it('a key that still has the mark of a much earlier term is no mark', () => {
+it('a stored history mark from a much earlier term is ignored', () => {
   const item = { value: '5 77 a b', created: 8, modified: 9, version: 1, owner: 0 };
   const values = { item: (key: string) => (key.endsWith('/5') ? item : null) };
   expect(marksInState(values, 4 + MARKED_TERMS)).toEqual([

@@ -11,24 +11,27 @@ function isDelivered({ guard }: GuardedNode, link: string, message = heartbeat(2
   return deliver.mock.calls.length > 0;
 }
 
-describe('the guard of a copy', () => {
-  it.each(['a summary', 'an earlier release'])('keeps up to 1000 messages until it knows of %s', (what) => {
-    const node = new GuardedNode('A', []);
-    const deliver = vi.fn();
-    node.open('b', 'B');
-    for (let left = 1001; left > 0; left -= 1) node.guard.receive('b', heartbeat(2, 0), deliver);
-    expect(deliver).not.toHaveBeenCalled();
-    if (what === 'a summary') node.hear('b', new GuardedNode('B', []));
-    else node.guard.setCompares('b', false);
-    expect(deliver).toHaveBeenCalledTimes(1000);
-    expect(node.guard.maySend('b')).toBe(true);
-    expect(node.told).toEqual(what === 'a summary' ? ['b'] : []);
-  });
+describe('the replica guard', () => {
+  it.each(['a summary', 'an earlier release'])(
+    'buffers up to 1000 messages until it detects %s on the link',
+    (what) => {
+      const node = new GuardedNode('A', []);
+      const deliver = vi.fn();
+      node.open('b', 'B');
+      for (let left = 1001; left > 0; left -= 1) node.guard.receive('b', heartbeat(2, 0), deliver);
+      expect(deliver).not.toHaveBeenCalled();
+      if (what === 'a summary') node.hear('b', new GuardedNode('B', []));
+      else node.guard.setCompares('b', false);
+      expect(deliver).toHaveBeenCalledTimes(1000);
+      expect(node.guard.maySend('b')).toBe(true);
+      expect(node.told).toEqual(what === 'a summary' ? ['b'] : []);
+    },
+  );
 
   it.each([
     ['write', true],
     [[5, 8], false],
-  ] as const)('hears nobody once it has given up for a log with %s', (step, lacksWrites) => {
+  ] as const)('stops delivering messages after yielding to a log with %s', (step, lacksWrites) => {
     const node = new GuardedNode('A', [[3, 7]]);
     node.meet('own side', 'C', [[3, 7]]);
     node.open('silent', 'D');
@@ -38,7 +41,7 @@ describe('the guard of a copy', () => {
     expect([node.hasWithdrawn, isDelivered(node, 'own side')]).toEqual([true, false]);
   });
 
-  it('takes the newest copy that is at least as new as its own, if it has gone back', () => {
+  it('of a reverted node prefers the newest source replica, and excludes those older than its own', () => {
     const node = new GuardedNode('A', ['write']);
     node.meet('older', 'C', []);
     node.meet('equal', 'D', ['write']);
@@ -48,13 +51,13 @@ describe('the guard of a copy', () => {
     expect(node.guard.status).toMatchObject({ sources: ['b', 'equal'], lacksWrites: false });
   });
 
-  it('lets no heartbeat commit an entry that its leader does not have', () => {
+  it('does not let a heartbeat commit an entry that the leader does not have', () => {
     const node = new GuardedNode('A', [[3, 7]], 3);
     node.meet('b', 'B', [[4, 8]]);
     expect([3, 4].map((index) => isDelivered(node, 'b', heartbeat(4, index)))).toEqual([true, false]);
   });
 
-  it('acts as a removed member if a leader of an earlier release shows that it has gone back', () => {
+  it('acts as a removed member if a leader on an earlier release reveals that the replica was reverted', () => {
     const node = new GuardedNode('A', []);
     node.open('b', 'B');
     node.guard.setCompares('b', false);
@@ -65,7 +68,7 @@ describe('the guard of a copy', () => {
     ]);
   });
 
-  it('compares again without a message, but only while the logs differ', () => {
+  it('repeats the comparison without a new message, but only while the logs differ', () => {
     const node = new GuardedNode('A', [[3, 7], 'write'], 3);
     node.meet('c', 'C', []);
     expect(node.clock.pendingTimers).toBe(0);
@@ -80,7 +83,7 @@ describe('the guard of a copy', () => {
   });
 });
 
-it('a node judges an earlier summary again once it has led the same term itself', () => {
+it('a node re-evaluates a peer’s summary after becoming leader in the same term', () => {
   const node = new GuardedNode('A', []);
   node.meet('link', 'B', [[3, 7], 'write']);
   expect(node.hasWithdrawn).toBe(false);

@@ -77,8 +77,8 @@ async function compare(one: Room, other: Room, test = hasOwnWrites): Promise<boo
   return [test(first, second), test(second, first)];
 }
 
-describe('a replica has writes of its own', () => {
-  it('exactly if it has a key that the other lacks, in any family of rooms that only add keys', async () => {
+describe('a replica', () => {
+  it('has divergent writes if and only if it has a key that the other lacks, in rooms that only add keys', async () => {
     const steps = fc.array(fc.tuple(fc.nat(), fc.constantFrom('put', 'elect', 'presence', 'anew', 'copy')), {
       size: 'medium',
       maxLength: 20,
@@ -103,7 +103,7 @@ describe('a replica has writes of its own', () => {
     );
   });
 
-  it('not if it has undone its writes since the fork, on either side', async () => {
+  it('has no divergent writes if it has undone its writes since the fork, on either side', async () => {
     for (const undoes of [0, 1]) {
       const old = Room.create().put();
       const sides = [old, await old.split()] as const;
@@ -113,13 +113,13 @@ describe('a replica has writes of its own', () => {
     }
   });
 
-  it('if a deletion restores a content from before the fork', async () => {
+  it('has divergent writes if a deletion restores a state from before the fork', async () => {
     const first = (await Room.create().put().split()).put('link');
     const second = await first.split();
     expect(await compare(first.put('link', null), second)).toEqual([true, false]);
   });
 
-  it('not if both sides have written the same in another order, however large that is', async () => {
+  it('has no divergent writes if both sides wrote the same data in a different order, at any size', async () => {
     const large = 'x'.repeat(600_000);
     const old = Room.create();
     const next = await old.split();
@@ -170,7 +170,7 @@ it.each<[Instruction[], number]>([
   expect(lastWriteIn(entries, Room.create().put('stored').state.values)).toBe(index);
 });
 
-it('a state knows the digest that it had at each recent revision', async () => {
+it('a state can return its digest for each recent revision', async () => {
   const writes = fc.array(fc.tuple(fc.constantFrom('a', 'b', `${MARKS}9`), fc.constantFrom('1', '2', null)));
   await fc.assert(
     fc.asyncProperty(writes, async (all) => {
@@ -185,14 +185,14 @@ it('a state knows the digest that it had at each recent revision', async () => {
   );
 });
 
-it('a successor stores the base that tabs of 0.6.0 compare', async () => {
+it('a successor stores the base that 0.6.0 tabs use for comparison', async () => {
   const { state } = await Room.create().split();
   expect(parseAncestors(state.values.get(ANCESTORS_KEY))).toMatchObject([
     { secret: 's', base: { lastTerm: 1, lastIndex: 2, checksum: 0 } },
   ]);
 });
 
-it('an empty replica has no writes of its own', async () => {
+it('an empty replica has no divergent writes', async () => {
   const state = stateOfStored({
     stored: { hardState: null, snapshot: null, entries: [] },
     state: createState(),

@@ -86,7 +86,7 @@ it.each<[string, StoredState, Sibling[], object | null]>([
   expect((await find(own, ...siblings)).newer).toEqual(expected);
 });
 
-it('a member loads no replica without a later write', async () => {
+it('a member loads another replica only if it has a later write', async () => {
   expect((await find(MEMBER, { stored: 9 }, { stored: 9, seen: [4, 1] })).timeoutsMs).toEqual([]);
 });
 

@@ -5,7 +5,7 @@ import { hang, isQuiescent, replicaOf, timeUntil, untilResting } from '../../../
 import { inTabs } from '../../../../support/sim-tabs.ts';
 
 it(
-  'a follower whose call crosses the first round wakes the others, if the leader hangs',
+  'a follower that writes just as the room becomes idle wakes the other members if the leader hangs',
   inTabs(
     async (tabs) => {
       const [a, b, c] = await tabs.gather('abc');
@@ -37,7 +37,7 @@ it(
 );
 
 it(
-  'a follower measures its leader again before a rest, so it keeps no election timeout of a slow time',
+  'a follower remeasures the round trip before becoming idle, which resets an inflated election timeout',
   inTabs(async (tabs) => {
     const all = await tabs.gather('ab');
     const [a, b] = all;

@@ -31,7 +31,7 @@ function changesOf(all: readonly OpenTab[]): unknown[] {
 
 describe('an idle room', () => {
   it.each(['a', 'aaa', 'ab', 'abc', 'abcde', 'Kab'])(
-    'of the browsers %s writes nothing, sends only its rounds, and keeps its locks, presences and status',
+    'of browsers %s writes nothing, sends only pings, and keeps its locks, presence and status',
     (letters) =>
       inTabs(async (tabs) => {
         const all: OpenTab[] = await tabs.gather(letters);
@@ -68,19 +68,21 @@ describe('an idle room', () => {
     ['writes', ({ cluster }: OpenTab) => cluster.put('key', '1')],
     ['reads', ({ cluster }: OpenTab) => cluster.get('key')],
     ['locks', ({ cluster }: OpenTab) => cluster.locks.request('job', () => undefined)],
-  ])('stays awake while any tab %s every four seconds, and rests five seconds later', (_, call) =>
-    inTabs(async (tabs) => {
-      const all = await tabs.gather('abc');
-      for (const each of [...all, ...all]) {
-        await call(each);
-        expect(await restsWithin(tabs, 4000, all[0])).toBe(false);
-      }
-      expect(await untilResting(tabs, all)).toBeLessThan(2000);
-    })(),
+  ])(
+    'stays active while any tab %s every four seconds, and becomes quiescent five seconds later',
+    (_, call) =>
+      inTabs(async (tabs) => {
+        const all = await tabs.gather('abc');
+        for (const each of [...all, ...all]) {
+          await call(each);
+          expect(await restsWithin(tabs, 4000, all[0])).toBe(false);
+        }
+        expect(await untilResting(tabs, all)).toBeLessThan(2000);
+      })(),
   );
 
   it.each(['ab', 'abc', 'abcdef'])(
-    'of the browsers %s shows a first write, read or action everywhere without waiting for a timer',
+    'of browsers %s handles the first write, read or action on all tabs without waiting for a timer',
     (letters) =>
       inTabs(async (tabs) => {
         const all: OpenTab[] = await tabs.gather(letters);
@@ -106,7 +108,7 @@ describe('an idle room', () => {
       }, FAST)(),
   );
 
-  it('rests on while its members and guests renew the revisions of their actions', () => {
+  it('stays quiescent while members and guests refresh their action revisions', () => {
     const tabs = new SimTabs();
     const test = async () => {
       const all = await tabs.gather('ab');
@@ -127,7 +129,7 @@ describe('an idle room', () => {
   });
 
   it(
-    'keeps the circuits of a relayed room, also those that carry no round',
+    'keeps its relay circuits open, including those that carry no pings',
     inTabs(async (tabs) => {
       const all: OpenTab[] = [];
       for (const tab of [tabs.openTab(), tabs.openTab(), tabs.openTab()]) {
@@ -144,7 +146,7 @@ describe('an idle room', () => {
   );
 
   it(
-    'rests without a voter that has closed, and wakes when it returns',
+    'becomes quiescent while a voter is closed, and wakes when the voter returns',
     inTabs(async (tabs) => {
       const [a, b, c] = await tabs.gather('abc');
       c.tab.closeWithGoodbye();
@@ -174,7 +176,7 @@ describe('an idle room', () => {
   it.each([
     [280, true],
     [320, false],
-  ])('at a round trip of %i ms rests: %s', (roundTripMs, rests) =>
+  ])('becomes quiescent only on a fast network (round trip: %i ms, quiescent: %s)', (roundTripMs, rests) =>
     inTabs(
       async (tabs) => {
         const all = await tabs.gather('abc');
@@ -186,7 +188,7 @@ describe('an idle room', () => {
   );
 
   it(
-    'gets no log time from before its rest, if a follower leads next',
+    'advances log time by at most the idle period when a follower becomes leader',
     inTabs(
       async (tabs) => {
         const [a, b] = await tabs.gather('abc');
@@ -208,7 +210,7 @@ describe('an idle room', () => {
   );
 
   it(
-    'stays awake while it is full, because observers keep asking',
+    'stays active while it is full, because observers keep sending requests',
     inTabs(
       async (tabs) => {
         const [a] = await tabs.gather('abc');
@@ -219,7 +221,7 @@ describe('an idle room', () => {
   );
 });
 
-describe.each(MOMENTS_MS)('%i ms into a rest', (momentMs) => {
+describe.each(MOMENTS_MS)('%i ms after a room becomes quiescent', (momentMs) => {
   const inRest = (
     letters: string,
     body: (tabs: SimTabs, all: [OpenTab, OpenTab, OpenTab, OpenTab], holders: Holder[]) => Promise<void>,
@@ -256,19 +258,21 @@ describe.each(MOMENTS_MS)('%i ms into a rest', (momentMs) => {
   it.each([
     ['voter', 1],
     ['learner', 3],
-  ] as const)('a leader that hangs costs a %s’s call one election, and nobody else a lock', (_, at) =>
-    inRest('abcd', async (tabs, all, holders) => {
-      hang(all[0]);
-      const start = tabs.time.now;
-      await all[at].cluster.put('key', '1');
-      expect(tabs.time.now - start).toBeLessThan(2200);
-      await tabs.sleep(20_000);
-      expect(holders.slice(1).filter(({ isAborted }) => isAborted)).toEqual([]);
-    })(),
+  ] as const)(
+    'a hung leader delays a %s’s call by one election, and the other tabs keep their locks',
+    (_, at) =>
+      inRest('abcd', async (tabs, all, holders) => {
+        hang(all[0]);
+        const start = tabs.time.now;
+        await all[at].cluster.put('key', '1');
+        expect(tabs.time.now - start).toBeLessThan(2200);
+        await tabs.sleep(20_000);
+        expect(holders.slice(1).filter(({ isAborted }) => isAborted)).toEqual([]);
+      })(),
   );
 
   it(
-    'a leader that hangs costs an action one election',
+    'a hung leader delays an action by one election',
     inTabs(async (tabs) => {
       const all = await tabs.gather('abc');
       const [, follower] = all.map(({ cluster }) => withActions(cluster, COUNTER));
@@ -286,7 +290,7 @@ describe.each(MOMENTS_MS)('%i ms into a rest', (momentMs) => {
     ['follower', 2, 10_300],
     ['leader', 0, 12_800],
   ] as const)(
-    'a %s that is cut off gives its lock up first, and loses it and its vote in time',
+    'a disconnected %s aborts its lock first, and its lock and vote are reassigned in time',
     (_, at, limitMs) =>
       inRest('abcd', async (tabs, all, holders) => {
         all[at].tab.browser.stalledUntil = Infinity;
@@ -300,7 +304,7 @@ describe.each(MOMENTS_MS)('%i ms into a rest', (momentMs) => {
   );
 
   it(
-    'a holder in a minority with the leader gives its lock up before the majority passes it on',
+    'a lock holder partitioned with the leader releases the lock before the majority reassigns it',
     inRest('abcd', async (_tabs, [a, b, c, d], holders) => {
       for (const one of [a, d])
         for (const other of [b, c]) one.tab.browser.linkDelaysMs.set(other.tab.browser, 1e6);
@@ -324,7 +328,7 @@ describe.each(MOMENTS_MS)('%i ms into a rest', (momentMs) => {
   );
 
   it(
-    'a stall of a second changes no status, and the room rests again',
+    'a one-second stall does not change the status, and the room becomes quiescent again',
     inRest('abc', async (tabs, all, holders) => {
       const changes = changesOf(all);
       all[2].tab.browser.stalledUntil = tabs.time.now + 1000;

@@ -4,7 +4,7 @@ import { inTabs, votersIn } from '../../../../support/sim-tabs.ts';
 import { DSL, fillRows } from '../../../../support/slow-room.ts';
 
 it.each([1, 2, 3, 4])(
-  'learners get their votes after a long download, before the room becomes idle (seed %i)',
+  'learners are promoted after a long download, before the room becomes idle (seed %i)',
   (seed) =>
     inTabs(
       async (tabs) => {

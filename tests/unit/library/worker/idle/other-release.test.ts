@@ -5,14 +5,14 @@ import { loadRelease, ReleaseTab, type ReleaseCode } from '../../../../support/r
 import { hold, replicaOf, restsWithin, untilResting } from '../../../../support/resting-room.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';
 
-describe.runIf(hasReleases())('beside a tab of 0.5.0', () => {
+describe.runIf(hasReleases())('with a 0.5.0 tab', () => {
   let earlier: ReleaseCode;
   beforeAll(async () => {
     earlier = await loadRelease('0.5.0');
   }, 60_000);
 
   it(
-    'a resting room wakes, stays awake, and rests again once that tab has closed',
+    'a quiescent room wakes, and stays active until that tab closes',
     inTabs(async (tabs) => {
       const all = await tabs.gather('abc');
       const holder = await hold(all[1]);
@@ -31,7 +31,7 @@ describe.runIf(hasReleases())('beside a tab of 0.5.0', () => {
   );
 
   it(
-    'a room that such a tab leads stays awake',
+    'a room stays active while that tab is the leader',
     inTabs(async (tabs) => {
       await (await tabs.open(new ReleaseTab(earlier, tabs))).cluster.ready();
       const [b] = await tabs.gather('bc');

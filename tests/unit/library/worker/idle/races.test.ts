@@ -74,7 +74,7 @@ class Rig {
 }
 
 describe('a leader', () => {
-  it('prepares a rest after exactly five quiet seconds', () => {
+  it('prepares to quiesce after exactly five idle seconds', () => {
     const rig = new Rig('A');
     rig.turnAfter(4999);
     expect(rig.sent).toEqual([]);
@@ -82,7 +82,7 @@ describe('a leader', () => {
     expect(rig.sent.map(({ to }) => to)).toEqual([id('B'), id('C')]);
   });
 
-  it('counts a write and a read in one turn as work', () => {
+  it('counts a write and a read in the same turn as activity', () => {
     const rig = new Rig('A');
     rig.values.changeCount += 1;
     rig.read('A');
@@ -93,7 +93,7 @@ describe('a leader', () => {
   it.each([
     [1500, true],
     [1501, false],
-  ])('whose members take %i ms to prepare rests: %s', (tookMs, rests) => {
+  ])('quiesces only if its members prepare in time (after %i ms: %s)', (tookMs, rests) => {
     const rig = new Rig('A');
     rig.turnAfter(QUIET_MS);
     rig.clock.advance(tookMs);
@@ -101,7 +101,7 @@ describe('a leader', () => {
     expect(rig.driver.isQuiescent).toBe(rests);
   });
 
-  it('prepares again if its pings were lost', () => {
+  it('prepares to quiesce again if its pings were lost', () => {
     const rig = new Rig('A');
     rig.turnAfter(QUIET_MS);
     rig.sent.length = 0;
@@ -123,7 +123,7 @@ describe('a leader', () => {
         cluster.tick(2);
       },
     ],
-  ])('starts no round while %s', (_, disturb) => {
+  ])('starts no idle ping round while %s', (_, disturb) => {
     const rig = new Rig('A');
     rig.turnAfter(QUIET_MS);
     disturb(rig);
@@ -147,26 +147,29 @@ describe('a follower', () => {
     ['a read is in flight', (rig) => rig.read('B'), 0, 0],
     ['it has missed a round', () => undefined, 1, 0],
     ['it lacks an entry', () => undefined, 0, 1],
-  ])('refuses a round and wakes its leader at once if %s', (_, disturb, missedRounds, missedEntries) => {
-    const rig = new Rig('B');
-    rig.ping(1, 0);
-    disturb(rig);
-    rig.ping(2 + missedRounds, rig.raft.appliedIndex + missedEntries);
-    expect(rig.driver.isQuiescent).toBe(false);
-    expect(rig.sent.slice(1)).toEqual([{ type: 'ping', from: id('B'), to: id('A'), nonce: WAKE_NONCE }]);
-  });
+  ])(
+    'rejects an idle ping round and wakes its leader immediately if %s',
+    (_, disturb, missedRounds, missedEntries) => {
+      const rig = new Rig('B');
+      rig.ping(1, 0);
+      disturb(rig);
+      rig.ping(2 + missedRounds, rig.raft.appliedIndex + missedEntries);
+      expect(rig.driver.isQuiescent).toBe(false);
+      expect(rig.sent.slice(1)).toEqual([{ type: 'ping', from: id('B'), to: id('A'), nonce: WAKE_NONCE }]);
+    },
+  );
 
   it.each([
     ['rests on', 'reachable'],
     ['wakes', 'silent'],
-  ])('%s at an ordinary ping of a member that was %s', (reaction, state) => {
+  ])('wakes on an ordinary ping only from a previously silent member (%s: %s)', (reaction, state) => {
     const rig = resting();
     rig.isReachable = state === 'reachable';
     rig.rest.receive({ type: 'ping', from: id('C'), to: id('B'), nonce: 7 });
     expect(rig.driver.isQuiescent).toBe(reaction === 'rests on');
   });
 
-  it('that closes ends its rest, keeps no timer, and responds to no later ping', () => {
+  it('that closes leaves quiescence, cancels its timers and ignores later pings', () => {
     const rig = resting();
     rig.rest.close();
     expect([rig.driver.isQuiescent, rig.clock.pendingTimers]).toEqual([false, 0]);

@@ -35,12 +35,12 @@ async function restsFor(tabs: SimTabs, ms: number, all: readonly OpenTab[]): Pro
   return all.every(isQuiescent);
 }
 
-describe('a resting follower', () => {
+describe('a quiescent follower', () => {
   it.each([
     ['follows', 'its leader', 0, 0],
     ['ignores', 'its leader’s earlier term', 0, 1],
     ['ignores', 'a member that does not lead', 1, 0],
-  ] as const)('%s a request to prepare from %s', (reaction, _, sender, termsAgo) =>
+  ] as const)('%s a prepare-to-quiesce request from %s', (reaction, _, sender, termsAgo) =>
     inTabs(async (tabs) => {
       const wire = new Wire();
       const all = await tabs.gather('abc');
@@ -58,31 +58,33 @@ describe('a resting follower', () => {
 it.each([
   ['leader', 0],
   ['follower', 1],
-] as const)('a room stays awake while the disk of a %s is full, and rests once it has space', (_, at) =>
-  inTabs(async (tabs) => {
-    const all = await tabs.gather('abc');
-    const [a] = all;
-    const { storage } = all[at].tab.browser;
-    const isReported = ({ cluster }: OpenTab) =>
-      cluster.status.message?.includes('almost out of storage space') === true;
-    // A node sets its reserve of space aside after ten seconds. Without one, a full disk would stop it.
-    await tabs.until(() => storage.usedBytes > 1e6);
-    await untilResting(tabs, all);
-    // The reserve must not fit again when a snapshot frees the log.
-    storage.quotaBytes = storage.usedBytes / 2;
-    await a.cluster.put('key', '1');
-    await tabs.until(() => all.every(isReported));
-    expect(await restsWithin(tabs, 30_000, a)).toBe(false);
-    expect(all.every(isReported)).toBe(true);
+] as const)(
+  'a room stays active while a %s’s disk is full, and becomes quiescent once there is space',
+  (_, at) =>
+    inTabs(async (tabs) => {
+      const all = await tabs.gather('abc');
+      const [a] = all;
+      const { storage } = all[at].tab.browser;
+      const isReported = ({ cluster }: OpenTab) =>
+        cluster.status.message?.includes('almost out of storage space') === true;
+      // A node sets its reserve of space aside after ten seconds. Without one, a full disk would stop it.
+      await tabs.until(() => storage.usedBytes > 1e6);
+      await untilResting(tabs, all);
+      // The reserve must not fit again when a snapshot frees the log.
+      storage.quotaBytes = storage.usedBytes / 2;
+      await a.cluster.put('key', '1');
+      await tabs.until(() => all.every(isReported));
+      expect(await restsWithin(tabs, 30_000, a)).toBe(false);
+      expect(all.every(isReported)).toBe(true);
 
-    storage.quotaBytes = Infinity;
-    await tabs.until(() => !all.some(isReported));
-    expect(await untilResting(tabs, all)).toBeLessThan(6000);
-  })(),
+      storage.quotaBytes = Infinity;
+      await tabs.until(() => !all.some(isReported));
+      expect(await untilResting(tabs, all)).toBeLessThan(6000);
+    })(),
 );
 
 it(
-  'a leader that wakes adds only the time since its last round to log time',
+  'a waking leader advances log time only by the time since its last ping round',
   inTabs(async (tabs) => {
     const all = await tabs.gather('abc');
     await untilResting(tabs, all);
@@ -95,7 +97,7 @@ it(
 );
 
 it(
-  'a follower that its leader wakes sends no pings to wake the others',
+  'a follower woken by its leader does not ping the other members to wake them',
   inTabs(async (tabs) => {
     const all = await tabs.gather('abc');
     await untilResting(tabs, all);

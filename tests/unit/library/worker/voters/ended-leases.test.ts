@@ -29,7 +29,7 @@ function rig() {
   return { clock, raft, state, releases, leases };
 }
 
-it('a release waits for a leader, and is repeated only half a second after its response', () => {
+it('a lease release waits for a leader, and is retried only 500 ms after its response', () => {
   const { clock, raft, releases, leases } = rig();
   const countAfter = (ms: number): number => {
     clock.advance(ms);
@@ -49,7 +49,7 @@ it.each([
   ['is not applied yet', false, LEASE - 1, 1],
   ['has expired', false, LEASE, 0],
 ])(
-  'a lease that owns nothing and %s is watched only while a write may still come',
+  'a lease that owns nothing and %s is watched only while a write can still arrive',
   (_, isOpen, appliedIndex, count) => {
     const { raft, state, releases, leases } = rig();
     raft.appliedIndex = appliedIndex;
@@ -62,7 +62,7 @@ it.each([
   },
 );
 
-it('a lease that owns keys again after two releases is left alone', () => {
+it('a lease that still owns keys after two successful releases is not released again', () => {
   const { clock, releases, leases } = rig();
   leases.add(LEASE);
   for (const isOk of [false, true, true]) {

@@ -20,7 +20,7 @@ async function markedLearner(tabs: SimTabs) {
 }
 
 it(
-  'the marks are written only after a change, one write at a time, and with a pause after a failure',
+  'the keeper list is written only after a change, one write at a time, with a delay after a failure',
   inTabs(async (tabs) => {
     const { keepers, clock, requests, announce, leader } = await markedLearner(tabs);
     const writesAfter = (delayMs: number): number => {
@@ -37,7 +37,7 @@ it(
 );
 
 it(
-  'a keeper claims the votes after each three election timeouts, unless it closes',
+  'a keeper asks to become a voter every three election timeouts, unless it is closing',
   inTabs(async (tabs) => {
     const { keepers, clock, requests, announce, self } = await markedLearner(tabs);
     const claimsAfter = (delayMs: number): number => {

@@ -27,7 +27,7 @@ it.runIf(hasReleases()).each([
   })();
 });
 
-it.runIf(hasReleases())('a sole voter paces its writes for a partner of 0.7.0', async () => {
+it.runIf(hasReleases())('a sole voter paces its writes for a 0.7.0 member', async () => {
   const earlier = await loadRelease('0.7.0');
   await inTabs(async (tabs) => {
     const [writer] = await tabs.gather('a');

@@ -80,12 +80,12 @@ describe('the votes', () => {
     // A keeper leaves.
     ['fixed', 'K:keeper:leave:leader a l:keeper', 'l'],
     ['fixed', 'K:keeper:leave:leader a b c l:keeper:gone', 'a b c'],
-  ] as const)('of a %s quorum of %s go to %s', (quorum, members, expected) => {
+  ] as const)('in a %s quorum with members %s are assigned to %s', (quorum, members, expected) => {
     expect(wantedOf(membersOf(members), quorum).map(({ id }) => id)).toEqual(expected.split(' '));
   });
 });
 
-describe('the next step', () => {
+describe('the next placement step', () => {
   const swap = [
     { kind: 'demote', id: 'c' },
     { kind: 'promote', id: 'd' },
@@ -99,7 +99,7 @@ describe('the next step', () => {
     ['A:leader:yield B:old C', { kind: 'transfer', to: 'c' }],
     ['A:leader:yield B:behind C:yield', null],
     ['A:leader B:yield C', null],
-  ])('of a fixed quorum of %s is %j', (text, expected) => {
+  ])('for a fixed quorum with members %s is %j', (text, expected) => {
     const members = membersOf(text);
     expect(nextStep(members, wantedOf(members, 'fixed'))).toEqual(expected);
   });

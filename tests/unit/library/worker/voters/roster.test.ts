@@ -14,7 +14,7 @@ function rig(): { clock: ManualClock; roster: Roster } {
   return { clock, roster: new Roster(id('A'), clock) };
 }
 
-it('a roster knows the first announcement of each page, its wish and its age', () => {
+it('a roster detects each page’s first announcement, and records its intent and age', () => {
   const { clock, roster } = rig();
   const isFirst = ['one', 'one', 'two'].map((page) =>
     roster.onAnnouncement(B, page, { ...STAYS, ageMs: 300 }),
@@ -27,7 +27,7 @@ it('a roster knows the first announcement of each page, its wish and its age', (
   ]);
 });
 
-it('a goodbye counts from its first arrival, and not for a member with a link', () => {
+it('a goodbye is timed from its first arrival, and is ignored for a connected member', () => {
   const { clock, roster } = rig();
   expect(roster.onGoodbye(id('A'), null)).toBe(false);
   roster.onLinks([C], isMember);
@@ -40,21 +40,24 @@ it('a goodbye counts from its first arrival, and not for a member with a link', 
 it.each([
   ['the same page', 'one', null, 500],
   ['an earlier page', 'zero', 'stay', 0],
-])('a goodbye of %s decides whether a new link is a new tab', (_, page, intent, openedAfterMs) => {
-  const { clock, roster } = rig();
-  const began = clock.now();
-  roster.onAnnouncement(B, 'one', STAYS);
-  roster.onGoodbye(B, page);
-  clock.advance(500);
-  roster.onLinks([B], isMember);
-  expect([roster.intentOf(B), roster.openedAt(B) - began, roster.closedForMs(B)]).toEqual([
-    intent,
-    openedAfterMs,
-    null,
-  ]);
-});
+])(
+  'a new link counts as a new tab only if the current page said goodbye (goodbye from %s)',
+  (_, page, intent, openedAfterMs) => {
+    const { clock, roster } = rig();
+    const began = clock.now();
+    roster.onAnnouncement(B, 'one', STAYS);
+    roster.onGoodbye(B, page);
+    clock.advance(500);
+    roster.onLinks([B], isMember);
+    expect([roster.intentOf(B), roster.openedAt(B) - began, roster.closedForMs(B)]).toEqual([
+      intent,
+      openedAfterMs,
+      null,
+    ]);
+  },
+);
 
-it('a roster forgets a stranger without a link after a minute', () => {
+it('a roster forgets a disconnected non-member after a minute', () => {
   const { clock, roster } = rig();
   const all = [B, C, id('D')];
   for (const member of all) roster.onAnnouncement(member, 'page', STAYS);
@@ -67,7 +70,7 @@ it('a roster forgets a stranger without a link after a minute', () => {
   expect(intentsAfter(1)).toEqual(['stay', 'stay', null]);
 });
 
-it('a copy is spare only while a linked tab that stays says so', () => {
+it('a replica is spare only while a connected tab that is not leaving reports it as closed', () => {
   const { roster } = rig();
   roster.onAnnouncement(B, 'page', { ...STAYS, closed: [C] });
   expect([roster.isSpareCopy(C), roster.closedForMs(C)]).toEqual([false, 0]);
@@ -77,7 +80,7 @@ it('a copy is spare only while a linked tab that stays says so', () => {
   expect(roster.isSpareCopy(C)).toBe(false);
 });
 
-it('a member that returns often waits longer for a vote, until it has stayed for two minutes', () => {
+it('a member that reconnects often waits longer for promotion, until it has stayed for two minutes', () => {
   const { clock, roster } = rig();
   const probationMs = (): number => {
     roster.setAway(B, true);
@@ -91,7 +94,7 @@ it('a member that returns often waits longer for a vote, until it has stayed for
   expect(probationMs()).toBe(0);
 });
 
-it('only the return of the same page shows a flaky link', () => {
+it('a link counts as flaky only if the same page reconnects', () => {
   const { roster } = rig();
   roster.onAnnouncement(B, 'one', STAYS);
   expect([false, true, false, false, true].map((isAway) => roster.setAway(B, isAway))).toEqual([
@@ -105,7 +108,7 @@ it('only the return of the same page shows a flaky link', () => {
   expect([true, false].map((isAway) => roster.setAway(B, isAway))).toEqual([false, false]);
 });
 
-it('members are in one browser if lists connect them', () => {
+it('members belong to the same browser if their lists of stored replicas overlap', () => {
   const { roster } = rig();
   const browsers = (): number => new Set(Array.from('BCDE', (name) => roster.browserOf(id(name)))).size;
   roster.onAnnouncement(B, 'b', { ...STAYS, stored: [B, C] });

@@ -40,7 +40,7 @@ function rig(running: string, read?: { outcome: string }) {
   return { raft, clock, siblings, stored, tried, remove, pass };
 }
 
-it('a node watches its browser’s members until all of them are linked', async () => {
+it('a node watches its browser’s members until all of them are connected', async () => {
   const { raft, clock, pass } = rig('AB');
   await pass(1000);
   expect(clock.pendingTimers).toBe(1);
@@ -49,7 +49,7 @@ it('a node watches its browser’s members until all of them are linked', async 
   expect(clock.pendingTimers).toBe(0);
 });
 
-it('a node leaves a new member time to start, before it takes that for a removed one', async () => {
+it('a node gives a new member time to start before treating it as removed', async () => {
   const { siblings, stored, tried, pass } = rig('A');
   await pass(100);
   stored.push(id('N'));

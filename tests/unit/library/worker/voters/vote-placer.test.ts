@@ -32,7 +32,7 @@ async function eagerPlacer(tabs: SimTabs) {
   return { placer, clock, answers };
 }
 
-describe('the placer of votes', () => {
+describe('the vote placer', () => {
   it(
     'plans only every 100 ms while it has no step to take',
     inTabs(async (tabs) => {
@@ -47,7 +47,7 @@ describe('the placer of votes', () => {
   );
 
   it(
-    'requests one step at a time, and pauses after one that has failed',
+    'requests one step at a time, and pauses after a failed step',
     inTabs(async (tabs) => {
       const { placer, clock, answers } = await eagerPlacer(tabs);
       placer.onTurn();

@@ -11,7 +11,7 @@ import {
 
 const chunkOf = (id: number, digest: string): StoredChunk => ({ id, bytes: 10, digest, checksum: 1 });
 
-it('a chunk that is written while another snapshot takes over is dropped, and removed later', () => {
+it('a chunk written after its snapshot was superseded is ignored, and deleted later', () => {
   const chunks = new StoredChunks();
   chunks.add(5, 0, chunkOf(chunks.newId(), 'begin'));
   const late = chunkOf(chunks.newId(), 'late');
@@ -74,7 +74,7 @@ it('snapshots share equal chunks, and a write deletes those that no snapshot nee
 });
 
 it.each([1, 5, 9])(
-  'a snapshot of another history at %i deletes the stored chunks only when it is written',
+  'a snapshot from another history at index %i deletes the old chunks only once it is written',
   (index) => {
     const store = new Store();
     const stored = store.stage(5, 'ab');
@@ -92,7 +92,7 @@ it.each([1, 5, 9])(
   },
 );
 
-it('a range is found in exactly the chunks that hold it', () => {
+it('a byte range maps to exactly the chunks that contain it', () => {
   const store = new Store();
   store.stage(5, 'abc');
   const ranges = [
@@ -111,7 +111,7 @@ it('a range is found in exactly the chunks that hold it', () => {
   ]);
 });
 
-it('a snapshot starts anew at offset 0, and has no gaps', () => {
+it('staging a snapshot restarts at offset 0, and allows no gaps', () => {
   const store = new Store();
   store.stage(5, 'ab');
   store.stage(5, 'c');
@@ -123,7 +123,7 @@ it('a snapshot starts anew at offset 0, and has no gaps', () => {
 it.each([
   [[2, 3], 8],
   [[2, 7, 9], 10],
-])('a store that has the chunks %j never uses their ids again, and drops the leftovers', (ids, next) => {
+])('a store loaded with the chunks %j never reuses their ids, and drops the unused ones', (ids, next) => {
   const store = new Store();
   store.pieces.load(5, [chunkOf(7, 'a')], ids);
   expect([store.read(5), store.pieces.staged(5, 10).length, store.stage(8, 'ab')]).toEqual([
@@ -135,13 +135,13 @@ it.each([
   expect(store.read(5)).toBe('a0-10');
 });
 
-it('a store with a whole snapshot has no chunks of it, and starts with the first id', () => {
+it('a store loaded with an unchunked snapshot has no chunks, and starts ids at 1', () => {
   const store = new Store();
   store.pieces.load(5, [], []);
   expect([store.read(5), store.stage(8, 'a')]).toEqual([undefined, [1]]);
 });
 
-it('a discarded snapshot has no space for more, until it starts anew or is outdated', () => {
+it('a discarded snapshot accepts no more chunks until it restarts or is superseded', () => {
   const store = new Store();
   const { pieces } = store;
   store.stage(5, 'a');
@@ -168,7 +168,7 @@ it('a discarded snapshot has no space for more, until it starts anew or is outda
   expect([7, 8, 9].map((index) => pieces.mayStage(index, 10))).toEqual([true, true, false]);
 });
 
-it('chunks fit their snapshot only with its size and its checksum', () => {
+it('chunks are rejected unless they match the snapshot’s size and checksum', () => {
   const chunks = [Uint8Array.of(1, 2), Uint8Array.of(3)].map((data, id) => ({
     id,
     bytes: data.length,
@@ -182,7 +182,7 @@ it('chunks fit their snapshot only with its size and its checksum', () => {
   for (const wrong of [check(4, whole), check(3, 1)]) expect(wrong).toThrow('do not fit');
 });
 
-it('chunks are staged at their offsets with their SHA-256, until one has no space', async () => {
+it('chunks are staged with their offsets and SHA-256 digests until space runs out', async () => {
   const staged: string[] = [];
   const stage = (offset: number, chunk: Uint8Array, digest: string): number | null => {
     expect(digest).toBe(createHash('sha256').update(chunk).digest('hex'));

@@ -36,7 +36,7 @@ describe.each([
     'its workers cannot write to private files synchronously',
   ],
 ])('in %s', (_, enter, why) => {
-  it('there is nothing to list or to delete, and that is no error', async () => {
+  it('listing and deleting find nothing, and do not throw', async () => {
     enter();
     expect(await whyNoPrivateFiles()).toBe(why);
     expect(await listOpfsMembers(CLUSTER)).toEqual([]);

@@ -33,14 +33,14 @@ it('creating a cluster fails if its initial state does not fit', async () => {
   await expect(founding).rejects.toMatchObject({ kind: 'quota' });
 });
 
-it('a received snapshot that is merged with the first entries of a new member is not left out', async () => {
+it('a received snapshot is still required after it is merged with a new member’s first entries', async () => {
   const { metadata } = snapshotAt(100, 1);
   const snapshot = { metadata: { ...metadata, bytes: 5000 }, data: new Uint8Array(5000) };
   const merged = mergeBatches([batch({ entries: entries(1, 3) }), batch({ snapshot, truncateFrom: 1 })]);
   await expect(smallLog().write(merged)).rejects.toMatchObject({ kind: 'quota' });
 });
 
-it('a merged snapshot is optional only if each of its predecessors is', () => {
+it('a merged batch’s snapshot is optional only if all merged snapshots were optional', () => {
   const required = batch({ snapshot: snapshotAt(1) });
   const optional = batch({ snapshot: snapshotAt(2), isSnapshotOptional: true });
   expect(mergeBatches([optional, batch({}), optional]).isSnapshotOptional).toBe(true);

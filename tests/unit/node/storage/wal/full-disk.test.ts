@@ -34,7 +34,7 @@ const reopened = (files: readonly FakeFile[]) =>
   WriteAheadLog.open(fakeFiles(files.map(({ bytes }) => bytes)), { ...options, mustExist: true }).load();
 
 describe('a log on a full disk', () => {
-  it('writes a batch once the room that was kept is free', async () => {
+  it('writes a batch once the reserved space has been freed', async () => {
     const disk = { freeBytes: 300 };
     const files = filesOn(disk);
     const calls: string[] = [];
@@ -53,7 +53,7 @@ describe('a log on a full disk', () => {
     expect(reopened(files).entries).toEqual(entries(1, 102));
   });
 
-  it('keeps the order of its writes while it waits for room', async () => {
+  it('keeps its writes in order while it waits for space', async () => {
     const disk = { freeBytes: 400 };
     const files = filesOn(disk);
     const storage = openLogStorage(files, options, {
@@ -70,7 +70,7 @@ describe('a log on a full disk', () => {
     expect(reopened(files)).toMatchObject({ ...vote(2), entries: entries(1, 100) });
   });
 
-  it('leaves out a snapshot that does not fit, and keeps the entries that it would replace', async () => {
+  it('skips a snapshot that does not fit, and keeps the entries that it would replace', async () => {
     const disk = { freeBytes: 2000 };
     const files = filesOn(disk);
     const storage = openLogStorage(files, options);
@@ -84,7 +84,7 @@ describe('a log on a full disk', () => {
     expect(reopened(files)).toMatchObject({ snapshot: null, entries: entries(1, 13) });
   });
 
-  it('says that there is no space if nothing helps, and has what it had before', async () => {
+  it('reports a quota error if no space can be freed, and keeps its previous contents', async () => {
     const disk = { freeBytes: 1000 };
     const files = filesOn(disk);
     const storage = openLogStorage(files, options);
@@ -94,7 +94,7 @@ describe('a log on a full disk', () => {
     expect(reopened(files).entries).toEqual(entries(1, 5));
   });
 
-  it('gives back the space of a snapshot that does not fit', async () => {
+  it('frees the space used by a snapshot that does not fit', async () => {
     const disk = { freeBytes: 5000 };
     const files = filesOn(disk);
     const storage = openLogStorage(files, options);
@@ -107,7 +107,7 @@ describe('a log on a full disk', () => {
     expect(reopened(files)).toMatchObject({ snapshot: null, entries: entries(1, 12) });
   });
 
-  it('gives up an unfinished snapshot for a write that needs its space', async () => {
+  it('discards an unfinished snapshot if a write needs the space', async () => {
     const disk = { freeBytes: 10_000 };
     const files = filesOn(disk);
     const storage = openLogStorage(files, options);
@@ -119,7 +119,7 @@ describe('a log on a full disk', () => {
     expect(reopened(files).entries).toEqual(entries(1, 12));
   });
 
-  it('stays in its file if it cannot be rewritten', () => {
+  it('keeps using its current file if it cannot be rewritten', () => {
     const disk = { freeBytes: 100_000 };
     const files = filesOn(disk);
     const log = WriteAheadLog.open(files, { ...options, maxDeadBytes: 500 });

@@ -83,8 +83,8 @@ const stateAt = ({ ends, states }: Written, size: number): Stored | undefined =>
 const flipped = (bytes: Uint8Array, at: number, bit: number): Uint8Array =>
   bytes.map((byte, position) => (position === at ? byte ^ (1 << bit) : byte));
 
-describe('a log that ends too early', () => {
-  it('holds the content of its complete records, wherever it is cut, and continues after them', () => {
+describe('a truncated log', () => {
+  it('recovers all complete records wherever it is truncated, and appends after them', () => {
     const [headEnd = 0] = written.ends;
     for (let size = headEnd; size <= written.bytes.length; size += 1) {
       const files = fakeFiles([written.bytes.slice(0, size)]);
@@ -99,7 +99,7 @@ describe('a log that ends too early', () => {
     }
   });
 
-  it('is durable before anybody reads it, even if its last record was never flushed', () => {
+  it('is made durable before it is read, even if its last record was never flushed', () => {
     const files = fakeFiles();
     files[0].write(written.bytes, { at: 0 });
     expect(contentOf(WriteAheadLog.open(files, existing))).toEqual(written.states.at(-1));
@@ -107,7 +107,7 @@ describe('a log that ends too early', () => {
       expect(contentOf(reopened(crashedFiles(files, seed)))).toEqual(written.states.at(-1));
   });
 
-  it('is not a log if its head is cut', () => {
+  it('is not recognised as a log if its header is truncated', () => {
     const [headEnd = 0] = written.ends;
     for (let size = 0; size < headEnd; size += 1) {
       const kind = size < 20 ? 'deleted' : 'corrupt';
@@ -116,14 +116,14 @@ describe('a log that ends too early', () => {
     }
   });
 
-  it('is created for a new member, but not for one that must exist', () => {
+  it('is created for a new member, but not for a member whose log must already exist', () => {
     expect(contentOf(reopened([], options))[0]).toEqual({ hardState: null, snapshot: null, entries: [] });
     expect(() => reopened([])).toThrow('has been deleted');
   });
 });
 
-describe('a log with damaged bytes', () => {
-  it('is rejected if records follow the damage, and cut there if none do', () => {
+describe('a log with corrupt bytes', () => {
+  it('is rejected if records follow the corruption, and truncated there otherwise', () => {
     const lastBegin = written.ends.at(-2) ?? 0;
     for (let at = 0; at < written.bytes.length; at += 1) {
       const open = (): WriteAheadLog => reopened([flipped(written.bytes, at, at % 8)]);
@@ -132,7 +132,7 @@ describe('a log with damaged bytes', () => {
     }
   });
 
-  it.each([1, 16, 100, 5000])('is cut where %i bytes of anything follow the last record', (length) => {
+  it.each([1, 16, 100, 5000])('is truncated if %i bytes of garbage follow the last record', (length) => {
     fc.assert(
       fc.property(fc.uint8Array({ minLength: length, maxLength: length }), (tail) => {
         const bytes = Uint8Array.from([...written.bytes, ...tail]);
@@ -152,7 +152,7 @@ describe('a log with damaged bytes', () => {
     }
   });
 
-  it('accepts no record that is inside a value or at another position', () => {
+  it('does not accept a record embedded in a value or moved to another offset', () => {
     const inner = written.bytes.slice(written.ends[0]);
     const command = { index: 1, term: 1, payload: { kind: 'command' as const, command: inner, timeMs: 1 } };
     const outer = write([batch({ hardState: vote(1) }), batch({ entries: [command] })]);
@@ -183,7 +183,7 @@ describe('a log that belongs to another member or version', () => {
   });
 });
 
-describe('a log in a process that dies', () => {
+describe('a log in a process that crashes', () => {
   /** How each crash is followed by a failure of power, which takes another part of what was not flushed. */
   const SEEDS = 12;
   const small: LogOptions = { ...options, maxDeadBytes: 0 };
@@ -199,7 +199,7 @@ describe('a log in a process that dies', () => {
     return states;
   }
 
-  it('holds the state before or after the current call, at whichever file operation the process dies', () => {
+  it('recovers the state before or after the current call, after a crash at any file operation', () => {
     const countdown = new Countdown();
     const states = run(fakeFiles([], countdown), small);
     const withoutRewriting = new Countdown();
@@ -221,7 +221,7 @@ describe('a log in a process that dies', () => {
     }
   });
 
-  it('is opened again and again, interrupted each time, and loses nothing', () => {
+  it('loses nothing if opening it is interrupted repeatedly', () => {
     const torn = written.bytes.slice(0, -3);
     // A rewriting that was complete but for the old file, which is still there, with a torn record at its end.
     const replaced = fakeFiles();
@@ -262,7 +262,7 @@ describe('a log in a process that dies', () => {
     );
   });
 
-  it('takes and writes only a few times the bytes that it holds and receives', () => {
+  it('keeps its file size and write amplification bounded', () => {
     const files = fakeFiles();
     const log = WriteAheadLog.open(files, { ...options, maxDeadBytes: 10_000 });
     let largest = 0;
@@ -333,7 +333,7 @@ describe('a log with snapshots in chunks', () => {
     (log) => log.append(batch({ hardState: vote(3) })),
   ];
 
-  it('stores a chunk of two snapshots once, and reads any part of them', () => {
+  it('stores a chunk shared by two snapshots once, and reads any range of either', () => {
     const log = WriteAheadLog.open(fakeFiles(), options);
     STEPS[0]?.(log);
     staged(4, 'aba')(log);
@@ -350,7 +350,7 @@ describe('a log with snapshots in chunks', () => {
     expect([lettersIn(log), log.read(4, 0, 900)]).toEqual(['7: x', null]);
   });
 
-  it('has the former snapshot or the new one, at whichever file operation the process dies', () => {
+  it('recovers the old or the new snapshot after a crash at any file operation', () => {
     for (const as of [options, { ...options, maxDeadBytes: 0, copiedBytes: 1 }]) {
       const run = (files: readonly [FakeFile, FakeFile], found: string[] = []): string[] => {
         const log = WriteAheadLog.open(files, as);
@@ -380,7 +380,7 @@ describe('a log with snapshots in chunks', () => {
     }
   });
 
-  it('moves to the other file over several calls, and none copies much', () => {
+  it('moves to the other file incrementally, copying only a little per call', () => {
     const files = fakeFiles();
     const log = WriteAheadLog.open(files, { ...options, maxDeadBytes: 2000, copiedBytes: 300 });
     log.append(batch({ entries: entries(1, 2) }));
@@ -405,7 +405,7 @@ describe('a log with snapshots in chunks', () => {
     expect(most).toBeLessThan((letters.length * 300) / 2);
   });
 
-  it('is rejected without one of its chunks, and a damaged one is not given away', () => {
+  it('throws instead of returning a corrupt chunk', () => {
     const files = fakeFiles();
     const log = WriteAheadLog.open(files, options);
     STEPS[0]?.(log);

@@ -13,34 +13,36 @@ async function holdAndPoll({ cluster }: OpenTab, name = 'job') {
   return { holder, signal };
 }
 
-describe('a blocked page', () => {
+describe('a page with a blocked main thread', () => {
   it.each([
     ['the leader', 0, 500],
     ['a follower', 1, 500],
     ['a follower in an idle room', 1, 20_000],
-  ] as const)('of %s hands over a polled, contended lock, and keeps its others', (_, at, quietMs) =>
-    inTabs(async (tabs) => {
-      const all = await tabs.openThree();
-      const blocked = all[at];
-      const { holder, signal } = await holdAndPoll(blocked);
-      const uncontended = await holdAndPoll(blocked, 'uncontended');
-      const plain = blocked.cluster.locks.request('plain', () =>
-        tabs.sleep(quietMs + 30_000).then(() => 'released'),
-      );
-      await blocked.cluster.locks.query();
-      const waiting = ['job', 'plain'].map((name) => new Holder(all[2].cluster.locks, {}, name));
-      await tabs.sleep(quietMs);
+  ] as const)(
+    'on %s loses a contended lock whose signal it polls, and keeps its other locks',
+    (_, at, quietMs) =>
+      inTabs(async (tabs) => {
+        const all = await tabs.openThree();
+        const blocked = all[at];
+        const { holder, signal } = await holdAndPoll(blocked);
+        const uncontended = await holdAndPoll(blocked, 'uncontended');
+        const plain = blocked.cluster.locks.request('plain', () =>
+          tabs.sleep(quietMs + 30_000).then(() => 'released'),
+        );
+        await blocked.cluster.locks.query();
+        const waiting = ['job', 'plain'].map((name) => new Holder(all[2].cluster.locks, {}, name));
+        await tabs.sleep(quietMs);
 
-      blocked.tab.page.freeze();
-      await tabs.sleep(13_000);
-      expect(waiting.map(({ calls }) => calls.length)).toEqual([1, 0]);
-      expect(signal.aborted).toBe(true);
-      await tabs.sleep(12_000);
-      blocked.tab.page.thaw();
-      await tabs.sleep(1000);
-      expect(await holder.ended).toMatchObject({ name: 'AbortError' });
-      expect([await plain, await uncontended.holder.release()]).toEqual(['released', 'released']);
-    })(),
+        blocked.tab.page.freeze();
+        await tabs.sleep(13_000);
+        expect(waiting.map(({ calls }) => calls.length)).toEqual([1, 0]);
+        expect(signal.aborted).toBe(true);
+        await tabs.sleep(12_000);
+        blocked.tab.page.thaw();
+        await tabs.sleep(1000);
+        expect(await holder.ended).toMatchObject({ name: 'AbortError' });
+        expect([await plain, await uncontended.holder.release()]).toEqual(['released', 'released']);
+      })(),
   );
 
   it.each([
@@ -68,7 +70,7 @@ describe('a blocked page', () => {
   );
 
   it(
-    'keeps a polled, contended lock through a series of short dialogs',
+    'keeps a contended lock whose signal it polls through a series of short dialogs',
     inTabs(async (tabs) => {
       const [leader, blocked] = await tabs.openThree();
       const { signal } = await holdAndPoll(blocked);
@@ -84,7 +86,7 @@ describe('a blocked page', () => {
   );
 });
 
-it('a lock is revoked after every posted term has ended, and before a later term is posted', () => {
+it('a lock is revoked after all lease periods sent to the page expire, and before the next is sent', () => {
   const clock = new ManualClock();
   const events: unknown[] = [];
   const holders: BlockedHolders = new BlockedHolders({

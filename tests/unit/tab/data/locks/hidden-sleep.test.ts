@@ -14,13 +14,13 @@ async function sleepWithDateBack(tabs: SimTabs, { tab: { browser } }: OpenTab, b
   browser.wake();
 }
 
-describe('after a sleep in which the date was set back', () => {
+describe('after a sleep during which the wall clock was set back', () => {
   it.each([
     ['follower', 1, 3_600_000],
     ['follower', 1, SLEEP_MS + 1100],
     ['follower', 1, SLEEP_MS - 1100],
     ['leader', 0, SLEEP_MS - 5000],
-  ] as const)('the %s (tab %i) has lost its lock, for a step of %i ms', (_, at, backMs) =>
+  ] as const)('the %s (tab %i) has lost its lock if the clock went back by %i ms', (_, at, backMs) =>
     inTabs(async (tabs) => {
       const all = await tabs.openThree();
       const sleeper = all[at];
@@ -40,7 +40,7 @@ describe('after a sleep in which the date was set back', () => {
   );
 
   it(
-    'a step as long as the sleep goes unnoticed, but the old token writes nothing',
+    'a clock change equal to the sleep is not detected, but the old fencing token cannot write',
     inTabs(async (tabs) => {
       const [leader, sleeper] = await tabs.openThree();
       const { signal, token } = await new Holder(sleeper.cluster.locks).granted;
@@ -54,7 +54,7 @@ describe('after a sleep in which the date was set back', () => {
   );
 
   it(
-    'a grant and a term that have waited for the page start no callback',
+    'a lock grant and a lease renewal queued before the sleep do not start the callback',
     inTabs(
       async (tabs) => {
         const [leader, sleeper] = await tabs.openThree();

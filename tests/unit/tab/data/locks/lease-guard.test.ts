@@ -16,7 +16,7 @@ function rig() {
 }
 
 it.each(['the monotonic clock', 'the date'])(
-  'a lease ends a second before its term, by %s alone',
+  'a lease becomes invalid a second before it expires, measured by %s alone',
   (which) => {
     const { date, clock, lease } = rig();
     const pass = (ms: number) => (which === 'the date' ? (date.ms += ms) : clock.skip(ms));
@@ -29,7 +29,7 @@ it.each(['the monotonic clock', 'the date'])(
   },
 );
 
-it('the event comes with the second poll that finds the lease invalid', () => {
+it('the abort event fires on the second poll that finds the lease invalid', () => {
   const { clock, lease, hold, hasFired } = rig();
   lease.extend({ leftMs: 1100, endsAt: 1e9 });
   hold();
@@ -41,7 +41,7 @@ it('the event comes with the second poll that finds the lease invalid', () => {
   expect([hasFired(), clock.pendingTimers]).toEqual([true, 0]);
 });
 
-it('a look at the signal aborts it without waiting for a poll', () => {
+it('reading the signal of an expired lease aborts it without waiting for a poll', () => {
   const { date, lease, signal, hold } = rig();
   lease.extend({ leftMs: 5000, endsAt: 5000 });
   hold();
@@ -50,7 +50,7 @@ it('a look at the signal aborts it without waiting for a poll', () => {
   expect(() => signal.throwIfAborted()).toThrow('lost');
 });
 
-it('the signal of a released lock stays as it is, and nothing polls', () => {
+it('releasing a lock stops the polling, and leaves its signal unchanged', () => {
   const { date, clock, lease, signal, hold } = rig();
   lease.extend({ leftMs: 5000, endsAt: 5000 });
   const stop = hold();
@@ -60,7 +60,7 @@ it('the signal of a released lock stays as it is, and nothing polls', () => {
   expect([signal.aborted, clock.pendingTimers]).toEqual([false, 0]);
 });
 
-it('a page whose date is ahead of its worker’s asks once, and then has the whole term', () => {
+it('a page whose clock is ahead of its worker’s compares clocks once, then gets the full lease', () => {
   const { date, lease, questions } = rig();
   date.ms = 60_000;
   lease.extend({ leftMs: 5000, endsAt: 5000 });
@@ -78,7 +78,7 @@ it.each([
   ['before the question', 60_000, 60_000],
   ['during the question', 2000, 60_000],
   ['during the response', 2000, 2000],
-])('a sleep %s ends the lease', (_, askedOn, workerDate) => {
+])('when page and worker compare clocks, a sleep %s ends the lease', (_, askedOn, workerDate) => {
   const { date, lease, questions } = rig();
   date.ms = askedOn;
   lease.extend({ leftMs: 5000, endsAt: 5000 });
@@ -87,7 +87,7 @@ it.each([
   expect([lease.isValid, questions]).toEqual([false, [askedOn]]);
 });
 
-it('a date that is set back during the question does not hide a later sleep', () => {
+it('setting the clock back during a clock comparison does not hide a later sleep', () => {
   const { date, lease } = rig();
   lease.extend({ leftMs: 5000, endsAt: 5000 });
   lease.compareDates(60_000, 0);
@@ -95,7 +95,7 @@ it('a date that is set back during the question does not hide a later sleep', ()
   expect(lease.isValid).toBe(false);
 });
 
-it('a fake date that returns to the worker’s does not hide a later sleep', () => {
+it('restoring a faked page clock does not hide a later sleep', () => {
   const { date, lease } = rig();
   date.ms = 60_000;
   lease.compareDates(60_000, 0);

@@ -14,7 +14,7 @@ const lead = ({ tab }: OpenTab) =>
     () => undefined,
   );
 
-describe('a holder', () => {
+describe('a lock holder', () => {
   const faults: Record<string, (tab: SimTab) => unknown> = {
     'its device goes offline': (tab) => (tab.browser.isOffline = true),
     'its site data is cleared': (tab) => tab.browser.clearSiteData(),
@@ -58,7 +58,7 @@ describe('a holder', () => {
   );
 
   it(
-    'sees the abort with its first look after a sleep, or by the event',
+    'sees the abort after a sleep, on its first read of the signal or through the abort event',
     inTabs(async (tabs) => {
       const [leader, follower] = await tabs.openThree();
       const polling = hold(follower);
@@ -78,7 +78,7 @@ describe('a holder', () => {
   );
 
   it(
-    'keeps its lock through a sleep of under a second, a new leader, a blocked page and a small step of the date',
+    'keeps its lock through a subsecond sleep, a leader change, a blocked page and a small clock jump',
     inTabs(async (tabs) => {
       const [, follower, next] = await tabs.openThree();
       const holder = hold(follower, { ifAvailable: true });
@@ -118,7 +118,7 @@ describe('a holder', () => {
   );
 
   it(
-    'is aborted by close, and the next one need not wait for its lease',
+    'is aborted by close(), and the next holder does not wait for the lease to expire',
     inTabs(async (tabs) => {
       const [leader, follower] = await tabs.openThree();
       const holder = hold(leader);
@@ -151,7 +151,7 @@ describe('a holder', () => {
   );
 
   it(
-    'can fence writes with any name',
+    'can fence writes with any lock name',
     inTabs(async (tabs) => {
       const { cluster } = await tabs.open();
       for (const name of ['', '\ud800']) {
@@ -171,7 +171,7 @@ describe('a holder', () => {
 
 describe('a lock', () => {
   it(
-    'goes to the tabs in the order of their requests',
+    'is granted to tabs in request order',
     inTabs(async (tabs) => {
       const [a, b, c] = await tabs.openThree();
       const first = hold(a);
@@ -191,7 +191,7 @@ describe('a lock', () => {
   );
 
   it(
-    'is free ten seconds after its tab is gone, and the old token no longer counts',
+    'is freed ten seconds after its tab disappears, and the old token becomes invalid',
     inTabs(async (tabs) => {
       const [, gone, other] = await tabs.openThree();
       const old = await hold(gone).granted;
@@ -207,7 +207,7 @@ describe('a lock', () => {
   );
 
   it(
-    'is free soon after its tab is gone, however often the leader changes',
+    'is freed soon after its tab disappears, however often the leader changes',
     inTabs(async (tabs) => {
       const [first, gone, other] = await tabs.openThree();
       await hold(gone).granted;
@@ -240,7 +240,7 @@ describe('a lock', () => {
   );
 });
 
-describe('a request', () => {
+describe('a lock request', () => {
   it(
     'waits without a leader, while one with ifAvailable fails',
     inTabs(async (tabs) => {
@@ -308,7 +308,7 @@ describe('a request', () => {
   );
 
   it(
-    'keeps its order in its tab through a long partition',
+    'keeps its position among its tab’s requests through a long partition',
     inTabs(async (tabs) => {
       const [leader, follower] = await tabs.openThree();
       const holder = hold(leader);
@@ -329,7 +329,7 @@ describe('a request', () => {
   );
 
   it(
-    'does not start with a grant that arrives after a long sleep',
+    'does not start its callback on a grant that arrives after a long sleep',
     inTabs(async (tabs) => {
       const [leader, follower] = await tabs.openThree();
       const first = hold(leader);
@@ -393,7 +393,7 @@ describe('a request', () => {
   );
 
   it(
-    'is granted by a snapshot',
+    'is granted even if the grant arrives in a snapshot',
     inTabs(
       async (tabs) => {
         const [leader, follower] = await tabs.openThree();
@@ -434,7 +434,7 @@ describe('an ephemeral key', () => {
   );
 
   it(
-    'goes with close, also if its write was not awaited',
+    'is deleted on close(), even if its write was not awaited',
     inTabs(async (tabs) => {
       const [leader, { cluster }] = await tabs.openThree();
       await Promise.all([cluster.put('online', 'yes', { ephemeral: true }), cluster.close()]);
@@ -443,7 +443,7 @@ describe('an ephemeral key', () => {
   );
 
   it(
-    'can be set again as soon as its tab sees it gone after a sleep',
+    'can be set again as soon as its tab sees the deletion after a sleep',
     inTabs(async (tabs) => {
       const [, { cluster, tab }] = await tabs.openThree();
       await cluster.put('online', 'yes', { ephemeral: true });
@@ -456,7 +456,7 @@ describe('an ephemeral key', () => {
   );
 
   it(
-    'costs 24 entries a minute while the room is awake, and none once it is deleted',
+    'costs 24 log entries a minute while the room is active, and none once it is deleted',
     inTabs(async (tabs) => {
       const { cluster } = await tabs.open();
       const { revision } = await cluster.put('online', 'yes', { ephemeral: true });

@@ -72,7 +72,7 @@ async function hasSettled(promise: Promise<unknown>): Promise<boolean> {
 }
 
 describe('a lock request in the page', () => {
-  it('passes its name, wish and timeout to the node, and starts once the lease is known', async () => {
+  it('passes its name, options and timeout to the node, and runs its callback once it has a lease', async () => {
     const rig = new Rig();
     const holder = rig.hold({ mode: 'shared' });
     const wish = { mode: 'shared', ifAvailable: false, steal: false };
@@ -107,7 +107,7 @@ describe('a lock request in the page', () => {
     },
   );
 
-  it('that loses its place takes the later requests for its lock along, and no others', () => {
+  it('that is interrupted is requeued with the later waiting requests for the same lock only', () => {
     const rig = new Rig();
     for (const name of ['job', 'job', 'other', 'job']) rig.hold({}, name);
     rig.hold({ ifAvailable: true });
@@ -123,15 +123,22 @@ describe('a lock request in the page', () => {
   it.each([
     ['failed', {}],
     ['interrupted', { ifAvailable: true }],
-  ] as const)('that has %s with %j rejects as failed, and frees its place', async (type, options) => {
-    const rig = new Rig();
-    const holder = rig.hold(options);
-    rig.locks.onEvent({ type, id: 1, failure: TROUBLE });
-    expect(await holder.ended).toMatchObject({ code: 'timed-out', outcome: 'failed', message: 'the reason' });
-    expect(rig.take()).toEqual(['lock 1', 'release 1']);
-  });
+  ] as const)(
+    'that gets the event %s with options %j rejects as failed, and leaves the queue',
+    async (type, options) => {
+      const rig = new Rig();
+      const holder = rig.hold(options);
+      rig.locks.onEvent({ type, id: 1, failure: TROUBLE });
+      expect(await holder.ended).toMatchObject({
+        code: 'timed-out',
+        outcome: 'failed',
+        message: 'the reason',
+      });
+      expect(rig.take()).toEqual(['lock 1', 'release 1']);
+    },
+  );
 
-  it('with ifAvailable waits seven seconds for a silent node, but not once it holds the lock', async () => {
+  it('with ifAvailable times out after seven seconds without a response, unless it holds the lock', async () => {
     const rig = new Rig();
     const silent = rig.hold({ ifAvailable: true });
     const granted = rig.hold({ ifAvailable: true });
@@ -144,7 +151,7 @@ describe('a lock request in the page', () => {
     expect([granted.isAborted, await hasSettled(plain.ended)]).toEqual([false, false]);
   });
 
-  it('that is denied runs its callback with null, and is not sent to the next node', async () => {
+  it('that is denied runs its callback with null, and is not resent after a node restart', async () => {
     const rig = new Rig();
     const holder = rig.hold({ ifAvailable: true });
     rig.locks.onEvent({ type: 'unavailable', id: 1 });
@@ -158,7 +165,7 @@ describe('a lock request in the page', () => {
     ]);
   });
 
-  it('goes to the next node if it waits, and is aborted if it holds', async () => {
+  it('is resent after a node restart if it is waiting, and aborted if it holds the lock', async () => {
     const rig = new Rig();
     const abort = new AbortController();
     const holder = rig.hold();
@@ -179,7 +186,7 @@ describe('a lock request in the page', () => {
     expect(waiting.calls).toHaveLength(1);
   });
 
-  it('that is lost aborts its signal with the node’s reason, before the release is sent', async () => {
+  it('that loses its lock aborts its signal with the node’s reason before it sends the release', async () => {
     const rig = new Rig();
     const holder = rig.hold();
     rig.grant(1);
@@ -192,7 +199,7 @@ describe('a lock request in the page', () => {
     expect(rig.take()).toEqual([]);
   });
 
-  it('whose lease runs out says so', async () => {
+  it('reports that its lease has expired', async () => {
     const rig = new Rig();
     const holder = rig.hold();
     rig.grant(1);
@@ -202,7 +209,7 @@ describe('a lock request in the page', () => {
     });
   });
 
-  it('rejects at the end of the cluster, and so do later ones', async () => {
+  it('rejects when the cluster closes, as do later requests', async () => {
     const rig = new Rig();
     const holder = rig.hold();
     const waiting = rig.hold();
@@ -225,7 +232,7 @@ describe('a lock request in the page', () => {
   });
 });
 
-it('a query names holders and waiting requests with their owner, or fails as failed', async () => {
+it('query() lists held and pending locks with their owners, or rejects with the outcome failed', async () => {
   const rig = new Rig();
   const queue = [
     { mode: 'shared', owner: 4, token: 9 },
@@ -245,7 +252,7 @@ it('a query names holders and waiting requests with their owner, or fails as fai
   await expect(rig.locks.query()).rejects.toMatchObject({ code: 'timed-out', outcome: 'failed' });
 });
 
-it('a name has up to 65,536 characters, and comes back from the log as it was', () => {
+it('a lock name can have up to 65,536 characters, and round-trips through the log', () => {
   const parse = (length: number) => () => parseLockArguments('x'.repeat(length), () => undefined, undefined);
   expect(parse(65_536)).not.toThrow();
   expect(parse(65_537)).toThrow('at most 65536');

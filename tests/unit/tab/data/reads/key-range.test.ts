@@ -39,7 +39,7 @@ function keysOf(values: KeyValueMachine, range: Range): string[] {
   return values.range(call.of).map(([key]) => key);
 }
 
-it('a range has the keys that startsWith and the comparison of strings select', () => {
+it('a range contains the keys selected by startsWith and string comparison', () => {
   const values = setAll(new KeyValueMachine(), 1);
   const ranges = fc.record(
     { prefix: bound, from: bound, to: bound, reverse: fc.boolean(), limit: fc.integer({ min: 1, max: 500 }) },

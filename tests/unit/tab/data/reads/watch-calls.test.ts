@@ -5,7 +5,7 @@ const next = async <T>(watch: AsyncIterator<T, unknown>) => (await watch.next())
 /** More than the cluster's history holds. */
 const BULK = [1, 2, 3, 4, 5].map((number) => ({ put: `bulk/${number}`, value: 'x'.repeat(60_000) }));
 
-describe('a watch with batch', () => {
+describe('a watch with the batch option', () => {
   it(
     'marks the initial state, even an empty one, and the end of each transaction',
     inTabs(async (tabs) => {
@@ -32,7 +32,7 @@ describe('a watch with batch', () => {
 
 describe('a watch', () => {
   it(
-    'that resumes beyond the history shows which keys were deleted',
+    'that resumes from before the retained history reports which keys were deleted',
     inTabs(async (tabs) => {
       const { cluster } = await tabs.open();
       await cluster.put('seat/1', 'Ada', { ephemeral: true });
@@ -56,7 +56,7 @@ describe('a watch', () => {
   );
 
   it(
-    'misses nothing because of large writes to other keys, also across a restart',
+    'misses no changes despite large writes to other keys, even across a restart',
     inTabs(async (tabs) => {
       const { cluster, tab } = await tabs.open();
       const onMissed = vi.fn();
@@ -77,7 +77,7 @@ describe('a watch', () => {
   );
 
   it(
-    'starts with this tab’s copy without a majority',
+    'starts from the local replica if there is no quorum',
     inTabs(async (tabs) => {
       const [, { cluster, tab }] = await tabs.openThree();
       await cluster.put('a', '1');
@@ -90,7 +90,7 @@ describe('a watch', () => {
   );
 
   it(
-    'of a joining tab waits for the data',
+    'in a joining tab waits for the data',
     inTabs(async (tabs) => {
       const host = await tabs.open();
       await host.cluster.put('a', '1');
@@ -103,7 +103,7 @@ describe('a watch', () => {
   );
 
   it(
-    'throws what onMissed throws, and may be aborted by it',
+    'rethrows an error from onMissed, and can be aborted from onMissed',
     inTabs(async (tabs) => {
       const { cluster } = await tabs.open();
       await cluster.put('a', '1', { ephemeral: true });
@@ -138,7 +138,7 @@ describe('a watch', () => {
   );
 
   it(
-    'rejects arguments that make no sense',
+    'rejects invalid arguments',
     inTabs(async (tabs) => {
       const { cluster } = await tabs.open();
       const wrong = [

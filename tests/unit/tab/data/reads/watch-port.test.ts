@@ -67,8 +67,8 @@ class Rig {
   }
 }
 
-describe('the page’s end of a watch', () => {
-  it('asks for a message once, and only when the reader has taken all of the last one', async () => {
+describe('a watch in the page', () => {
+  it('requests the next message once, and only after the reader has consumed the previous one', async () => {
     const rig = new Rig();
     const watch = rig.data.watch({ prefix: '' });
     const first = watch.next();
@@ -89,7 +89,7 @@ describe('the page’s end of a watch', () => {
     [{ prefix: 'a' }, 1, { scope: { prefix: 'a', from: 2 }, isResumed: true }],
     [{ prefix: 'a', from: 1 }, 7, { scope: { prefix: 'a', from: 8 }, isResumed: true }],
     [{ key: 'a', from: 20 }, 7, { scope: { key: 'a', from: 20 }, isResumed: true }],
-  ])('of %j continues at the next node after a message of revision %j', (scope, revision, expected) => {
+  ])('on %j resumes on a restarted node after a message with revision %j', (scope, revision, expected) => {
     const rig = new Rig();
     const watch = rig.data.watch(scope);
     if (revision !== null) rig.changes(revision);
@@ -103,7 +103,7 @@ describe('the page’s end of a watch', () => {
     expect(rig.ports).toMatchObject([{ said: ['end', 'closed'], onmessage: null }, { said: [] }]);
   });
 
-  it('ends its port once, forgets its signal, and does not follow the next node', async () => {
+  it('closes its port once, removes its abort listener, and does not resume after it has ended', async () => {
     const rig = new Rig();
     const abort = new AbortController();
     const add = vi.spyOn(abort.signal, 'addEventListener');
@@ -126,7 +126,7 @@ describe('the page’s end of a watch', () => {
     expect([await watch.next(), rig.requests]).toEqual([{ done: true }, []]);
   });
 
-  it('ends when its reader has got an error, and throws it only once', async () => {
+  it('ends after its reader receives an error, which is thrown only once', async () => {
     const rig = new Rig();
     const onMissed = (): void => {
       throw new Error('missed');
@@ -138,7 +138,7 @@ describe('the page’s end of a watch', () => {
     expect([await watch.next(), rig.ports[0]?.said]).toEqual([{ done: true }, ['end', 'closed']]);
   });
 
-  it('cannot start at a stopped node, or with a scope or an option that makes no sense', () => {
+  it('cannot start on a stopped node, or with an invalid scope or option', () => {
     const { data } = new Rig();
     const scopes = [{}, { key: '' }, { key: 'a', prefix: 'a' }, { prefix: 1 }, { key: 'a', form: 1 }];
     for (const scope of [...scopes, ...[0, -1, 1.5, '1'].map((from) => ({ key: 'a', from }))])
@@ -150,8 +150,8 @@ describe('the page’s end of a watch', () => {
   });
 });
 
-describe('a reader', () => {
-  it('of changes gets a later state as its differences, each with the value that it had got before', async () => {
+describe('a watch reader', () => {
+  it('receives a new full state as a diff, with the previous value of each key', async () => {
     const rig = new Rig();
     const onMissed = vi.fn();
     const watch = rig.data.watch({ prefix: '' }, { previous: true, onMissed });
@@ -165,7 +165,7 @@ describe('a reader', () => {
     expect(onMissed.mock.calls).toEqual([[9, ['a', 'b', 'e']]]);
   });
 
-  it('of one key learns once that it does not exist', async () => {
+  it('is notified once if its single watched key does not exist', async () => {
     const rig = new Rig();
     const watch = rig.data.watch({ key: 'a' });
     rig.state(3, {});
@@ -173,7 +173,7 @@ describe('a reader', () => {
     expect(await rig.readAll(watch)).toStrictEqual([{ key: 'a', value: null, revision: 3 }]);
   });
 
-  it('of batches gets each revision whole', async () => {
+  it('in batch mode receives all changes of a revision together', async () => {
     const rig = new Rig();
     const watch = rig.data.watch({ prefix: '' }, { batch: true, previous: true });
     rig.state(3, { a: '1' });

@@ -102,7 +102,7 @@ const nextTask = (): Promise<void> => new Promise((resolve) => setImmediate(reso
 const DONE = { done: true, value: undefined };
 
 describe('a watch', () => {
-  it('tells the state first, and then each change in order', async () => {
+  it('reports the initial state, and then each change in order', async () => {
     const node = new WatchedNode({ 'seat/1': 'Ada', 'seat/2': 'Bo', other: 'x' });
     const watch = watchOf(node, { prefix: 'seat/' });
     expect(await take(watch, 2)).toEqual([
@@ -123,7 +123,7 @@ describe('a watch', () => {
     expect(await take(watch, 5)).toEqual([...changes, ['seat/end', '']]);
   });
 
-  it('of keys that do not exist waits for the first one', async () => {
+  it('on keys that do not exist waits until one is created', async () => {
     const node = new WatchedNode({ other: 'x' });
     const first = take(watchOf(node, { prefix: 'seat/' }), 1);
     await nextTask();
@@ -131,7 +131,7 @@ describe('a watch', () => {
     expect(await first).toEqual([['seat/1', 'Ada']]);
   });
 
-  it('of one key tells null where the key does not exist, and nothing of other keys', async () => {
+  it('on one key reports null if the key does not exist, and ignores other keys', async () => {
     const node = new WatchedNode({ 'seat/12': 'Ada' });
     const watch = watchOf(node, { key: 'seat/1' });
     expect(await take(watch, 1)).toEqual([['seat/1', null]]);
@@ -141,7 +141,7 @@ describe('a watch', () => {
     expect(await take(watchOf(node, { key: 'seat/1' }), 1)).toEqual([['seat/1', 'Cleo']]);
   });
 
-  it('tells only the differences when a snapshot replaces the state, deletions included', async () => {
+  it('reports only the differences, including deletions, when a snapshot replaces the state', async () => {
     const node = new WatchedNode({ same: '1', changed: '2', gone: '3' });
     const watch = watchOf(node);
     await take(watch, 3);
@@ -155,7 +155,7 @@ describe('a watch', () => {
     ]);
   });
 
-  it('goes on with another node, and tells only what is different there', async () => {
+  it('resumes on another node, and reports only the differences', async () => {
     const former = new WatchedNode({ same: '1', changed: '2', gone: '3' });
     const next = new WatchedNode({ same: '1', changed: '5' }, 1000);
     const all = watchOf(former);
@@ -173,7 +173,7 @@ describe('a watch', () => {
 });
 
 describe('a watch from a revision', () => {
-  it('tells every change since then, with the value before, also on a node that has restarted', async () => {
+  it('reports every change since then with its previous value, even on a restarted node', async () => {
     const node = new WatchedNode({ a: '1' });
     const { revision } = node.values;
     node.set('a', '2');
@@ -190,7 +190,7 @@ describe('a watch from a revision', () => {
     }
   });
 
-  it('goes on where it was when the node is restarted, and misses nothing', async () => {
+  it('resumes after a node restart without missing a change', async () => {
     const former = new WatchedNode({ a: '1' });
     const watch = watchOf(former);
     await take(watch, 1);
@@ -206,7 +206,7 @@ describe('a watch from a revision', () => {
     ]);
   });
 
-  it('tells nothing again on a node that is still behind it', async () => {
+  it('does not repeat changes on a node that is lagging behind it', async () => {
     const node = new WatchedNode({ a: '1' });
     const watch = watchOf(node, { prefix: '', from: node.values.revision + 3 });
     const first = watch.next();
@@ -218,7 +218,7 @@ describe('a watch from a revision', () => {
     expect(await first).toMatchObject({ value: { key: 'a', value: '4' } });
   });
 
-  it('that the cluster no longer knows says so, and goes on with the state', async () => {
+  it('that is no longer retained reports the gap, and continues from the current state', async () => {
     const node = new WatchedNode({ a: '1' }, 10);
     const onMissed = vi.fn();
     const watch = watchOf(node, { prefix: '', from: 10 }, undefined, onMissed);
@@ -227,7 +227,7 @@ describe('a watch from a revision', () => {
   });
 });
 
-describe('a reader who falls behind', () => {
+describe('a reader that falls behind', () => {
   /** `a`, `b` and `c` in turn, each time with another value. */
   const changes = (count: number): TextChange[] =>
     Array.from({ length: count }, (_, index) => ['abc'.charAt(index % 3), String(index)]);
@@ -240,7 +240,7 @@ describe('a reader who falls behind', () => {
     }
   }
 
-  it('gets every change that fits its backlog, and otherwise the state, and is told so', async () => {
+  it('gets every change that fits its backlog, and otherwise the current state and an onMissed call', async () => {
     const node = new WatchedNode({ a: 'first' });
     const onMissed = vi.fn();
     const watch = watchOf(node, undefined, undefined, onMissed);
@@ -269,8 +269,8 @@ describe('a reader who falls behind', () => {
   });
 });
 
-describe('the end of a watch', () => {
-  it('comes when the reader leaves the loop: the node stops telling, and others read on', async () => {
+describe('ending a watch', () => {
+  it('by leaving the loop stops the node’s updates, and does not affect other readers', async () => {
     const node = new WatchedNode({ a: '1', b: '2' });
     const onEnd = vi.fn();
     const left = watchOf(node, undefined, onEnd);
@@ -284,14 +284,14 @@ describe('the end of a watch', () => {
     await other.return();
   });
 
-  it('answers all reads that wait', async () => {
+  it('resolves all pending reads', async () => {
     const watch = watchOf(new WatchedNode());
     const reads = [watch.next(), watch.next()];
     await watch.return();
     expect(await Promise.all(reads)).toEqual([DONE, DONE]);
   });
 
-  it('by an error rejects the first read that waits, and ends the others', async () => {
+  it('with an error rejects the first pending read, and ends the others', async () => {
     const watch = watchOf(new WatchedNode());
     const reads = Promise.allSettled([watch.next(), watch.next()]);
     const reason = new Error('The node has stopped.');
@@ -301,7 +301,7 @@ describe('the end of a watch', () => {
     expect(await watch.next()).toEqual(DONE);
   });
 
-  it('by an error comes after what was told before, and throws once', async () => {
+  it('with an error delivers the earlier changes first, and then throws once', async () => {
     const watch = watchOf(new WatchedNode({ a: '1', b: '2' }));
     await take(watch, 1);
     watch.end(new Error('The node has stopped.'));

@@ -117,7 +117,7 @@ it(
 );
 
 it(
-  'a transaction whose callback never ends times out after 30 seconds, and the next update of its key goes on',
+  'a transaction whose callback hangs times out after 30 seconds, and unblocks the next update',
   inTabs(async (tabs) => {
     const { cluster } = await tabs.open();
     await cluster.ready();

@@ -15,7 +15,7 @@ describe.each([
   ['follower', 1],
 ] as const)('on a %s', (_role, at) => {
   it(
-    'a delete follows an ephemeral put that was not awaited',
+    'a delete is applied after an earlier ephemeral put that was not awaited',
     inTabs(async (tabs) => {
       const { cluster } = (await tabs.openThree())[at];
       const [, before, , after] = await Promise.all([
@@ -29,7 +29,7 @@ describe.each([
   );
 
   it(
-    'reads between writes see their place, without a round trip for each',
+    'reads interleaved with writes each see the preceding write, without a round trip per read',
     inTabs(async (tabs) => {
       const { cluster } = (await tabs.openThree())[at];
       const values = Array.from({ length: 200 }, (_, count) => String(count));
@@ -59,7 +59,7 @@ describe.each([
   );
 
   it.each(['linearizable', 'local'] as const)(
-    'a %s backup precedes a later delete, also while the node restarts',
+    'a %s backup precedes a later delete, even while the node restarts',
     (consistency) =>
       inTabs(
         async (tabs) => {
@@ -95,7 +95,7 @@ describe.each([
   );
 
   it(
-    'a watch starts between the writes around it',
+    'a watch starts after earlier writes and before later ones',
     inTabs(async (tabs) => {
       const { cluster } = (await tabs.openThree())[at];
       void cluster.put('a', 'before');
@@ -109,7 +109,7 @@ describe.each([
   );
 
   it(
-    'calls wait in their order while the node restarts',
+    'calls are queued in order while the node restarts',
     inTabs(async (tabs) => {
       const { cluster, tab } = (await tabs.openThree())[at];
       tab.worker?.crash();
@@ -129,7 +129,7 @@ describe.each([
 });
 
 it(
-  'a tab can use every feature right after it founds or joins a cluster',
+  'a tab can use every feature right after it creates or joins a cluster',
   inTabs(async (tabs) => {
     for (const key of ['founder', 'guest']) {
       const { cluster } = await tabs.open();
@@ -144,7 +144,7 @@ it(
 );
 
 it(
-  'a read does not wait for a write that was given up',
+  'a read does not wait for an abandoned write',
   inTabs(async (tabs) => {
     const [, { cluster, tab }] = await tabs.openThree();
     tab.browser.isOffline = true;
@@ -156,7 +156,7 @@ it(
 );
 
 it(
-  'a call behind a waiting one keeps its own deadline, and a local read does not wait',
+  'a queued call keeps its own deadline, and a local read skips the queue',
   inTabs(async (tabs) => {
     const [, { cluster, tab }] = await tabs.openThree();
     tab.browser.isOffline = true;
@@ -176,7 +176,7 @@ it(
 );
 
 it(
-  'only a limited number of calls wait',
+  'the number of queued calls is limited',
   inTabs(
     async (tabs) => {
       const [, { cluster, tab }] = await tabs.openThree();

@@ -50,7 +50,7 @@ async function secondsToFail(network: TestNetwork, call: Promise<unknown>): Prom
 
 describe('with the default timeouts', () => {
   it.each([500, 2000, 6000])(
-    '`update` and an action succeed beside steady writes, at a round trip of %i ms',
+    '`update` and an action succeed during continuous writes, with a round trip of %i ms',
     async (roundTripMs) => {
       const { network, leader, follower, user } = await three();
       withActions(leader.cluster, RULES);
@@ -63,7 +63,7 @@ describe('with the default timeouts', () => {
     },
   );
 
-  it('`update` succeeds on the only slow link, beside the writes of tabs on quick ones', async () => {
+  it('`update` succeeds over the only slow link while tabs on fast links keep writing', async () => {
     const { network, leader, follower, user } = await three();
     await Promise.all([network.delay(2500, { from: user }), network.delay(2500, { to: user })]);
     await network.sleep(30_000);
@@ -72,7 +72,7 @@ describe('with the default timeouts', () => {
     });
   });
 
-  it('each call of a member and of a guest succeeds at a round trip of 6 s', async () => {
+  it('every member and guest call succeeds with a round trip of 6 s', async () => {
     const { network, leader, user } = await three();
     const { cluster } = user;
     withActions(leader.cluster, RULES);
@@ -126,7 +126,7 @@ describe('with the default timeouts', () => {
   );
 
   it.each([0, 1000])(
-    'an outage on a quick network, %i ms after the welcome, fails a guest’s read after 15 s',
+    'an outage on a fast network, %i ms after a guest joins, fails its read after 15 s',
     async (afterMs) => {
       const { network, leader } = await three();
       const tab = network.openTab();
@@ -139,7 +139,7 @@ describe('with the default timeouts', () => {
   );
 });
 
-it('an explicit timeout stays on a slow network', async () => {
+it('an explicit timeout is not extended on a slow network', async () => {
   const { network, leader, user } = await three();
   withActions(leader.cluster, RULES);
   const { cluster } = user;

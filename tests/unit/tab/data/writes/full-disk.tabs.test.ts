@@ -54,7 +54,7 @@ describe('a full disk', () => {
   it.each([
     ['one write at a time', 1],
     ['300 writes at once', 300],
-  ])('rejects %s, and takes writes again after deletions', (_, atOnce) =>
+  ])('rejects %s, and accepts writes again after deletions', (_, atOnce) =>
     inTabs(async (tabs) => {
       const alone = await tabs.open();
       alone.tab.browser.storage.quotaBytes = QUOTA_BYTES;
@@ -83,7 +83,7 @@ describe('a full disk', () => {
     ['the leader', 0],
     ['that follower', 1],
     ['another follower', 2],
-  ] as const)('of a follower rejects the writes of %s, and no node stops', (_, writer) =>
+  ] as const)('on a follower rejects writes from %s, and no node stops', (_, writer) =>
     inTabs(async (tabs) => {
       const all = await tabs.openThree();
       all[1].tab.browser.storage.quotaBytes = QUOTA_BYTES;
@@ -97,7 +97,7 @@ describe('a full disk', () => {
   );
 
   it(
-    'of a tab that has closed blocks no writes',
+    'in a closed tab does not block writes',
     inTabs(async (tabs) => {
       const [leader, follower] = await tabs.openThree();
       follower.tab.browser.storage.quotaBytes = QUOTA_BYTES;
@@ -109,7 +109,7 @@ describe('a full disk', () => {
   );
 
   it(
-    'stops a node that has no reserve, until the device has space again',
+    'stops a node that has no reserved space, until the device has space again',
     inTabs(async (tabs) => {
       const { tab, cluster } = await tabs.open();
       await cluster.put('kept', 'yes');

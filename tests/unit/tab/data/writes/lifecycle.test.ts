@@ -43,7 +43,7 @@ describe('closing', () => {
     expect(await keys()).toEqual(['early']);
   });
 
-  it('also drains in leave(), and in a guest', async () => {
+  it('also waits for pending writes in leave(), and in a guest', async () => {
     const { network, host, room, keys } = await setUp();
     const invitation = await host.invite({ actions: ['set'] });
     const guest = await network.openTab().openGuest({ ...APP, invitation });
@@ -78,7 +78,7 @@ describe('closing', () => {
   });
 });
 
-it('each kind of write outlasts an outage for as long as its default timeout', async () => {
+it('each kind of write waits out an outage for up to its default timeout', async () => {
   const { network, tab, room } = await setUp();
   await network.isolate(tab);
   const calls = Object.entries(WRITES).map(([key, write]) => outcomeOf(write(room, key)));
@@ -161,7 +161,7 @@ describe('queued updates of one key', () => {
     }
   });
 
-  it('keep up with two people who type', async () => {
+  it('keep up with two users typing at once', async () => {
     const { network, host, room } = await setUp();
     const calls = [];
     for (let letter = 0; letter < 40; letter += 1) {

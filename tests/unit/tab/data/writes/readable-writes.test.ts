@@ -68,45 +68,49 @@ async function openRoom(tabs: SimTabs, { codec, schema }: Pick<Kind, 'codec' | '
   return { leader, follower, guest };
 }
 
-it.each(Object.entries(KINDS))('each write is invalid, or all tabs can read it: %s', (_, kind) =>
-  inTabs(async (tabs) => {
-    const { leader, follower, guest } = await openRoom(tabs, kind);
-    let value: unknown;
-    const rules = { version: 1, actions: { act: (tx: Tx, key: string) => tx.put(key, value) } };
-    const ofMember = withActions(follower, rules);
-    const ofGuest = withActions(guest, rules);
-    const memberPresence = follower.presence('people');
-    const guestPresence = guest.presence('people');
-    const writesByKey: Record<string, (key: string) => Promise<unknown>> = {
-      leader: (key) => leader.put(key, value),
-      follower: (key) => follower.put(key, value),
-      ephemeral: (key) => follower.put(key, value, { ephemeral: true }),
-      transact: (key) => follower.transact({ then: [{ put: key, value }] }),
-      otherwise: (key) =>
-        follower.transact({ if: [{ key, version: 99 }], then: [], else: [{ put: key, value }] }),
-      update: (key) => follower.update(key, () => value),
-      runTransaction: (key) => follower.runTransaction((tx) => tx.put(key, value)),
-      action: (key) => ofMember.run('act', key),
-      guestAction: (key) => ofGuest.run('act', key),
-      [memberPresence.key]: () => memberPresence.set(value),
-      [guestPresence.key]: () => guestPresence.set(value),
-    };
-    const expected = new Map<string, unknown>();
-    for (const [readable, unreadable] of fc.sample(fc.tuple(kind.readable, kind.unreadable), {
-      seed: 1,
-      numRuns: 3,
-    })) {
-      for (const [key, write] of Object.entries(writesByKey)) {
-        value = readable;
-        await write(key);
-        expected.set(key, readable);
-        value = unreadable;
-        expect(await isAccepted(() => write(key)), key).toBe(false);
+it.each(Object.entries(KINDS))(
+  'each write is either rejected as invalid or readable by all tabs: %s',
+  (_, kind) =>
+    inTabs(async (tabs) => {
+      const { leader, follower, guest } = await openRoom(tabs, kind);
+      let value: unknown;
+      const rules = { version: 1, actions: { act: (tx: Tx, key: string) => tx.put(key, value) } };
+      const ofMember = withActions(follower, rules);
+      const ofGuest = withActions(guest, rules);
+      const memberPresence = follower.presence('people');
+      const guestPresence = guest.presence('people');
+      const writesByKey: Record<string, (key: string) => Promise<unknown>> = {
+        leader: (key) => leader.put(key, value),
+        follower: (key) => follower.put(key, value),
+        ephemeral: (key) => follower.put(key, value, { ephemeral: true }),
+        transact: (key) => follower.transact({ then: [{ put: key, value }] }),
+        otherwise: (key) =>
+          follower.transact({ if: [{ key, version: 99 }], then: [], else: [{ put: key, value }] }),
+        update: (key) => follower.update(key, () => value),
+        runTransaction: (key) => follower.runTransaction((tx) => tx.put(key, value)),
+        action: (key) => ofMember.run('act', key),
+        guestAction: (key) => ofGuest.run('act', key),
+        [memberPresence.key]: () => memberPresence.set(value),
+        [guestPresence.key]: () => guestPresence.set(value),
+      };
+      const expected = new Map<string, unknown>();
+      for (const [readable, unreadable] of fc.sample(fc.tuple(kind.readable, kind.unreadable), {
+        seed: 1,
+        numRuns: 3,
+      })) {
+        for (const [key, write] of Object.entries(writesByKey)) {
+          value = readable;
+          await write(key);
+          expected.set(key, readable);
+          value = unreadable;
+          expect(await isAccepted(() => write(key)), key).toBe(false);
+        }
+        for (const reader of [leader, follower, guest])
+          expect(new Map((await reader.entries()).map((entry) => [entry.key, entry.value]))).toEqual(
+            expected,
+          );
       }
-      for (const reader of [leader, follower, guest])
-        expect(new Map((await reader.entries()).map((entry) => [entry.key, entry.value]))).toEqual(expected);
-    }
-  })(),
+    })(),
 );
 
 it(
@@ -158,7 +162,7 @@ it(
 );
 
 it(
-  'an argument, a result, a value in a view or in a channel is invalid, or arrives as its JSON',
+  'arguments, results, and view and channel values are either rejected or delivered as JSON',
   inTabs(async (tabs) => {
     const { leader, follower, guest } = await openRoom(tabs, { schema: z.unknown() });
     const anything = fc.anything({

@@ -19,22 +19,22 @@ describe('control messages between pages', () => {
     '"hello"',
     '{"type":"hello","memberId":"short"}',
     '{"type":"relay"}',
-  ])('a page rejects what is no message: %s', (text) => {
+  ])('a page rejects a malformed message: %s', (text) => {
     expect(parseControl(text)).toBeNull();
   });
 
-  it('a page takes a greeting for its own, and drops fields that it does not know', () => {
+  it('a page handles a hello message itself, and drops unknown fields', () => {
     const text = JSON.stringify({ type: 'hello', memberId: MEMBER, since: 'a later release' });
     expect(parseControl(text)).toEqual({ kind: 'own', message: { type: 'hello', memberId: MEMBER } });
   });
 
-  it('a page says in its greeting what its node reads, and an older one does not', () => {
+  it('a hello message parses with or without the node’s supported versions', () => {
     const greeting = { type: 'hello' as const, memberId: MEMBER };
     for (const hello of [greeting, { ...greeting, node: { level: 7, frames: 9 } }])
       expect(parseControl(JSON.stringify(hello))).toEqual({ kind: 'own', message: hello });
   });
 
-  it('a page hands on messages of other types, which only the lab understands', () => {
+  it('a page forwards messages of other types, which only the lab understands', () => {
     const parse = (text: string): unknown => {
       const parsed = parseControl(text);
       return parsed?.kind === 'other' ? parseLabMessage(parsed.message) : 'not handed on';
@@ -50,7 +50,7 @@ describe('control messages between pages', () => {
 const textOf = (length: number): string => 'x' + '🙂'.repeat(length / 2);
 
 describe('a large control message', () => {
-  it('arrives whole, in parts that every browser carries', () => {
+  it('is split into parts small enough for every browser, and reassembled', () => {
     const text = textOf(300_000);
     const joiner = new PartJoiner();
     const joined = [...splitMessage(text)].map((part) => {
@@ -65,7 +65,7 @@ describe('a large control message', () => {
     expect(new Set(joined)).toEqual(new Set([null]));
   });
 
-  it('is dropped by its reader above the limit, and the next one is read', () => {
+  it('is dropped by the receiver if it exceeds the limit, and the next one is delivered', () => {
     const joiner = new PartJoiner();
     const results = [...splitMessage('x'.repeat(MAX_MESSAGE_CHARS + 1))].map((part) => joiner.add(part));
     expect(results.filter((result) => result !== null)).toEqual(['too-long']);
@@ -98,7 +98,7 @@ describe('a page sends a large message', () => {
   const large = 'x'.repeat(100_000);
   const tooLarge = 'x'.repeat(LIMIT_BYTES + 1);
 
-  it('in parts to a page that reads them', () => {
+  it('in parts if the receiver supports them', () => {
     const { sender, connection, sent, send } = createSender();
     sender.onGreeted(connection, ['part']);
     expect([send(small), send(tooLarge)]).toEqual([true, true]);
@@ -107,7 +107,7 @@ describe('a page sends a large message', () => {
     expect(parts.map((part) => (JSON.parse(part) as { text: string }).text).join('')).toBe(tooLarge);
   });
 
-  it('whole to a page of an older release, or not at all and says so', () => {
+  it('unsplit to an older release, or reports that it is too large', () => {
     const { sender, connection, sent, refused, send } = createSender();
     sender.onGreeted(connection, []);
     expect([send(large), send(tooLarge)]).toEqual([true, false]);
@@ -117,7 +117,7 @@ describe('a page sends a large message', () => {
     ]);
   });
 
-  it('once the other page has said what it reads', () => {
+  it('once the receiver has announced its capabilities', () => {
     const { sender, connection, sent, refused, send } = createSender();
     expect([send(large), send(tooLarge)]).toEqual([true, true]);
     expect(sent).toEqual([large]);
@@ -144,7 +144,7 @@ describe('a page sends a large message', () => {
     expect(lengths.map(enqueue)).toEqual([false, true, true, false]);
   });
 
-  it('only as far as the connection has room, and says so', () => {
+  it('only within the buffer and size limits, and otherwise reports why not', () => {
     const { sender, connection, sent, refused, send } = createSender();
     sender.onGreeted(connection, ['part']);
     const full: ControlPath = Object.assign({}, connection, { bufferedBytes: 8 * 1024 * 1024 });

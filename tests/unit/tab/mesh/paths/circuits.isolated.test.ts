@@ -65,8 +65,8 @@ describe('a large state gives WebRTC a head start', () => {
   });
 });
 
-describe('WebRTC is the path on which pages end up', () => {
-  it('so pages that it connects soon send nothing more through the server', async () => {
+describe('WebRTC is the preferred path', () => {
+  it('so pages stop using the server soon after it connects', async () => {
     web.hasPath = () => true;
     const a = web.open('a');
     web.open('b');
@@ -76,7 +76,7 @@ describe('WebRTC is the path on which pages end up', () => {
     expect([a.peers, a.links.size, web.payloads.length]).toEqual([{ b: 'direct' }, 1, length]);
   });
 
-  it('but a circuit opens at once, and carries greetings, messages and frames', async () => {
+  it('but a relay circuit opens at once, and carries hellos, messages and frames', async () => {
     const a = web.open('a');
     const b = web.open('b');
     await web.pass(50);
@@ -93,14 +93,14 @@ describe('WebRTC is the path on which pages end up', () => {
     expect(Math.max(...web.payloads.map(({ payload }) => payload.length))).toBeLessThan(64 * KIB + 100);
   });
 
-  it('and is retried every half minute, while the circuit stays', async () => {
+  it('and is retried every 30 seconds while the relay circuit stays open', async () => {
     const [a, b] = await relayed();
     const link = a.linkTo(b);
     await web.pass(70_000);
     expect([a.linkTo(b), b.connections.length, a.refused, b.refused]).toEqual([link, 3, [], []]);
   });
 
-  it('and replaces the circuit without a gap, a lost message or one out of order', async () => {
+  it('and replaces the relay circuit without a gap, message loss or reordering', async () => {
     const [a, b] = await relayed();
     const circuit = a.linkTo(b);
     delayRelay(300);
@@ -123,7 +123,7 @@ describe('WebRTC is the path on which pages end up', () => {
     expect(web.payloads).toHaveLength(sent);
   });
 
-  it('and takes over the lossy messages that wait for the circuit’s credit', async () => {
+  it('and takes over lossy messages queued by the circuit’s flow control', async () => {
     const [a, b] = await relayed();
     delayRelay(300);
     const bodies = upTo(30).map((number) => String(number).repeat(500));
@@ -136,7 +136,7 @@ describe('WebRTC is the path on which pages end up', () => {
     expect(b.topics).toEqual(bodies);
   });
 
-  it('and stays if it opens while a circuit is opening', async () => {
+  it('and is kept if it connects while a relay circuit is opening', async () => {
     delayRelay(300);
     const a = web.open('a');
     const b = web.open('b');
@@ -154,7 +154,7 @@ describe('WebRTC is the path on which pages end up', () => {
   });
 });
 
-describe('a circuit opens', () => {
+describe('a relay circuit', () => {
   /** Three pages whose direct paths have just gone silent. */
   async function cutOff(): Promise<[MeshPage, MeshPage, MeshPage]> {
     web.hasPath = () => true;
@@ -169,7 +169,7 @@ describe('a circuit opens', () => {
     for (const { link } of mesh.peers()) mesh.onLink({ type: 'silent', link: link?.id ?? '' });
   }
 
-  it('to each page once both ends doubt their connection', async () => {
+  it('opens to each page once both ends suspect that their connection has failed', async () => {
     const [a, b, c] = await cutOff();
     doubtAll(c);
     await web.pass(1500);
@@ -182,7 +182,7 @@ describe('a circuit opens', () => {
     expect(c.connections.slice(0, 2).map(({ isClosed }) => isClosed)).toEqual([true, true]);
   });
 
-  it('if the connection fails while an attempt to replace it is in progress', async () => {
+  it('opens if the connection fails while it is being replaced', async () => {
     const [a, , c] = await cutOff();
     const ends = [a.endTo(c), c.endTo(a)];
     ends[0]?.setIceState('failed');
@@ -193,7 +193,7 @@ describe('a circuit opens', () => {
     expect(c.peers['a']).toBe('server');
   });
 
-  it('at once in browsers without WebRTC', async () => {
+  it('opens at once in browsers without WebRTC', async () => {
     web.hasWebRtc = false;
     const a = web.open('a');
     web.open('b');
@@ -201,7 +201,7 @@ describe('a circuit opens', () => {
     expect([a.peers, a.refused]).toEqual([{ b: 'server' }, []]);
   });
 
-  it('while a test blocks the direct path, and closes when it is restored', async () => {
+  it('opens while a test blocks the direct path, and closes when the path is restored', async () => {
     web.hasPath = () => true;
     const a = web.open('a');
     const b = web.open('b');
@@ -219,7 +219,7 @@ describe('a circuit opens', () => {
     expect(a.peers).toEqual({ b: 'direct', c: 'direct' });
   });
 
-  it('and closes soon if the page that dials is restored first', async () => {
+  it('is soon replaced by a direct path if the dialling page is unblocked first', async () => {
     web.hasPath = () => true;
     const a = web.open('a');
     const b = web.open('b');
@@ -233,7 +233,7 @@ describe('a circuit opens', () => {
     expect(a.peers).toEqual({ b: 'direct' });
   });
 
-  it('again after a restart of the server', async () => {
+  it('reopens after a server restart', async () => {
     const [a, b] = await relayed();
     web.stopServer();
     await web.pass(50);
@@ -243,7 +243,7 @@ describe('a circuit opens', () => {
     expect([a.peers, b.peers]).toEqual([{ b: 'server' }, { a: 'server' }]);
   });
 
-  it('again if only the page that does not dial needs it', async () => {
+  it('reopens even if only the non-dialling page needs it', async () => {
     const [a, b] = await relayed();
     const needs = vi
       .spyOn(Neighbourhood.prototype, 'needs')
@@ -256,7 +256,7 @@ describe('a circuit opens', () => {
     expect([a.peers, b.peers]).toEqual([{ b: 'server' }, { a: 'server' }]);
   });
 
-  it('to pages that still wait for their turn at WebRTC, which they get nevertheless', async () => {
+  it('opens to pages queued for a WebRTC attempt, without cancelling that attempt', async () => {
     const isWanted = (page: string): boolean => page === pageOf('z');
     for (const name of 'abcdefghij') web.open(name, { isWanted });
     const z = web.open('z', { isWanted: () => true });
@@ -266,7 +266,7 @@ describe('a circuit opens', () => {
     expect(new Set(z.connections.map(({ other }) => other?.owner)).size).toBe(10);
   });
 
-  it('once, although the other page asks to be dialled meanwhile', async () => {
+  it('opens only once, even if the other page asks to be dialled meanwhile', async () => {
     web.isRelayed = (from) => from === pageOf('a');
     delayRelay(1500);
     const a = web.open('a');
@@ -278,7 +278,7 @@ describe('a circuit opens', () => {
     ]);
   });
 
-  it('once, although the attempt at WebRTC fails meanwhile', async () => {
+  it('opens only once, even if the WebRTC attempt fails meanwhile', async () => {
     web.hasInterface = false;
     delayRelay(1500);
     web.open('a');
@@ -287,7 +287,7 @@ describe('a circuit opens', () => {
     expect([b.peers, b.mesh.peers()[0]?.failures]).toEqual([{ a: 'server' }, 1]);
   });
 
-  it('and still introduces other pages after an attempt at WebRTC has failed', async () => {
+  it('still introduces other pages after a WebRTC attempt has failed', async () => {
     web.hasPath = (from, to) => from !== 'a' && to !== 'a';
     const a = web.open('a');
     web.open('b');
@@ -298,37 +298,40 @@ describe('a circuit opens', () => {
     expect(Object.keys(a.peers)).toEqual(['b', 'c']);
   });
 
-  it('never between pages of one browser', async () => {
+  it('never opens between pages in the same browser', async () => {
     const a = web.open('a');
     web.open('b', { browser: 'a' });
     await web.pass(1400);
     expect([a.peers, web.payloads]).toEqual([{ b: 'local' }, []]);
   });
 
-  it.each(['a', 'b'])('only until %s announces itself as a page of the same browser', async (late) => {
-    const lateLocks = (own: MeshWeb): Partial<MeshWeb> => ({
-      withLock: (...given) => sleep(own.clock, 3000).then(() => own.withLock(...given)),
-    });
-    const open = (name: string): MeshPage =>
-      web.open(name, { browser: 'one', ...(name === late && { web: lateLocks }) });
-    const early = open(late === 'a' ? 'b' : 'a');
-    await web.pass(100);
-    const pages = [early, open(late)];
-    const paths = (): unknown[] => pages.flatMap(({ peers }) => Object.values(peers));
-    await web.pass(2500);
-    expect(paths()).toEqual(['server', 'server']);
-    await web.pass(1000);
-    expect(paths()).toEqual(['local', 'local']);
-    const { length } = web.payloads;
-    await web.pass(40_000);
-    expect([paths(), web.payloads.length]).toEqual([['local', 'local'], length]);
-  });
+  it.each(['a', 'b'])(
+    'is replaced by a local link once page %s announces that it is in the same browser',
+    async (late) => {
+      const lateLocks = (own: MeshWeb): Partial<MeshWeb> => ({
+        withLock: (...given) => sleep(own.clock, 3000).then(() => own.withLock(...given)),
+      });
+      const open = (name: string): MeshPage =>
+        web.open(name, { browser: 'one', ...(name === late && { web: lateLocks }) });
+      const early = open(late === 'a' ? 'b' : 'a');
+      await web.pass(100);
+      const pages = [early, open(late)];
+      const paths = (): unknown[] => pages.flatMap(({ peers }) => Object.values(peers));
+      await web.pass(2500);
+      expect(paths()).toEqual(['server', 'server']);
+      await web.pass(1000);
+      expect(paths()).toEqual(['local', 'local']);
+      const { length } = web.payloads;
+      await web.pass(40_000);
+      expect([paths(), web.payloads.length]).toEqual([['local', 'local'], length]);
+    },
+  );
 
   it.each([
     ['the server has no relay', false, true, true],
     ['the page that dials has none', true, true, false],
     ['the other page has none', true, false, true],
-  ])('never if %s', async (_, ofServer, ofA, ofB) => {
+  ])('never opens if %s', async (_, ofServer, ofA, ofB) => {
     web.hasRelay = ofServer;
     const a = web.open('a', { relay: ofA });
     const b = web.open('b', { relay: ofB });
@@ -339,7 +342,7 @@ describe('a circuit opens', () => {
     expect(web.payloads.length).toBeLessThanOrEqual(ofServer && ofB ? 9 : 0);
   });
 
-  it('again within a second if the other page has refused it', async () => {
+  it('is retried within a second if the other page has refused it', async () => {
     const forward = web.links.server.forward.bind(web.links.server);
     web.links.server.forward = () => web.socketOf('b')?.pass(pageOf('a'), new Uint8Array());
     const a = web.open('a');
@@ -350,7 +353,7 @@ describe('a circuit opens', () => {
     expect(a.peers).toEqual({ b: 'server' });
   });
 
-  it('never to a page that knows the room but not the secret', async () => {
+  it('never opens to a page that knows the room but not the secret', async () => {
     const keys = { ...(await deriveKeys('B'.repeat(21) + 'A')), clusterId: web.keys.clusterId };
     const pages = [web.open('a'), web.open('b', { keys }), web.open('c')];
     await web.pass(5000);
@@ -360,7 +363,7 @@ describe('a circuit opens', () => {
 });
 
 describe('the server', () => {
-  it('sees no text, and no payload twice', async () => {
+  it('never sees plaintext, or the same payload twice', async () => {
     const [a, b] = await relayed();
     const secret = 'the same secret text';
     for (const [from, to] of [
@@ -423,7 +426,7 @@ describe('the server', () => {
     },
   );
 
-  it('cannot play an earlier circuit again', async () => {
+  it('cannot replay an earlier circuit', async () => {
     const [a, b] = await relayed();
     b.mesh.send(pageOf('a'), note(0));
     await web.pass(50);
@@ -434,7 +437,7 @@ describe('the server', () => {
     expect([numbersAt(a), a.greetings.length, a.mesh.connectedPages()]).toEqual([[0], 2, []]);
   });
 
-  it('cannot replace a direct path by playing an opening again', async () => {
+  it('cannot replace a direct path by replaying a circuit handshake', async () => {
     const [a, b] = await relayed();
     const [opening] = web.payloads;
     web.hasPath = () => true;
@@ -447,7 +450,7 @@ describe('the server', () => {
     expect([a.peers, b.peers, responses]).toEqual([{ b: 'direct' }, { a: 'direct' }, [0]]);
   });
 
-  it('passes nothing on in one direction: both ends close within 15 seconds', async () => {
+  it('causes both ends to close within 15 seconds if it stops forwarding in one direction', async () => {
     const [a, b] = await relayed();
     const links = [a.linkTo(b), b.linkTo(a)] as const;
     web.links.server.forward = (from, to, payload) => from === pageOf('a') && to.pass(from, payload);
@@ -457,7 +460,7 @@ describe('the server', () => {
     expect([a.links.has(links[0]), b.links.has(links[1])]).toEqual([false, false]);
   });
 
-  it('names each limit that a page has reached', async () => {
+  it('reports a rate limit to the page, and the circuit stays open', async () => {
     const [a] = await relayed();
     web.socketOf('a')?.tell({ type: 'refused', code: 'relay-room-rate', reason: 'so many bytes' });
     await web.pass(10);
@@ -470,7 +473,7 @@ describe('the credit window', () => {
   const bytesFrom = (name: string): number =>
     web.payloads.reduce((sum, { from, payload }) => sum + (from === pageOf(name) ? payload.length : 0), 0);
 
-  it('holds frames back from a page that does not read, and tells the worker so', async () => {
+  it('holds back frames for a page that does not read, and notifies the worker', async () => {
     const [a, b] = await relayed();
     const held: (() => void)[] = [];
     const forward = web.links.server.forward.bind(web.links.server);
@@ -488,14 +491,14 @@ describe('the credit window', () => {
     ]);
   });
 
-  it('gives credit back for many small frames', async () => {
+  it('returns credit for many small frames', async () => {
     const [a, b] = await relayed();
     for (let sent = 0; sent < 400; sent += 1) sendFrame(a, b, new Uint8Array(200));
     await web.pass(200);
     expect(b.frames).toHaveLength(400);
   });
 
-  it('grows on a long path, up to 512 KiB in flight', async () => {
+  it('grows on a high-latency path, up to 512 KiB in flight', async () => {
     delayRelay(100);
     const a = web.open('a');
     const b = web.open('b');
@@ -528,7 +531,7 @@ describe('the credit window', () => {
     expect([numbersAt(c), b.frames.length > 75, b.frames.length < 200]).toEqual([[0], true, true]);
   });
 
-  it('bounds the control messages that wait', async () => {
+  it('limits the queue of control messages', async () => {
     const [a] = await relayed();
     web.links.server.forward = () => undefined;
     const message = { type: 'note', text: 'x'.repeat(16_000) };
@@ -538,7 +541,7 @@ describe('the credit window', () => {
 });
 
 describe('a page that leaves', () => {
-  it('says its newest last words within the task, over old and new circuits', async () => {
+  it('sends its latest goodbye message synchronously, over old and new circuits', async () => {
     const [a, b] = await relayed();
     a.mesh.setLastWords(note(0));
     a.mesh.setLastWords(note(1));
@@ -556,7 +559,7 @@ describe('a page that leaves', () => {
     ]);
   });
 
-  it('does not say outdated last words while newer ones are being encrypted', async () => {
+  it('does not send an outdated goodbye message while a newer one is being encrypted', async () => {
     const [a, b] = await relayed();
     a.mesh.setLastWords(note(0));
     await web.pass(50);
@@ -567,7 +570,7 @@ describe('a page that leaves', () => {
     expect(numbersAt(b)).toEqual([]);
   });
 
-  it('has sent the types of payload that earlier releases know', async () => {
+  it('has sent only payload types that earlier releases support', async () => {
     const [a] = await relayed();
     a.mesh.setLastWords(note(0));
     await web.pass(50);
@@ -607,7 +610,7 @@ describe('the ICE servers of the signaling server', () => {
     expect(usedBy(b)).toEqual([{ ...TURN, credential: 'second' }]);
   });
 
-  it('give way to those of the page, even to none', async () => {
+  it('are overridden by the page’s own list, even an empty one', async () => {
     web.ice = { servers: [TURN] };
     const a = open('a', []);
     const b = open('b', [{ urls: 'stun:own.test' }]);
@@ -629,7 +632,7 @@ describe('the ICE servers of the signaling server', () => {
   });
 });
 
-describe('a page tells why WebRTC does not open', () => {
+describe('a page reports why WebRTC does not connect', () => {
   const STUN = { urls: 'stun:ice.test' };
   const TURN = { urls: ['stun:ice.test', 'turn:ice.test'] };
   const errorOf = (errorCode: number) => ({ url: 'turn:ice.test', errorCode, errorText: 'text' });
@@ -670,7 +673,7 @@ describe('a page tells why WebRTC does not open', () => {
     expect(b.mesh.peers()[0]?.ice?.problem).toBe(problem);
   });
 
-  it('local-network-permission, and talks through the server meanwhile', async () => {
+  it('local-network-permission, and uses the relay meanwhile', async () => {
     web.permission = Object.assign(new EventTarget(), { state: 'prompt' });
     const [, b] = await relayed();
     await web.pass(2000);

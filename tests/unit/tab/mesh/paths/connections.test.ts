@@ -28,7 +28,7 @@ const pausesOf = (times: readonly number[]): number[] =>
 const attemptsOf = ({ connections }: MeshPage): number[] => connections.map(({ createdAt }) => createdAt);
 
 describe('two pages that the server lists', () => {
-  it('connect once, greet each other, and keep that connection', async () => {
+  it('connect once, exchange hellos, and keep that connection', async () => {
     const [a, b] = await connected();
     expect([a.peers, b.peers]).toEqual([{ b: 'direct' }, { a: 'direct' }]);
     await web.pass(40_000);
@@ -54,7 +54,7 @@ describe('two pages that the server lists', () => {
     expect([a.refused, b.refused]).toEqual([[], []]);
   });
 
-  it('exchange small and large messages, and send none to a stranger', async () => {
+  it('exchange small and large messages, and send none to an unknown page', async () => {
     const [a, b] = await connected();
     const messages = [NOTE, { ...NOTE, text: 'x'.repeat(100_000) }];
     expect(messages.map((message) => a.mesh.send(pageOf('b'), message))).toEqual([true, true]);
@@ -64,7 +64,7 @@ describe('two pages that the server lists', () => {
     expect(a.mesh.reads(pageOf('b'), 'departures')).toBe(true);
   });
 
-  describe('keep lossy messages from before the greeting', () => {
+  describe('buffer lossy messages sent before the hello', () => {
     async function connecting(): Promise<[MeshPage, MeshPage, (body: unknown) => void]> {
       web.hasPath = () => false;
       const [a, b] = await connected();
@@ -92,7 +92,7 @@ describe('two pages that the server lists', () => {
       expect(b.topics).toEqual([1, 2, 3]);
     });
 
-    it('up to 64 KB, of which the newest', async () => {
+    it('and keep only the newest 64 KB', async () => {
       const [a, b, send] = await connecting();
       const bodies = Array.from('abcde', (letter) => letter.repeat(20_000));
       bodies.forEach(send);
@@ -110,7 +110,7 @@ describe('two pages that the server lists', () => {
     expect([sent, a.refused]).toEqual([[true, false], [expect.stringMatching(/^size: .*too slow/)]]);
   });
 
-  it('report a message that does not parse, and one that the other page does not know', async () => {
+  it('report a malformed message, and a message that the receiver does not recognise', async () => {
     const [a, b] = await connected();
     a.endTo(b).control.send('no JSON');
     a.endTo(b).control.send(new Uint8Array(1));
@@ -120,7 +120,7 @@ describe('two pages that the server lists', () => {
     expect(a.refused).toEqual([expect.stringMatching(/^release: .*“news”/)]);
   });
 
-  it('assume the first release of a page whose greeting lists nothing', async () => {
+  it('assume the first release’s capabilities if a hello lists none', async () => {
     const [a, b] = await connected();
     a.mesh.send(pageOf('b'), { type: 'hello', memberId: memberOf('a') });
     a.mesh.send(pageOf('b'), { type: 'news', isLater: true });
@@ -132,7 +132,7 @@ describe('two pages that the server lists', () => {
     ]);
   });
 
-  it('reject a signal that is not sealed with their secret', async () => {
+  it('reject a signaling message that is not encrypted with their secret', async () => {
     const a = web.open('a');
     await web.pass(50);
     web.socketOf('a')?.tell({ type: 'relayed', from: pageOf('z'), payload: 'A'.repeat(60) });
@@ -140,7 +140,7 @@ describe('two pages that the server lists', () => {
     expect([a.refused, a.peers]).toEqual([[`signal: a signal from ${pageOf('z')} is forged or damaged`], {}]);
   });
 
-  it('connect only if each wants the other', async () => {
+  it('connect only if both want the connection', async () => {
     const isWanted = (page: string): boolean => page === pageOf('b');
     const a = web.open('a', { isWanted });
     for (const name of 'bc') web.open(name);
@@ -164,7 +164,7 @@ describe('two pages that the server lists', () => {
   });
 });
 
-describe('a page is forgotten, with its link,', () => {
+describe('a page and its link are removed', () => {
   it.each([
     ['once it has closed', (_: MeshPage, b: MeshPage) => b.mesh.close()],
     ['and stays so, once it is dismissed', (a: MeshPage) => a.mesh.dismiss(pageOf('b'))],
@@ -176,7 +176,7 @@ describe('a page is forgotten, with its link,', () => {
     expect(a.connections.map(({ isClosed }) => isClosed)).toEqual([true]);
   });
 
-  it('once its member greets from another page', async () => {
+  it('once its member sends a hello from another page', async () => {
     const [a, b] = await connected();
     web.hasPath = (from, to) => from !== 'b' && to !== 'b';
     b.mesh.close();
@@ -187,7 +187,7 @@ describe('a page is forgotten, with its link,', () => {
     expect([a.peers, a.links.size]).toEqual([{ c: 'direct' }, 1]);
   });
 
-  it('once it closes in this browser, also if it has come back after its member greeted from another page', async () => {
+  it('once it closes in this browser, even if it reconnected after another page claimed its member', async () => {
     const [a, b] = await connected({ browser: 'one' });
     web.open('c', { memberId: memberOf('b') });
     await web.pass(10_000);
@@ -235,8 +235,8 @@ it('a closed mesh leaves no timer, connection, link, socket or channel', async (
   expect(() => pages[0]?.mesh.createCarried(true, 1000)).toThrow('has left its cluster');
 });
 
-describe('without a path', () => {
-  it('an attempt ends after 15 seconds, and the next success clears the failures', async () => {
+describe('without a network path', () => {
+  it('a connection attempt times out after 15 seconds, and the next success clears the failures', async () => {
     web.hasPath = () => false;
     const [, b] = await connected();
     await web.pass(14_500);
@@ -261,7 +261,7 @@ describe('without a path', () => {
     expect(a.peers).toEqual({ b: 'failed' });
   });
 
-  it('a page says why its browser creates no connection', async () => {
+  it('a page reports why its browser cannot create a connection', async () => {
     web.refusal = 'too many';
     const [, b] = await connected();
     expect([b.refused, b.peers]).toEqual([
@@ -270,7 +270,7 @@ describe('without a path', () => {
     ]);
   });
 
-  it('a page sets up eight connections at once, and the others once those are slow', async () => {
+  it('a page attempts eight connections at a time, and starts the others if those are slow', async () => {
     web.hasPath = () => false;
     const isWanted = (page: string): boolean => page === pageOf('z');
     for (const name of 'abcdefghij') web.open(name, { isWanted });
@@ -281,7 +281,7 @@ describe('without a path', () => {
     expect(new Set(z.connections.map(({ other }) => other?.owner)).size).toBe(10);
   });
 
-  it('an attempt waits while the browser asks its user for the local network', async () => {
+  it('a connection attempt waits while the browser prompts for local network access', async () => {
     web.permission = Object.assign(new EventTarget(), { state: 'prompt' });
     web.hasPath = () => false;
     const [a, b] = await connected();
@@ -348,7 +348,7 @@ describe('a connection is replaced', () => {
     },
   );
 
-  it('if only the page that does not dial has lost it', async () => {
+  it('even if only the non-dialling page has lost it', async () => {
     const [a, b] = await connected();
     web.hasPath = () => false;
     a.endTo(b).setIceState('failed');
@@ -361,7 +361,7 @@ describe('a connection is replaced', () => {
     ]);
   });
 
-  it('although it closes first, and the server no longer lists the other page', async () => {
+  it('even if it closes first and the server no longer lists the other page', async () => {
     const [a, b] = await connected();
     const first = b.endTo(a);
     await web.pass(1000);
@@ -379,7 +379,7 @@ describe('a connection is replaced', () => {
     expect([a.peers, b.peers, b.connections.length]).toEqual([{ b: 'direct' }, { a: 'direct' }, 2]);
   });
 
-  it('after a request to dial, of which a page makes eight at once', async () => {
+  it('after a dial request, and a page sends at most eight such requests at a time', async () => {
     web.isRelayed = () => false;
     for (const name of 'bcdefghijk') web.open(name, { isWanted: () => false });
     web.open('a', { isWanted: () => true });
@@ -404,7 +404,7 @@ describe('a connection is replaced', () => {
     [['silent', 'ice'], false],
     [['ice', 'recovered', 'silent'], false],
     [['online', 'ice', 'recovered', 'silent'], false],
-  ])('after the signs %j: %s', async (signs, isReplaced) => {
+  ])('or kept after the events %j (replaced: %s)', async (signs, isReplaced) => {
     const [a, b] = await connected();
     for (const [page, other] of [
       [a, b],
@@ -426,7 +426,7 @@ describe('a connection is replaced', () => {
     }
   });
 
-  it('only once it is a second old, because an earlier sign is about the one before', async () => {
+  it('only once it is a second old, because earlier failure events concern the previous connection', async () => {
     const [a, b] = await connected();
     SIGNS.ice(b, a);
     SIGNS.silent(b, a);
@@ -435,8 +435,8 @@ describe('a connection is replaced', () => {
   });
 });
 
-describe('two pages of one browser', () => {
-  it('link within it if there is no server, and notice at once that the other has gone', async () => {
+describe('two pages in the same browser', () => {
+  it('link locally if there is no server, and detect at once when the other closes', async () => {
     const options = { browser: 'one', signalingUrl: null };
     const [a, b] = await connected(options);
     web.open('c', { signalingUrl: null });
@@ -478,7 +478,7 @@ describe('two pages of one browser', () => {
     expect(pages.flatMap(({ peers }) => Object.values(peers))).toEqual(['local', 'local']);
   });
 
-  it('leave it to the page that dials to open the link', async () => {
+  it('let the dialling page open the link', async () => {
     const openers: string[] = [];
     const channel = web.broadcastIn('one');
     channel.onmessage = ({ data }: MessageEvent<LocalMessage>) => {
@@ -507,7 +507,7 @@ describe('two pages of one browser', () => {
     expect(requests).toBe(2);
   });
 
-  it('keep only their links to the voters if there are 30 of them', async () => {
+  it('keep only their links to the voters if the browser has 30 pages', async () => {
     web.hasWebRtc = false;
     const names = Array.from({ length: 30 }, (_, at) => `p${at}`);
     const voters = names.slice(0, 3);
@@ -528,14 +528,14 @@ describe('two pages of one browser', () => {
     }
   });
 
-  it('link within it if the browser has no WebRTC', async () => {
+  it('link locally if the browser has no WebRTC', async () => {
     web.hasWebRtc = false;
     const [a, b] = await connected({ browser: 'one' });
     await web.pass(1000);
     expect([a.peers, a.refused, b.refused]).toEqual([{ b: 'local' }, [], []]);
   });
 
-  it('link within it at once, and try WebRTC again every 15 seconds', async () => {
+  it('link locally at once, and retry WebRTC every 15 seconds', async () => {
     web.hasInterface = false;
     const [a, b] = await connected({ browser: 'one' });
     expect([a.peers, b.peers]).toEqual([{ b: 'local' }, { a: 'local' }]);
@@ -556,7 +556,7 @@ describe('two pages of one browser', () => {
     expect([b.peers, a.linkTo(b) === link]).toEqual([{ a: 'local' }, false]);
   });
 
-  it('ignore what is meant for a third page or an earlier link, and report what does not parse', async () => {
+  it('ignore messages for a third page or an earlier link, and report malformed ones', async () => {
     const [a, b] = await connected({ browser: 'one', signalingUrl: null });
     const channel = web.broadcastIn('one');
     const envelope = { from: pageOf('b'), to: pageOf('a'), link: pageOf('earlier') };
@@ -570,7 +570,7 @@ describe('two pages of one browser', () => {
 });
 
 describe('while the server is down', () => {
-  it('a third page relays the signals of a new connection', async () => {
+  it('a third page relays the signaling messages for a new connection', async () => {
     const [a, b] = await connected();
     const c = web.open('c');
     await web.pass(200);
@@ -581,7 +581,7 @@ describe('while the server is down', () => {
     expect([a.peers, a.linkTo(b) === link, c.messages]).toEqual([{ b: 'direct', c: 'direct' }, false, []]);
   });
 
-  it('a new page reaches other devices through a page of its browser', async () => {
+  it('a new page reaches other devices through another page in its browser', async () => {
     const [a] = await connected();
     web.stopServer();
     const c = web.open('c', { browser: 'b' });
@@ -589,7 +589,7 @@ describe('while the server is down', () => {
     expect([a.peers, c.peers['a']]).toEqual([{ b: 'direct', c: 'direct' }, 'direct']);
   });
 
-  it('a page relays only what comes from its original sender', async () => {
+  it('a page relays only messages that come directly from their original sender', async () => {
     const [a, b] = await connected();
     const c = web.open('c');
     await web.pass(200);
@@ -658,7 +658,7 @@ describe('in a large cluster', () => {
     expect([c.messages, c.refused]).toEqual([[], []]);
   });
 
-  it('a learner knows whom the voter hears, and sends nothing through a voter that it does not hear', async () => {
+  it('a learner knows which members the voter can reach, and does not route via an unreachable voter', async () => {
     const [, b, c, setUnheard] = await large();
     const heard = (): boolean[] => Array.from('acdz', (name) => b.mesh.isHeardByOthers(memberOf(name)));
     expect(heard()).toEqual([false, true, true, false]);
@@ -681,7 +681,7 @@ describe('the socket to the server', () => {
   });
   const NO_RESPONSE = 'ws://signaling.test does not answer';
 
-  it('is dialled after pauses that double, and at once when the device is online again', async () => {
+  it('reconnects with exponential backoff, and at once when the device is back online', async () => {
     web.stopServer();
     const a = web.open('a');
     await web.pass(13_000);
@@ -697,7 +697,7 @@ describe('the socket to the server', () => {
     expect(web.dials).toHaveLength(9);
   });
 
-  it('is replaced at once and without a loss if it is cut, unless it has just opened', async () => {
+  it('reconnects at once without reporting an outage if it drops, unless it has just opened', async () => {
     const a = web.open('a');
     await web.pass(6000);
     for (const state of ['connecting', 'lost']) {
@@ -714,7 +714,7 @@ describe('the socket to the server', () => {
     ['open', 100, 1],
     ['still opening', 0, 1],
     ['closed', 100, 2],
-  ])('may be opened in advance, and be %s', async (state, forMs, dials) => {
+  ])('can be created in advance, and passed in when it is %s', async (state, forMs, dials) => {
     const socket = web.webOf('a').openSocket('ws://signaling.test');
     await web.pass(forMs);
     if (state === 'closed') socket.close();
@@ -732,7 +732,7 @@ describe('the socket to the server', () => {
     expect(a.signaling).toEqual([{ state: 'connected' }]);
   });
 
-  it('is given up after ten seconds without a response to its join', async () => {
+  it('times out after ten seconds without a response to its join', async () => {
     web.isServerSilent = true;
     const a = web.open('a');
     await web.pass(9900);
@@ -741,7 +741,7 @@ describe('the socket to the server', () => {
     expect(a.signaling).toEqual([lost(NO_RESPONSE)]);
   });
 
-  it('pings every ten seconds, and is given up five seconds after a ping without a response', async () => {
+  it('pings every ten seconds, and times out five seconds after an unanswered ping', async () => {
     const a = web.open('a');
     await web.pass(25_000);
     web.isServerSilent = true;
@@ -752,7 +752,7 @@ describe('the socket to the server', () => {
     expect(web.sent.map(({ type }) => type)).toEqual(['join', 'ping', 'ping', 'ping']);
   });
 
-  it('is checked within two seconds once a path is disturbed', async () => {
+  it('is checked within two seconds after ICE reports a disconnection', async () => {
     const [a, b] = await connected();
     web.isServerSilent = true;
     a.endTo(b).setIceState('disconnected');
@@ -790,7 +790,7 @@ describe('the socket to the server', () => {
     ]);
   });
 
-  it('leaves the room for good, and the connections stay', async () => {
+  it('can leave the room permanently while peer connections stay open', async () => {
     const [a, b] = await connected();
     a.mesh.leaveRoom();
     await web.pass(20_000);

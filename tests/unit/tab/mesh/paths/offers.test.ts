@@ -53,7 +53,7 @@ async function offer(web: MeshPages, from: string, to: string, attempt: string):
   await web.pass(50);
 }
 
-it('each offer of an earlier release replaces the one before', async () => {
+it('each offer from an earlier release replaces the previous offer', async () => {
   const web = await MeshPages.create();
   const a = web.open('a');
   await web.pass(50);
@@ -72,7 +72,7 @@ it('a page responds to an offer with one answer and its candidate', async () => 
   );
 });
 
-it('a page answers no offer if it is the one that dials, or may not use WebRTC', async () => {
+it('a page ignores offers if it is the dialling side, or is not allowed to use WebRTC', async () => {
   const web = await MeshPages.create();
   const b = web.open('b');
   await web.pass(50);

@@ -37,7 +37,7 @@ function carry(from: End, to: End, path: 'circuit' | 'connection'): void {
 }
 
 it.each(['before', 'after'])(
-  'delivers the messages of a connection that replaces a circuit %s the greeting, while that is still open',
+  'messages arrive in order if a connection replaces an open circuit %s the hello',
   (order) => {
     const a = createEnd('a');
     const b = createEnd('b');
@@ -81,7 +81,7 @@ describe('a large message', () => {
     expect(b.received).toEqual([...overtaking, large, topic('one')]);
   });
 
-  it('arrives once if its path is replaced halfway, and waits until the other end of the new path is open', () => {
+  it('arrives once if its path is replaced midway, after the new path is open at both ends', () => {
     const [a, b] = connect();
     a.channel.send(a.circuit, large);
     a.channel.greet(a.connection, a.circuit);
@@ -94,7 +94,7 @@ describe('a large message', () => {
     expect([b.received, b.rejections]).toEqual([[large, topic('one')], []]);
   });
 
-  it('needs no acks from a page of 0.6.0', () => {
+  it('needs no acks from a page running 0.6.0', () => {
     const { channel, circuit } = createEnd('a');
     channel.greet(circuit, null);
     channel.onText(
@@ -106,7 +106,7 @@ describe('a large message', () => {
     expect(circuit.sent.join('')).not.toContain('ack-request');
   });
 
-  it('is rejected once 8 MiB wait', () => {
+  it('is rejected once 8 MiB are queued', () => {
     const [a] = connect();
     const huge = topic('one', 'x'.repeat(3_000_000));
     expect([huge, huge, huge].map((message) => a.channel.send(a.circuit, message))).toEqual([

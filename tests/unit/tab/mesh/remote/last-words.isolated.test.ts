@@ -30,18 +30,18 @@ async function leave(page: MeshPage): Promise<string[]> {
   return web.sent.slice(length).map(({ type }) => type);
 }
 
-describe('the last words of a page with a direct path', () => {
+describe('the goodbye message of a page with a direct path', () => {
   it.each([
     ['while the replaced circuit is still open', 500, 2],
     ['after that circuit has closed', 3000, 1],
-  ])('arrive through the server %s', async (_, ms, links) => {
+  ])('arrives through the server %s', async (_, ms, links) => {
     const [a, b] = await connected(ms);
     expect([a.peers, a.links.size, b.messages]).toEqual([{ b: 'direct' }, links, []]);
     await leave(a);
     expect([b.messages, b.refused]).toEqual([[{ from: 'a', message: note(0), link: null }], []]);
   });
 
-  it('are the newest ones, for old and new paths', async () => {
+  it('is sent in its latest version, for both old and new paths', async () => {
     const [a, b] = await connected();
     a.mesh.setLastWords(note(1));
     const c = web.open('c');
@@ -50,13 +50,13 @@ describe('the last words of a page with a direct path', () => {
     expect([heardAt(b), heardAt(c)]).toEqual([[note(1)], [note(1)]]);
   });
 
-  it('are not sent if newer ones are still being encrypted', async () => {
+  it('is not sent if a newer one is still being encrypted', async () => {
     const [a] = await connected();
     a.mesh.setLastWords(note(1));
     expect(await leave(a)).toEqual(['leave']);
   });
 
-  it('are not sent after the path has closed', async () => {
+  it('is not sent after the path has closed', async () => {
     const [a, b] = await connected();
     web.hasPath = () => false;
     web.links.server.forward = () => undefined;
@@ -65,7 +65,7 @@ describe('the last words of a page with a direct path', () => {
     expect([a.mesh.connectedPages(), await leave(a)]).toEqual([[], ['leave']]);
   });
 
-  it('are not sent to an earlier release, which would report a forged signal', async () => {
+  it('is not sent to an earlier release, which would report it as forged', async () => {
     const capabilities = CAPABILITIES as Readable[];
     const removed = capabilities.splice(capabilities.indexOf('last-words'), 1);
     onTestFinished(() => void capabilities.push(...removed));
@@ -73,7 +73,7 @@ describe('the last words of a page with a direct path', () => {
     expect(await leave(a)).toEqual(['leave']);
   });
 
-  it('do not reach a page that closes its mesh while it decrypts them', async () => {
+  it('is not delivered to a page that closes its mesh while decrypting it', async () => {
     const [a, b] = await connected();
     const socket = web.socketOf('b') ?? expect.unreachable();
     const { onmessage } = socket;
@@ -85,7 +85,7 @@ describe('the last words of a page with a direct path', () => {
   });
 });
 
-it('a page whose path is a circuit sends its last words only over that', async () => {
+it('a page connected by a relay circuit sends its goodbye message only over that circuit', async () => {
   web.hasPath = () => false;
   const [a, b] = await connected();
   expect([await leave(a), heardAt(b)]).toEqual([['leave'], [note(0)]]);

@@ -2,7 +2,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { Announcer } from '../../../../../src/tab/mesh/topology/announcer.ts';
 import { systemClock as clock } from '../../../../../src/shared/base/clock.ts';
 
-it('in a large cluster, the news of one second go out together, and a new page hears at once', () => {
+it('a large cluster batches announcements for a second, but notifies a new page at once', () => {
   vi.useFakeTimers();
   onTestFinished(() => void vi.useRealTimers());
   const told: string[] = [];

@@ -13,7 +13,7 @@ test('a page is introduced once by each page that is connected to it', () => {
   expect(introductions.introducersOf('x')).toEqual(['a', 'b']);
 });
 
-test('the newest list of a page replaces its older ones, and ends with its connection', () => {
+test('a page’s latest peer list replaces its older ones, and is dropped when it disconnects', () => {
   const introductions = new Introductions();
   introductions.hear('a', told('x', 'y'));
   introductions.hear('a', told('y'));
@@ -23,7 +23,7 @@ test('the newest list of a page replaces its older ones, and ends with its conne
   expect(introductions.hear('a', told('y'))).toEqual(['y']);
 });
 
-test('a page learns which members the others run, and whose nodes hear them', () => {
+test('a page learns which member each other page runs, and which nodes can reach it', () => {
   const introductions = new Introductions();
   const pages = ['x', 'y'];
   introductions.hear('a', introducedBy({ type: 'pages', pages, members: ['mx', null], unheard: ['x'] }));

@@ -12,7 +12,7 @@ import { systemClock as clock } from '../../../../../src/shared/base/clock.ts';
 const idOf = (what: string, position: number): string => `${what}-${position}`.padEnd(22, '-');
 const MEMBERS = Array.from({ length: MAX_MEMBERS }, (_, position) => idOf('member', position));
 
-it('a page introduces as many pages as fit into a message, if it is connected to more', () => {
+it('a page with too many peers introduces as many as fit into one message', () => {
   const told: string[] = [];
   const pages = Array.from({ length: MAX_PAGES + 9 }, (_, position) => ({
     page: idOf('page', position),
@@ -40,7 +40,7 @@ it('a page reports its links to all other members', () => {
   expect(parseLabMessage(report)).toEqual(report);
 });
 
-it('a class sees all members', () => {
+it('a classroom scene message can list all members of the largest cluster', () => {
   const names = MEMBERS.map((id, position) => ({ id, name: `N${position}` }));
   const scene = {
     type: 'scene',

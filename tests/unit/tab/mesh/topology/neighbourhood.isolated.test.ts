@@ -76,14 +76,14 @@ const connect = (ids: string): void => {
   neighbourhood.review();
 };
 
-it('a newcomer that no voter calls looks for others by itself', () => {
+it('a new page that no voter dials connects to other pages itself', () => {
   for (const other of others) neighbourhood.reach(other);
   expect(reached).toEqual([]);
   vi.advanceTimersByTime(5000);
   expect(reached).toHaveLength(others.length);
 });
 
-it('a newcomer that the voters have called leaves the others alone', () => {
+it('a new page that the voters have dialled does not dial other pages', () => {
   for (const other of others) neighbourhood.reach(other);
   connect('abc');
   neighbourhood.setMembers(MEMBERS);
@@ -91,7 +91,7 @@ it('a newcomer that the voters have called leaves the others alone', () => {
   expect(reached).toEqual([]);
 });
 
-it('a learner that becomes a voter connects to everybody', () => {
+it('a learner that becomes a voter connects to all pages', () => {
   connect('abc');
   neighbourhood.setMembers(MEMBERS);
   expect(reached).toEqual([]);
@@ -101,7 +101,7 @@ it('a learner that becomes a voter connects to everybody', () => {
   expect(reached.join('')).toBe('defghijkl');
 });
 
-it('a connection between two learners ends once both have done without it for a while', () => {
+it('a connection between two learners closes once neither has needed it for a while', () => {
   connect('abcde');
   neighbourhood.setMembers(MEMBERS);
   expect(told).toEqual(['d {"type":"spare","isSpare":true}', 'e {"type":"spare","isSpare":true}']);
@@ -113,7 +113,7 @@ it('a connection between two learners ends once both have done without it for a 
   expect(told).toEqual(['d is hung up']);
 });
 
-it('a page of release 0.0.1, which dials everybody, keeps its connections and is told nothing', () => {
+it('a page running 0.0.1, which dials all pages, is never asked to drop a connection', () => {
   for (const other of others) other.isOld = other.memberId === 'd';
   connect('abcd');
   neighbourhood.setMembers(MEMBERS);

@@ -35,18 +35,18 @@ const others = (self: string, connected = ''): KnownPage[] =>
   MEMBERS.filter(({ id }) => id !== self).map(({ id }) => page(id, connected.includes(id)));
 
 describe('the links that a tab needs', () => {
-  it('a few tabs are all linked to each other', () => {
+  it('all tabs in a small cluster are linked to each other', () => {
     const few = others('m').slice(-8);
     expect(needsOf('m', few)(SOON_MS)).toHaveLength(8);
   });
 
-  it('a voter needs everybody, and a learner the voters', () => {
+  it('a voter needs links to all tabs, and a learner only to the voters', () => {
     expect(needsOf('a', others('a'))(SOON_MS)).toHaveLength(12);
     expect(needsOf('m', others('m', 'a'))(SOON_MS)).toEqual(['a', 'b', 'c']);
     expect(needsOf('m', others('m', 'abcdef'))(LATER_MS)).toEqual(['a', 'b', 'c']);
   });
 
-  it('a learner needs everybody while all voters that it reaches run release 0.0.1', () => {
+  it('a learner needs links to all tabs while all reachable voters run release 0.0.1', () => {
     const old = others('m', 'abc').map((one) => ({ ...one, passesOn: false }));
     expect(needsOf('m', old)(SOON_MS)).toHaveLength(12);
     const [first, ...rest] = old;
@@ -54,7 +54,7 @@ describe('the links that a tab needs', () => {
     expect(needsOf('m', [{ ...first, passesOn: true }, ...rest])(SOON_MS)).toEqual(['a', 'b', 'c']);
   });
 
-  it('a newcomer waits for the voters to call it, unless nobody tells them of it', () => {
+  it('a new tab waits for the voters to dial it, unless they cannot be notified that it joined', () => {
     const strangers = others('new').map(() => page(null));
     const needs = needsOf('new', strangers, []);
     expect(needs(SOON_MS)).toEqual([]);
@@ -62,7 +62,7 @@ describe('the links that a tab needs', () => {
     expect(needs(LATER_MS)).toHaveLength(13);
   });
 
-  it('without any voter, learners look for some others', () => {
+  it('if there is no voter, learners connect to some other tabs', () => {
     expect(needsOf('m', others('m'))(LATER_MS)).toHaveLength(12);
     // It has found eight, which are enough, and still calls the voters.
     expect(needsOf('m', others('m', 'defghijk'))(LATER_MS)).toEqual(Array.from('abcdefghijk'));
@@ -86,7 +86,7 @@ describe('a full cluster', () => {
     return pages.filter((one) => topology.needs(one, true, LATER_MS)).map(({ memberId }) => memberId);
   }
 
-  it('voters need all members and tabs that they do not know yet, but no observers', () => {
+  it('voters need links to all members and unidentified tabs, but not to observers', () => {
     expect(neededBy('a', FULL)).toHaveLength(12);
     const topology = new Topology('a', false);
     topology.setMembers(MEMBERS, FULL);
@@ -94,13 +94,13 @@ describe('a full cluster', () => {
     expect(topology.needs(page(null), true, LATER_MS)).toBe(true);
   });
 
-  it('an observer needs its parent and two others that may take its place, which are no voters', () => {
+  it('an observer needs links to its parent and two non-voters as backup parents', () => {
     const needed = neededBy('observer 7', { ...FULL, parent: 'a' });
     expect(needed).toHaveLength(3);
     expect(needed.filter((id) => id !== null && 'abc'.includes(id))).toEqual(['a']);
   });
 
-  it('observers choose different ones, so nobody gets many', () => {
+  it('observers choose different backup parents, which spreads the load', () => {
     const counts = new Map<string | null, number>();
     for (const self of observers)
       for (const id of neededBy(self, { ...FULL, parent: 'a' })) counts.set(id, (counts.get(id) ?? 0) + 1);
@@ -109,7 +109,7 @@ describe('a full cluster', () => {
     expect(Math.max(...counts.values())).toBeLessThan(8);
   });
 
-  it('a tab that nobody has taken on yet also tries pages whose members it does not know', () => {
+  it('a tab without a parent also tries pages whose members it does not know', () => {
     const topology = new Topology('new', false);
     topology.setMembers([], { ...FULL, isRefused: true });
     const pages = observers.map((name) => ({ ...page(null), page: name }));
@@ -117,7 +117,7 @@ describe('a full cluster', () => {
     expect(pages.filter((one) => topology.needs(one, true, LATER_MS))).toHaveLength(8);
   });
 
-  it('a tab that nobody has taken on yet looks for eight others', () => {
+  it('a tab without a parent tries to connect to eight other tabs', () => {
     expect(neededBy('new', { ...FULL, isRefused: true }, [])).toHaveLength(8);
   });
 });
@@ -126,7 +126,7 @@ describe('a connection that is not needed', () => {
   let links: SpareLinks;
   beforeEach(() => (links = new SpareLinks()));
 
-  it('it is closed after a while if both pages do without it', () => {
+  it('is closed after a delay if neither page needs it', () => {
     expect(links.setOwn('x', true, 0)).toBe(true);
     expect(links.setOwn('x', true, SOON_MS)).toBe(false);
     expect(links.takeDue(LATER_MS)).toEqual([]);
@@ -136,7 +136,7 @@ describe('a connection that is not needed', () => {
     expect(links.takeDue(LATER_MS)).toEqual(['x']);
   });
 
-  it('it stays if one of the pages needs it again, or never says that it does not', () => {
+  it('stays open if one page needs it again, or never declares it unneeded', () => {
     links.setOwn('x', true, 0);
     links.onSpare('x', true, 0);
     links.onSpare('x', false, SOON_MS);
