@@ -181,17 +181,13 @@ describe('keys', () => {
 
   test.each<[string, (cluster: Cluster) => Promise<unknown>, string]>([
     ['an empty key', (cluster) => cluster.get(''), 'key: expected a non-empty string'],
-    [
-      'a number as value',
-      (cluster) => cluster.put('a', 1 as never),
-      'for other values, set the option codec',
-    ],
+    ['a numeric value', (cluster) => cluster.put('a', 1 as never), 'for other values, set the option codec'],
     ['no value', (cluster) => cluster.put('a', undefined as never), 'received undefined'],
-    ['null as value', (cluster) => cluster.put('a', null as never), 'delete removes a key'],
+    ['a null value', (cluster) => cluster.put('a', null as never), 'delete removes a key'],
     ['a value that is too large', (cluster) => cluster.put('a', 'x'.repeat(65_537)), 'at most 65536 bytes'],
     ['an empty transaction', (cluster) => cluster.transact({}), 'at least one condition or change'],
-    ['a time limit of nothing', (cluster) => cluster.get('a', { timeoutMs: 0 }), 'timeoutMs: expected'],
-    ['half a character', (cluster) => cluster.put('a', '\ud800'), 'half of a surrogate pair'],
+    ['a timeout of 0', (cluster) => cluster.get('a', { timeoutMs: 0 }), 'timeoutMs: expected'],
+    ['a value with a lone surrogate', (cluster) => cluster.put('a', '\ud800'), 'half of a surrogate pair'],
     [
       'a misspelt option',
       (cluster) => cluster.get('a', { consistancy: 'local' } as never),
@@ -511,11 +507,15 @@ describe('error reporting', () => {
       { app: 'x', signalling: 'x' },
       'there is no option "signalling", only app, signaling',
     ],
-    ['an address that is none', { app: 'x', signaling: 'ftp://x' }, 'signaling: expected an address such as'],
-    ['a codec that is none', { app: 'x', codec: {} }, 'codec: expected "json"'],
-    ['an address as ICE server', { app: 'x', iceServers: ['stun:x'] }, 'iceServers: expected a list'],
     [
-      'an ICE server that the browser refuses',
+      'a signaling URL with an unsupported scheme',
+      { app: 'x', signaling: 'ftp://x' },
+      'signaling: expected an address such as',
+    ],
+    ['an invalid codec', { app: 'x', codec: {} }, 'codec: expected "json"'],
+    ['an ICE server given as a string', { app: 'x', iceServers: ['stun:x'] }, 'iceServers: expected a list'],
+    [
+      'an ICE server that the browser does not accept',
       { app: 'x', iceServers: [{ urls: 'http://localhost' }] },
       'iceServers: ',
     ],
@@ -527,7 +527,7 @@ describe('error reporting', () => {
 
   test.each([
     ['that is damaged', '#c=short', 'The link is damaged'],
-    ['that lost its end', 'https://example.org/', 'it has to end with #c='],
+    ['without its fragment', 'https://example.org/', 'it has to end with #c='],
   ])(
     'an invitation %s is rejected with an error that the user can correct',
     async (_name, invitation, problem) => {

@@ -181,8 +181,8 @@ describe('a log in OPFS', () => {
 
   it.each([
     ['omits an optional snapshot', { isSnapshotOptional: true }, { value: undefined }],
-    ['rejects any other snapshot', {}, { kind: 'quota' }],
-    ['rejects another history', { replacesHistory: true, truncateFrom: 1 }, { kind: 'quota' }],
+    ['rejects a required snapshot', {}, { kind: 'quota' }],
+    ['rejects a replacement history', { replacesHistory: true, truncateFrom: 1 }, { kind: 'quota' }],
   ] as const)('%s that does not fit, and keeps its log', async (_, fields, outcome) => {
     const identity = newIdentity();
     const number = await valueOf(api.open(identity));

@@ -187,11 +187,11 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
 
     it.each([
       ['a gap', batch({ entries: entries(4, 5) })],
-      ['a gap behind a truncation', batch({ truncateFrom: 2, entries: entries(3, 3) })],
-      ['an entry that is there already', batch({ entries: entries(2, 2) })],
-      ['a truncation beyond the end', batch({ truncateFrom: 5 })],
-      ['a truncation at 0', batch({ truncateFrom: 0 })],
-      ['entries out of order', batch({ entries: [command(3, 1), command(5, 1)] })],
+      ['a gap after a truncation', batch({ truncateFrom: 2, entries: entries(3, 3) })],
+      ['an entry that is already stored', batch({ entries: entries(2, 2) })],
+      ['a truncation past the end of the log', batch({ truncateFrom: 5 })],
+      ['a truncation at index 0', batch({ truncateFrom: 0 })],
+      ['non-consecutive entries', batch({ entries: [command(3, 1), command(5, 1)] })],
     ])('rejects %s, and all later calls', async (_, wrong) => {
       const storage = await fresh();
       await storage.write(batch({ entries: entries(1, 2) }));
@@ -372,20 +372,23 @@ export function storageContract(name: string, make: () => Promise<StoreUnderTest
     });
 
     it.each([
-      ['another history without a snapshot', batch({ replacesHistory: true, truncateFrom: 1 })],
-      ['another history that keeps entries', batch({ replacesHistory: true, snapshot: snapshotAt(3) })],
+      ['a replacement history without a snapshot', batch({ replacesHistory: true, truncateFrom: 1 })],
+      [
+        'a replacement history that keeps old entries',
+        batch({ replacesHistory: true, snapshot: snapshotAt(3) }),
+      ],
       ['a snapshot older than the stored one', batch({ snapshot: snapshotAt(3) })],
       ['compaction beyond the snapshot', batch({ compactTo: 5 })],
-      ['compaction beyond the snapshot it comes with', batch({ snapshot: snapshotAt(5), compactTo: 6 })],
-      ['a snapshot beyond the end', batch({ snapshot: snapshotAt(7) })],
+      ['compaction beyond the snapshot in the same batch', batch({ snapshot: snapshotAt(5), compactTo: 6 })],
+      ['a snapshot past the end of the log', batch({ snapshot: snapshotAt(7) })],
       ['entries that end before the snapshot', batch({ snapshot: snapshotAt(9), entries: entries(7, 8) })],
-      ['a truncation of what the snapshot covers', batch({ truncateFrom: 4 })],
+      ['a truncation of entries that the snapshot covers', batch({ truncateFrom: 4 })],
       [
-        'entries that begin anew and end before the snapshot',
+        'a replacement log that ends before the snapshot',
         batch({ truncateFrom: 1, snapshot: snapshotAt(9), entries: entries(6, 8) }),
       ],
       [
-        'entries that begin anew with a gap behind the snapshot',
+        'a replacement log that leaves a gap after the snapshot',
         batch({ truncateFrom: 1, snapshot: snapshotAt(9), entries: entries(11, 12) }),
       ],
     ])('rejects %s, and keeps its existing data', async (_, wrong) => {

@@ -237,8 +237,8 @@ describe('IndexedDB storage', () => {
   });
 
   it.each([
-    ['aborts the transaction while requests wait', 'pending'],
-    ['aborts the transaction when it is to be made durable', 'commit'],
+    ['aborts the transaction while requests are pending', 'pending'],
+    ['aborts the transaction at commit time', 'commit'],
   ])('reports a quota error if the browser %s', async (_, when) => {
     const storage = await open(newIdentity());
     await storage.load();
@@ -316,10 +316,10 @@ describe('IndexedDB storage', () => {
       'damaged bytes',
       (runs: IDBObjectStore) => runs.put({ first: 4, last: 6, bytes: new Uint8Array([1, 2, 3]) }, 4),
     ],
-    ['a missing run', (runs: IDBObjectStore) => runs.delete(4)],
-    ['a run that is null', (runs: IDBObjectStore) => runs.put(null, 4)],
+    ['a missing log record', (runs: IDBObjectStore) => runs.delete(4)],
+    ['a null log record', (runs: IDBObjectStore) => runs.put(null, 4)],
     [
-      'a run that is not what it says',
+      'a log record whose content does not match its index range',
       (runs: IDBObjectStore) => runs.put({ first: 4, last: 6, bytes: new Uint8Array([0, 0]) }, 4),
     ],
   ])('reports %s as corruption', async (_, damage) => {
@@ -347,12 +347,9 @@ describe('IndexedDB storage', () => {
   });
 
   it.each([
-    [
-      'data that is another’s',
-      ({ metadata, data }: StoredSnapshot) => ({ metadata, data: data.map((b) => b ^ 1) }),
-    ],
-    ['data that is cut', ({ metadata, data }: StoredSnapshot) => ({ metadata, data: data.slice(1) })],
-    ['metadata that is cut', ({ metadata, data }: StoredSnapshot) => ({ metadata: metadata.slice(1), data })],
+    ['altered data', ({ metadata, data }: StoredSnapshot) => ({ metadata, data: data.map((b) => b ^ 1) })],
+    ['truncated data', ({ metadata, data }: StoredSnapshot) => ({ metadata, data: data.slice(1) })],
+    ['truncated metadata', ({ metadata, data }: StoredSnapshot) => ({ metadata: metadata.slice(1), data })],
   ])('rejects a snapshot with %s', async (_, damaged) => {
     const identity = newIdentity();
     const storage = await open(identity);
@@ -371,8 +368,8 @@ describe('IndexedDB storage', () => {
   });
 
   it.each([
-    ['the snapshot is missing behind which the log begins', 'snapshot', 'snapshot'],
-    ['the first entry behind the snapshot is missing', 'log', IDBKeyRange.upperBound(7)],
+    ['the snapshot of a compacted log is missing', 'snapshot', 'snapshot'],
+    ['the first entry after the snapshot is missing', 'log', IDBKeyRange.upperBound(7)],
     ['the log ends before the snapshot does', 'log', IDBKeyRange.lowerBound(7)],
   ])('reports corruption if %s', async (_, name, key) => {
     const identity = newIdentity();

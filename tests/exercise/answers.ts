@@ -87,7 +87,7 @@ export const MORE_UNSAFE: readonly Mistake[] = [
 export const REFUSALS: readonly Mistake[] = [
   ['hasVoteToGive', 'false', 'votes once a term'],
   ['isUpToDate', 'false', 'the same end'],
-  ['isElected', 'false', 'more than half of the voters'],
+  ['isElected', 'false', 'wins only with a majority'],
   ['nextIndexAfterRejection', 'rejectedIndex + 1', 'Figure 7'],
   ['quorumIndex', '0', 'once a majority stores it'],
   ['mayCommit', 'false', 'Figure 8 (e)'],

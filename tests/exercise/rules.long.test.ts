@@ -37,7 +37,7 @@ test.each(REFUSALS)('%s fails if it refuses everything', async (name, body) => {
 
 test.each([
   ['a missing return', 'votedFor === null;', /returned undefined\.\s+It must return true or false/],
-  ['a truthy result', 'candidate', /returned 'A'\.\s+It must return true or false/],
+  ['a truthy non-boolean result', 'candidate', /returned 'A'\.\s+It must return true or false/],
   ['a promise', 'Promise.resolve(true)', /returned Promise .*\s+It must return true or false/],
   [
     'an exception',
@@ -53,7 +53,7 @@ test.each([
     /endless loop\.\nIt printed:\n {2}A\n/,
   ],
   [
-    'a loop that allocates',
+    'an endless loop that allocates memory',
     'const all = []; while (votedFor) all.push(1); return true;',
     /votedFor = 'A'[^]*endless loop/,
   ],

@@ -527,7 +527,7 @@ describe('§4.2.3 disruptive servers', () => {
 
   it.each([
     ['', false],
-    [', and has restarted since without knowing that it ever was one', true],
+    [', even after a restart that made it forget its membership', true],
   ])(
     '§4.2.3: a learner that was removed while isolated learns of its removal when it asks to join%s',
     (_, restarts) => {

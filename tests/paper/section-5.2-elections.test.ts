@@ -48,9 +48,9 @@ describe('§5.2 the election timeout', () => {
   it.each([
     ['a heartbeat', heartbeat('BA', 1)],
     ['an append', appendRequest('BA', 1, [1, 1])],
-    ['an append that does not fit', appendRequest('BA', 1, [7, 1])],
+    ['an append that does not match its log', appendRequest('BA', 1, [7, 1])],
     [
-      'a part of a snapshot',
+      'a snapshot chunk',
       {
         type: 'snapshotRequest',
         from: id('B'),
@@ -95,7 +95,7 @@ describe('§5.2 the election timeout', () => {
   });
 
   it.each([
-    ['a candidate that it refuses', voteRequest('BA', 2, [0, 0])],
+    ['a vote request that it rejects', voteRequest('BA', 2, [0, 0])],
     ['a leader of an older term', heartbeat('BA', 0)],
   ])('§5.2: a follower does not reset its election timer for %s', (_, message) => {
     const cluster = alone();

@@ -191,9 +191,9 @@ describe('§5.3 commit index of a follower', () => {
 describe('§5.3 the Log Matching property', () => {
   it.each([
     ['a gap', [5, 1], { kind: 'rejected', prevIndex: 5 }],
-    ['another term at the place', [2, 2], { kind: 'rejected', prevIndex: 2 }],
-    ['agreement at the end', [3, 1], { kind: 'accepted' }],
-    ['agreement further back', [1, 1], { kind: 'accepted' }],
+    ['a different term at that index', [2, 2], { kind: 'rejected', prevIndex: 2 }],
+    ['a match at the last entry', [3, 1], { kind: 'accepted' }],
+    ['a match at an earlier entry', [1, 1], { kind: 'accepted' }],
     ['the beginning of the log', [0, 0], { kind: 'accepted' }],
   ] as const)(
     '§5.3: a follower accepts entries only if the preceding entry matches the leader’s (%s)',

@@ -32,7 +32,7 @@ describe('§5.4.1 the election restriction', () => {
     ['an older last term and a shorter log', [2, 1], false],
     ['an older last term and a longer log', [99, 1], false],
     ['the same last term and a shorter log', [3, 2], false],
-    ['the same end', [4, 2], true],
+    ['the same last term and the same length', [4, 2], true],
     ['the same last term and a longer log', [5, 2], true],
     ['a later last term and a shorter log', [2, 3], true],
     ['a later last term and a longer log', [9, 3], true],

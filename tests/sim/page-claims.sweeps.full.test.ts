@@ -47,7 +47,7 @@ test.each<[string, (api: Tabraft) => Promise<unknown>, string | null | undefined
   ['a put', ({ raft }) => raft.put('x', 'new'), 'new'],
   ['a deletion', ({ raft }) => raft.put('x', null), null],
   ['a swap', ({ raft }) => raft.cas('x', '1', 'new'), 'new'],
-  ['a swap that has failed', ({ raft }) => raft.cas('x', '7', 'new'), '1'],
+  ['a failed compare-and-swap', ({ raft }) => raft.cas('x', '7', 'new'), '1'],
   ['an ephemeral put', ({ cluster }) => cluster.put('x', 'new', { ephemeral: true }), undefined],
 ])(
   'a follower that reloads without its peers shows the state known from its disk after %s',

@@ -16,8 +16,12 @@ const BELOW = '<div style="height: 200vh"></div><button>Go</button>';
 test.each([
   ['covered', `<button>Go</button>${COVER}`, /^button "Go" is covered by p "Cover"/],
   ['cut off', '<div style="height: 12px; overflow: hidden"><button>Go</button></div>', /clipped/],
-  ['in a box that no user can scroll', `<div style="height: 50px; overflow: hidden">${BELOW}</div>`, /Go/],
-  ['beside the window', '<button style="margin-left: calc(100vw - 20px)">Go</button>', /a side/],
+  [
+    'clipped by a container that the user cannot scroll',
+    `<div style="height: 50px; overflow: hidden">${BELOW}</div>`,
+    /Go/,
+  ],
+  ['partly outside the viewport', '<button style="margin-left: calc(100vw - 20px)">Go</button>', /a side/],
 ])('a control that is %s is unreachable', (_, markup, reason) => {
   show(markup);
   expect(unreachableControls()).toEqual([expect.stringMatching(reason)]);

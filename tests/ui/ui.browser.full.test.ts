@@ -113,7 +113,7 @@ describe('status messages', () => {
       /^Reads and writes are blocked until 2 of the 3 voters/,
     ],
     [
-      'paused before it is a member',
+      'a node that is paused before joining',
       { paused: true, status: NO_MEMBER },
       'Paused',
       /not sending or processing/,
@@ -125,13 +125,13 @@ describe('status messages', () => {
       /works without it.*press “Without a server”/,
     ],
     [
-      'a full room of the signaling server',
+      'a full room on the signaling server',
       { signaling: { state: 'full', url: 'ws://x', detail: 'a room has at most 32 peers' } },
       'This cluster is full',
       /^Close a tab.*not accepting more tabs for this cluster: a room has at most 32 peers\./,
     ],
     [
-      'refused by the signaling server',
+      'a rejection by the signaling server',
       {
         signaling: { state: 'refused', url: 'ws://x', detail: 'pages of https://y may not use this server' },
       },
@@ -140,13 +140,13 @@ describe('status messages', () => {
     ],
     ['stopped', { phase: 'stopped', phaseDetail: 'no space' }, 'Node stopped: no space.', /Reload this tab/],
     [
-      'too old for its cluster',
+      'a tab that is too old for its cluster',
       { phase: 'stopped', stopCode: 'newer-version', phaseDetail: new NewerVersionError().message },
       'This tab is out of date',
       /This cluster uses a newer version\. Reload the page\. Your stored data is kept/,
     ],
     [
-      'crashed before it is a member',
+      'a node that crashed before joining',
       { phase: 'crashed', status: NO_MEMBER },
       'Crash injected',
       /its persistent state is intact/,
@@ -167,13 +167,13 @@ describe('status messages', () => {
       /Reload this tab to apply it/,
     ],
     [
-      'a question of the browser',
+      'a pending permission prompt',
       { blockedBy: 'prompt' },
       'Allow this page to connect',
       /choose “Allow”. This tab needs that permission/,
     ],
     [
-      'a browser that was told to block',
+      'a denied local network permission',
       { blockedBy: 'denied' },
       'Local network access denied',
       /click the icon next to the page’s address/,
@@ -185,7 +185,7 @@ describe('status messages', () => {
       /can connect only to tabs in this browser/,
     ],
     [
-      'a link that may have lost its case',
+      'a link that may have been lowercased',
       { phase: 'joining', joinLink: 'https://example.test/#c=aaecawqfbgcicqolda0odw' },
       'Joining, but the link may be corrupted',
       /Ask for the link again/,

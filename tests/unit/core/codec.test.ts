@@ -424,13 +424,17 @@ describe('invalid messages', () => {
     ['entries that leave a gap', append([noop(3, 1)], [1, 1]), 'the entries do not follow the previous one'],
     ['entries that overlap', append([noop(1, 1)], [1, 1]), 'the entries do not follow the previous one'],
     [
-      'an entry older than the one before it',
+      'an entry with a lower term than the previous entry',
       append([noop(2, 3)], [1, 4]),
       'the entries do not follow the previous one',
     ],
-    ['an entry newer than its leader', append([noop(1, 6)]), 'an entry is newer than the leader’s term'],
     [
-      'a previous entry newer than its leader',
+      'an entry with a higher term than the leader’s',
+      append([noop(1, 6)]),
+      'an entry is newer than the leader’s term',
+    ],
+    [
+      'a previous entry with a higher term than the leader’s',
       append([], [4, 6]),
       'an entry is newer than the leader’s term',
     ],
@@ -453,7 +457,7 @@ describe('invalid messages', () => {
     ['a member id that is too short', from('member-A'), ID_RULE],
     ['a member id that is too long', from('m'.repeat(65)), '65 bytes, but the limit is 64'],
     ['a member id with a space', from('member A00000000'), ID_RULE],
-    ['a member id with a line end', from('member-A00000000\n'), ID_RULE],
+    ['a member id with a newline', from('member-A00000000\n'), ID_RULE],
   ])('%s', (_what, message, reason) => {
     expect(decode(encodeMessage(message))).toBe(reason);
   });
@@ -469,25 +473,29 @@ describe('invalid messages', () => {
 
   it.each<[string, Uint8Array, string]>([
     ['nothing', bytes(), 'the data ends too early'],
-    ['a type that does not exist', raw(0), '0 is not a type of message'],
-    ['a type of a later version', raw(99), '99 is not a type of message'],
-    ['a vote that is neither', raw(4, 1, 2), '2 is neither true nor false'],
-    ['an operation that does not exist', raw(9, 1, 1, 1, 4), '4 is none of command, change, transfer, batch'],
-    ['an integer with needless digits', raw(13, 0x80, 0x00), 'an integer has unnecessary digits'],
+    ['an unknown message type', raw(0), '0 is not a type of message'],
+    ['a message type from a later version', raw(99), '99 is not a type of message'],
+    ['a vote that is neither true nor false', raw(4, 1, 2), '2 is neither true nor false'],
+    ['an unknown operation', raw(9, 1, 1, 1, 4), '4 is none of command, change, transfer, batch'],
+    ['an integer with an overlong encoding', raw(13, 0x80, 0x00), 'an integer has unnecessary digits'],
     ['an integer of 2⁵³', raw(13, 128, 128, 128, 128, 128, 128, 128, 16), 'an integer is too large'],
-    ['an integer without an end', raw(13, ...Array<number>(12).fill(255)), 'an integer is too large'],
+    ['an unterminated integer', raw(13, ...Array<number>(12).fill(255)), 'an integer is too large'],
     ['a command longer than its message', raw(9, 1, 1, 1, 0, 100, 1), 'the data ends too early'],
     [
       'a command of 17 MiB',
       raw(9, 1, 1, 1, 0, 128, 128, 192, 8),
       '17825792 bytes, but the limit is 16777216',
     ],
-    ['more entries than bytes', raw(5, 1, 0, 0, 0, 50, 1), 'the data ends too early'],
+    ['an entry count that exceeds the remaining bytes', raw(5, 1, 0, 0, 0, 50, 1), 'the data ends too early'],
     ['two million entries', raw(5, 1, 0, 0, 0, 128, 137, 122, 1), '2000000 items, but the limit is 1000000'],
-    ['entries from index 0 on', raw(5, 1, 0, 0, 0, 1, 0, 1, 0), 'an entry has index 0'],
-    ['an index without entries', raw(5, 1, 0, 0, 0, 0, 1), 'an empty run of entries has an index'],
+    ['entries that start at index 0', raw(5, 1, 0, 0, 0, 1, 0, 1, 0), 'an entry has index 0'],
     [
-      'an entry that raises the level to 1',
+      'an empty entry list with a start index',
+      raw(5, 1, 0, 0, 0, 0, 1),
+      'an empty run of entries has an index',
+    ],
+    [
+      'an entry that raises the cluster version to 1',
       raw(5, 1, 0, 0, 0, 1, 1, 1, 3, 1),
       'an entry has an invalid level',
     ],

@@ -106,8 +106,8 @@ describe.runIf(hasReleases()).each(['0.5.0', '0.6.0', '0.7.0', '0.8.0'] as const
     );
 
     it.each([
-      ['an older copy catches up', [], { isForked: false, phase: 'ready' }, '0,1'],
-      ['two histories are a fork', ['2'], { isForked: true }, '0,2'],
+      ['an older replica catches up', [], { isForked: false, phase: 'ready' }, '0,1'],
+      ['diverged histories are reported as a fork', ['2'], { isForked: true }, '0,2'],
     ])('history marks are compared, so %s', (_, ownKeys, status, keys) =>
       inTabs(async (tabs) => {
         const ada = await openEarlier(tabs);

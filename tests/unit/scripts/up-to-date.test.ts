@@ -13,11 +13,11 @@ function createProject() {
 }
 
 test.each<[string, number, (root: string) => void]>([
-  ['another file is new', 1, (root) => writeFileSync(join(root, 'README.md'), '')],
+  ['an unrelated file is added', 1, (root) => writeFileSync(join(root, 'README.md'), '')],
   ['an input is saved unchanged', 1, (root) => writeFileSync(join(root, 'package.json'), '1')],
   ['an input has changed', 2, (root) => writeFileSync(join(root, 'src/deep/a.ts'), '2')],
   ['an input is renamed', 2, (root) => renameSync(join(root, 'src/deep/a.ts'), join(root, 'src/b.ts'))],
-  ['the results are deleted', 2, (root) => rmSync(join(root, 'stamp'))],
+  ['the build output is deleted', 2, (root) => rmSync(join(root, 'stamp'))],
 ])('if %s between two calls, the build count is %i', (_, builds, change) => {
   const project = createProject();
   const build = vi.fn(() => 0);

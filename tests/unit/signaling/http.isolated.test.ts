@@ -413,10 +413,14 @@ describe('config.json', () => {
   });
 
   test.each([
-    ['a wrong value', '{"timing":{"heartbeatMs":"fast"}}', /^timing\.heartbeatMs: expected an integer/],
-    ['what is not JSON', '{', /^config\.json: not JSON: /],
     [
-      'what has an error',
+      'contain an invalid value',
+      '{"timing":{"heartbeatMs":"fast"}}',
+      /^timing\.heartbeatMs: expected an integer/,
+    ],
+    ['contain truncated JSON', '{', /^config\.json: not JSON: /],
+    [
+      'contain a syntax error',
       '{\r\n  "timing": {},,\r\n}',
       /^config\.json: not JSON: line 2, column 16: expected a name in double quotes$/,
     ],

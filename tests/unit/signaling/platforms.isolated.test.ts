@@ -24,8 +24,8 @@ const flagFor = (platform: string): string =>
 
 test.each([
   ['the start command', 'Railway', START_OPTIONS, []],
-  ['the manual’s flag', 'Railway', flagFor('Railway'), []],
-  ['the manual’s flag', 'Render', `${START_OPTIONS} ${flagFor('Render')}`, ['10.0.0.9']],
+  ['the documented flag', 'Railway', flagFor('Railway'), []],
+  ['the documented flag', 'Render', `${START_OPTIONS} ${flagFor('Render')}`, ['10.0.0.9']],
 ])('%s gives each visitor on %s their own limits', async (_source, _platform, args, innerProxies) => {
   const { trustProxy } = readStartOptions(args.split(' '), {});
   const site = await serveFolder('an app', {}, { trustProxy, limits: { connectionsPerAddress: 1 } });

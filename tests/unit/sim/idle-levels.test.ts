@@ -90,30 +90,30 @@ describe('the idle check for simulated tabs', () => {
   it.each<[string, (second: OpenTab, tabs: SimTabs) => unknown, RegExp | null]>([
     ['direct paths were blocked', ({ tab }, { links }) => links.paths.blockDirect(tab.browser), null],
     ['a link was very slow', ({ tab }) => (tab.browser.extraDelayMs = 3000), null],
-    ['a write takes long', ({ tab }, { time }) => (tab.browser.stalledUntil = time.now + 20_000), null],
-    ['a page keeps a timer', ({ tab }) => tab.page.after(1e6, never), /^timers of the page in 1: 3,/],
+    ['a write is slow', ({ tab }, { time }) => (tab.browser.stalledUntil = time.now + 20_000), null],
+    ['a page leaks a timer', ({ tab }) => tab.page.after(1e6, never), /^timers of the page in 1: 3,/],
     [
-      'a worker keeps a timer',
+      'a worker leaks a timer',
       ({ tab }) => tab.worker?.thread.after(1e6, never),
       /^timers of a worker in 1: 3, compared with 2 when/,
     ],
     [
-      'a page keeps a listener',
+      'a page leaks a listener',
       ({ tab }) => tab.browser.listen(tab.page, 'online', never),
       /^listeners in 1: 5,/,
     ],
     [
-      'a page keeps a socket',
+      'a page leaks a socket',
       ({ tab }, { links }) => links.webOf(tab.page, tab.browser).openSocket(''),
       /^sockets in 1: 2,/,
     ],
     [
-      'a page keeps a connection',
+      'a page leaks a WebRTC connection',
       ({ tab }, { links }) => links.webOf(tab.page, tab.browser).createConnection([]),
       /^WebRTC connections in 1: 2,/,
     ],
     [
-      'a lock stays held',
+      'a lock is never released',
       ({ cluster }) => cluster.locks.request('job', () => new Promise(never)),
       /lock requests in 1: 1,/,
     ],

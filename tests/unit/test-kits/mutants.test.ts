@@ -80,7 +80,11 @@ test.each<[string, Partial<KeyRange>, (items: Items) => Items, string]>([
 });
 
 test.each<[string, (item: ItemView) => number, string]>([
-  ['its first revision', (item) => item.createdRevision, 'an earlier call had returned revision'],
+  [
+    'its creation revision instead of its latest',
+    (item) => item.createdRevision,
+    'an earlier call had returned revision',
+  ],
   ['a revision that is too high', (item) => item.revision + 1, 'no write had stored its value'],
 ])('a read that returns a key with %s is rejected', async (_, revisionOf, problem) => {
   // eslint-disable-next-line @typescript-eslint/unbound-method

@@ -27,7 +27,7 @@ test.each([
   ['appeared', set('a/2', 'x', applied(2))],
   ['changed', set('a/1', 'y', applied(2))],
   ['vanished', set('a/1', null, applied(2))],
-  ['vanished with its prefix', [{ op: 'DELETE_PREFIX', key: 'a' }, applied(2)] as Write],
+  ['was deleted by prefix', [{ op: 'DELETE_PREFIX', key: 'a' }, applied(2)] as Write],
 ])('verification rejects a transaction that was applied although a key in its range %s', (_, write) => {
   expect(problemAfter(write)).toContain('the keys from "a/" had changed');
 });

@@ -160,16 +160,31 @@ describe('a read', () => {
   const c = item('c', '3', 7);
 
   it.each<[string, readonly string[] | KeyRange, ItemView[], ItemView[]]>([
-    ['several keys has each of them', ['a', 'c', 'x'], [a, c], [a]],
-    ['a prefix has all its keys', ALL, [a, b, c], [a, c]],
-    ['a prefix has their revisions', { ...ALL, ...boundsOfPrefix('b') }, [b], [{ ...b, revision: 5 }]],
-    ['a range has its first key, and not its end', { ...ALL, from: 'a', to: 'c' }, [a, b], [b]],
-    ['a range without an end has the last key', { ...ALL, from: 'b' }, [b, c], [b]],
-    ['a range with a limit skips no key', { ...ALL, limit: 2 }, [a, b], [a, c]],
-    ['a range with a limit has the right last value', { ...ALL, limit: 2 }, [a, b], [a, item('b', 'x')]],
-    ['a reversed range skips no key', { ...ALL, limit: 2, isReversed: true }, [c, b], [c, a]],
+    ['several keys must return each one that exists', ['a', 'c', 'x'], [a, c], [a]],
+    ['a prefix must return all its keys', ALL, [a, b, c], [a, c]],
     [
-      'a reversed range has the right last value',
+      'a prefix must return the correct revisions',
+      { ...ALL, ...boundsOfPrefix('b') },
+      [b],
+      [{ ...b, revision: 5 }],
+    ],
+    [
+      'a range must include its start key and exclude its end key',
+      { ...ALL, from: 'a', to: 'c' },
+      [a, b],
+      [b],
+    ],
+    ['an open-ended range must include the last key', { ...ALL, from: 'b' }, [b, c], [b]],
+    ['a range with a limit must not skip a key', { ...ALL, limit: 2 }, [a, b], [a, c]],
+    [
+      'a range with a limit must return the correct last value',
+      { ...ALL, limit: 2 },
+      [a, b],
+      [a, item('b', 'x')],
+    ],
+    ['a reversed range must not skip a key', { ...ALL, limit: 2, isReversed: true }, [c, b], [c, a]],
+    [
+      'a reversed range must return the correct last value',
       { ...ALL, limit: 1, isReversed: true },
       [c],
       [item('c', 'x')],
@@ -242,7 +257,7 @@ describe('a lock', () => {
     ['two exclusive holders', acquire(5), acquire(6), 'not linearizable'],
     ['an exclusive and a shared holder', acquire(5), acquire(6, 'shared'), 'not linearizable'],
     ['two shared holders', acquire(5, 'shared'), acquire(6, 'shared'), 'linearizable'],
-    ['a holder and a thief', acquire(5), acquire(6, 'exclusive', true), 'linearizable'],
+    ['a holder and a steal request', acquire(5), acquire(6, 'exclusive', true), 'linearizable'],
   ])('with %s at the same time gets the expected verdict', (_, first, second, verdict) => {
     expect(verdictWith(first, second)).toBe(verdict);
   });

@@ -190,11 +190,11 @@ describe('--against', () => {
   it.each<[string, boolean, string, number[][]]>([
     ['a longer time in both measurements', true, 'ms', [[10], [13], [13], [10]]],
     ['a lower rate in both measurements', true, 'writes/s', [[13], [10], [10], [13]]],
-    ['a count that was zero', true, 'terms', [[0], [1], [1], [0]]],
-    ['a longer time in one measurement', false, 'ms', [[10], [13], [10], [10]]],
+    ['a count that rises from zero', true, 'terms', [[0], [1], [1], [0]]],
+    ['a longer time in only one measurement', false, 'ms', [[10], [13], [10], [10]]],
     ['a small difference', false, 'ms', [[10], [12]]],
     ['a higher rate', false, 'writes/s', [[10], [20]]],
-    ['a difference within the range', false, 'ms', [[9, 10, 21], [20]]],
+    ['a difference within the baseline’s range', false, 'ms', [[9, 10, 21], [20]]],
   ])('%s is a regression: %s', async (_, isRegression, unit, measurements) => {
     const rows = await compare(unit, ...measurements);
     expect(rows.map((row) => row.isRegression === true)).toEqual([isRegression]);

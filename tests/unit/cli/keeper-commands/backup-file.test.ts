@@ -39,7 +39,7 @@ describe.each<[string, (text: string) => string | Buffer]>([
   ['in UTF-16LE', (text) => Buffer.from(`\uFEFF${text}`, 'utf16le')],
   ['in UTF-16BE without a BOM', (text) => Buffer.from(text, 'utf16le').swap16()],
   [
-    'as an array',
+    'formatted as a JSON array',
     (text) => `\n${JSON.stringify(JSON.parse(`[${text.trim().replaceAll('\n', ',')}]`), null, 2)}`,
   ],
 ])('a renamed backup %s', (_, save) => {
@@ -55,7 +55,11 @@ describe.each<[string, (text: string) => string | Buffer]>([
   test.each([
     ['is in the backup folder', backupOf({}), backupOf({})],
     ['has the same guests', backupOf({}, 'Pie', 'key'), backupOf({}, 'Tea', 'key')],
-    ['predates an updated link', backupOf({}, 'Pie', '{"a":1,"stamp":7}'), backupOf({}, 'Tea', '{"a":1}')],
+    [
+      'predates an invitation update',
+      backupOf({}, 'Pie', '{"a":1,"stamp":7}'),
+      backupOf({}, 'Tea', '{"a":1}'),
+    ],
   ])('from 0.6.0 that %s needs --room', async (_name, stored, given) => {
     const { restore, rooms, backups } = keptRoom();
     await backups.add(stored);

@@ -386,7 +386,7 @@ describe('releasing a room', () => {
   test.each([
     ['cannot be loaded', { phase: 'starting', node: null }],
     ['is corrupt', { phase: 'joining', node: { lastIndex: 0 }, storage: { unreadableReplicas: 1 } }],
-    ['runs in another page', { phase: 'joining', node: { lastIndex: 0 }, links: [{ channel: 'local' }] }],
+    ['is open in another page', { phase: 'joining', node: { lastIndex: 0 }, links: [{ channel: 'local' }] }],
   ])('does not, on resuming, treat a replica that %s as deleted', async (_, diagnosis) => {
     const machine = machineWithRooms();
     const keeper = machine.start();

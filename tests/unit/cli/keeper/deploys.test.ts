@@ -35,7 +35,12 @@ async function resultsOf(
 test.each<[string, CodeFile['kind'], string, number]>([
   ['a hashed script', 'document', '<script nonce="nRANDOM" src="main-VERSION.js"></script>', 1],
   ['a preloaded module', 'document', '<link rel="modulepreload" href="VERSION.js">', 1],
-  ['an inline script beside a token', 'document', '<script>RANDOM</script><SCRIPT>\nVERSION</SCRIPT>', 1],
+  [
+    'an inline script next to a random token',
+    'document',
+    '<script>RANDOM</script><SCRIPT>\nVERSION</SCRIPT>',
+    1,
+  ],
   ['an inline module', 'document', '<script TYPE = " Module ">VERSION</script>', 1],
   ['a classic script', 'document', "<script type='text/javascript'>VERSION</script>", 1],
   ['an import map', 'document', '<script type=importmap>VERSION</script>', 1],
@@ -45,7 +50,12 @@ test.each<[string, CodeFile['kind'], string, number]>([
   ['linked data', 'document', '<script TYPE=application/ld+json>VERSION</script>', 0],
   ['a template', 'document', "<script type='text/template'>VERSION</script>", 0],
   ['a comment', 'document', '<!-- <script>VERSION</script> -->', 0],
-  ['text and tokens', 'document', '<p>VERSION</p><script nonce=nRANDOM></script><script>RANDOM</script>', 0],
+  [
+    'only text and random tokens',
+    'document',
+    '<p>VERSION</p><script nonce=nRANDOM></script><script>RANDOM</script>',
+    0,
+  ],
 ])('changing %s in a %s (%j) is detected as %i code changes', async (_name, kind, template, count) => {
   const render = (version: string, random: number) =>
     template.replace('VERSION', version).replaceAll('RANDOM', String(random));

@@ -98,7 +98,7 @@ function startProcess(...args: string[]) {
 
 test.skipIf(process.platform === 'win32').each([
   ['is killed', false, 'SIGKILL'],
-  ['is not killed once it has ended, because another process may have its id', true, 'SIGTERM'],
+  ['is not killed after it exits, because its PID may have been reused', true, 'SIGTERM'],
 ])('a browser that opens no page %s', async (_, hasEnded, signal) => {
   const { child, exit } = startProcess();
   const { kept, contexts, onCommand } = rig(child.pid);
@@ -148,7 +148,7 @@ describe.skipIf(process.platform !== 'linux')('a browser left over from an earli
 
   test.each([
     ['is killed if it hangs', 'browser', 'SIGKILL'],
-    ['is not mistaken for a process that has its id now', 'other', 'SIGTERM'],
+    ['is not confused with a process that has reused its PID', 'other', 'SIGTERM'],
   ])('%s', async (_, used, signal) => {
     const { profile, folder } = rig();
     const { child, exit } = startProcess(`--user-data-dir=${join(profile, used)}`);

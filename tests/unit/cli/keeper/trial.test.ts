@@ -29,8 +29,8 @@ async function start(serving = withActions(1), slots = new TrialSlots()) {
 test.each([
   ['the same actions', withActions(1), withActions(1)],
   ['newer actions', withActions(1), withActions(2)],
-  ['no actions, ever', openRoom(), openRoom()],
-  ['its first actions', openRoom(), openRoom({ actions: { version: 1, highestVersion: null } })],
+  ['no actions before or after it', openRoom(), openRoom()],
+  ['the app’s first actions', openRoom(), openRoom({ actions: { version: 1, highestVersion: null } })],
 ])('a deploy with %s replaces the page once it has worked for two seconds', async (_name, old, shown) => {
   const { page, deps, lines, pass, deploy } = await start(old);
   const next = deploy(['new'], shown);

@@ -14,7 +14,7 @@ function roomOf(maxBytes: number): RegisterSpace {
 it.each([
   ['a longer value', 'k', '1234567', 72],
   ['a new register', 'new', 'v', 138],
-  ['the mark of a register that never existed', 'new', null, 137],
+  ['a tombstone for a register that never existed', 'new', null, 137],
 ])('%s counts towards the size limit', (_, key, value, bytes) => {
   const held = key === HELD.key ? HELD : undefined;
   const reasons = [bytes, bytes - 1].map((limit) =>

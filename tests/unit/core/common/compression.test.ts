@@ -65,10 +65,10 @@ describe('compress', () => {
 
   it.each<[string, Uint8Array]>([
     ['few bytes', utf8(json(8191))],
-    ['more than a node compresses without a long pause', utf8(json(513 * KB))],
+    ['data so large that compressing it would stall the node', utf8(json(513 * KB))],
     ['random bytes', randomBytes(60 * KB)],
     ['Base64', utf8(Buffer.from(randomBytes(45 * KB)).toString('base64'))],
-    ['what is compressed already', deflateRawSync(utf8(json(300 * KB)))],
+    ['data that is already compressed', deflateRawSync(utf8(json(300 * KB)))],
   ])('does not compress %s', (_, whole) => {
     expect(compress(whole)).toBeNull();
   });

@@ -33,7 +33,7 @@ function restored(chunks: readonly Uint8Array[], clusterVersion: number): KeyVal
 describe('snapshot chunks', () => {
   it.each([
     ['small values', 6000, 20, 32_768],
-    ['small values in small pieces', 600, 20, 200],
+    ['small values and a small target', 600, 20, 200],
     ['large values', 200, 6000, 32_768],
   ])(
     'with %s are close to the target size, and deleting a key changes few of them',
@@ -68,7 +68,7 @@ describe('snapshot chunks', () => {
 
   it.each([
     ['without revisions', Infinity, FIRST_CLUSTER_VERSION],
-    ['with keys from before the revisions', 300, CLUSTER_VERSION],
+    ['with keys written before revisions were enabled', 300, CLUSTER_VERSION],
     ['with revisions', 0, CLUSTER_VERSION],
   ])('%s restore the same keys at any chunk size', (_, raisedAt, clusterVersion) => {
     const machine = machineOf(700, (at) => (at % 100 === 0 ? 3000 : 5), raisedAt);

@@ -71,8 +71,8 @@ describe('a transaction’s values', () => {
   });
 
   it.each<[string, Instruction[]]>([
-    ['after a valid one', [set('a', '1'), set('b', '2')]],
-    ['in a branch that does not run', [set('a', '1'), { op: 'ELSE', key: '' }, set('b', '2')]],
+    ['and follows a valid one', [set('a', '1'), set('b', '2')]],
+    ['and is in a branch that does not run', [set('a', '1'), { op: 'ELSE', key: '' }, set('b', '2')]],
   ])('change nothing if one is not UTF-8 %s', (_where, instructions) => {
     const machine = new KeyValueMachine();
     const command = encodeTransaction(instructions).with(-1, 0xff);

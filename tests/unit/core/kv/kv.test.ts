@@ -117,11 +117,11 @@ describe('a command that cannot be decoded', () => {
   });
 
   it.each<[string, Uint8Array, string]>([
-    ['nothing at all', bytes(), 'the data ends too early'],
-    ['an end that is missing', set.subarray(0, set.length - 1), 'the data ends too early'],
-    ['something behind the end', bytes(...set, 0), '1 bytes follow the end'],
-    ['an instruction of no kind', bytes(1, 99), '99 is not a kind of instruction'],
-    ['more instructions than bytes', bytes(50, 1), 'the data ends too early'],
+    ['empty input', bytes(), 'the data ends too early'],
+    ['truncated input', set.subarray(0, set.length - 1), 'the data ends too early'],
+    ['a trailing byte', bytes(...set, 0), '1 bytes follow the end'],
+    ['an unknown instruction', bytes(1, 99), '99 is not a kind of instruction'],
+    ['an instruction count that exceeds the remaining bytes', bytes(50, 1), 'the data ends too early'],
     ['a hundred thousand instructions', bytes(160, 141, 6), '100000 items, but the limit is 65536'],
     ['a key that is not UTF-8', bytes(1, 1, 1, 0xff, 0), 'a text is not UTF-8'],
   ])('%s: changes nothing and says why', (_what, command, malformed) => {

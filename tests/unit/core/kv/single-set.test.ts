@@ -16,7 +16,7 @@ it('a single SET passes the command’s bytes to the table without re-encoding t
 
 it.each([
   ['is not UTF-8', [1, 1, 1, 107, 1, 1, 0xff]],
-  ['has bytes after its end', [1, 1, 1, 107, 1, 1, 118, 0]],
+  ['has trailing bytes', [1, 1, 1, 107, 1, 1, 118, 0]],
 ])('a single SET that %s changes nothing', (_, command) => {
   const machine = new KeyValueMachine();
   const result = decodeResult(machine.apply(Uint8Array.from(command), entryAt(1)));

@@ -46,7 +46,7 @@ describe('a leader whose followers are all caught up', () => {
   });
 
   it.each<[string, (cluster: CoreCluster) => void]>([
-    ['a follower is silent for half the shortest timeout', (cluster) => cluster.isolate('C')],
+    ['a follower does not respond for half the minimum election timeout', (cluster) => cluster.isolate('C')],
     [
       'a follower lacks an entry',
       (cluster) => {

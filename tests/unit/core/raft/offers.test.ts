@@ -136,7 +136,7 @@ it.each(['A', 'C'])('a read at %s waits for a write that the follower has alread
 
 describe('a leader sends no commit offer', () => {
   it.each([
-    ['to one of five voters', ledInApp(configuration('ABCDE')), 'B'],
+    ['in a cluster of five voters', ledInApp(configuration('ABCDE')), 'B'],
     ['to a learner', led(configuration('ABC', 'D')), 'D'],
     ['in a cluster with an earlier release', ledInApp(configuration('ABC'), OFFER_VERSION - 1), 'B'],
   ])('%s', (_, cluster, writer) => {

@@ -148,7 +148,7 @@ describe('a server in an election', () => {
   it.each([
     ['an older last term, however long the log', { lastIndex: 9, lastTerm: 1 }, false],
     ['the same last term and a shorter log', { lastIndex: 2, lastTerm: 2 }, false],
-    ['the same end', { lastIndex: 3, lastTerm: 2 }, true],
+    ['the same last term and the same length', { lastIndex: 3, lastTerm: 2 }, true],
     ['a later last term, however short the log', { lastIndex: 1, lastTerm: 3 }, true],
   ])('judges a candidate’s log by its last term first: %s', (_, end, granted) => {
     const raft = server({ entries: logOf(configuration('ABC'), 2, 2) });

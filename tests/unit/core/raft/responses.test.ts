@@ -10,10 +10,10 @@ import { id, nameOf, options } from '../../../support/core-cluster.ts';
 const COMMAND: Operation = { kind: 'command', command: new Uint8Array(1), repeatable: true };
 
 it.each([
-  ['commits the entry that it names', COMMAND, { index: 2, term: 2 }, 2],
-  ['commits no entry of another term at that index', COMMAND, { index: 2, term: 3 }, 0],
-  ['commits nothing that the follower lacks', COMMAND, { index: 4, term: 2 }, 0],
-  ['to a transfer commits nothing', { kind: 'transfer', to: id('B') }, { index: 2, term: 2 }, 0],
+  ['commits the entry that matches its index and term', COMMAND, { index: 2, term: 2 }, 2],
+  ['does not commit an entry with the same index but a different term', COMMAND, { index: 2, term: 3 }, 0],
+  ['does not commit an entry that the follower lacks', COMMAND, { index: 4, term: 2 }, 0],
+  ['to a leadership transfer commits nothing', { kind: 'transfer', to: id('B') }, { index: 2, term: 2 }, 0],
 ] as const)('a response %s', (_, operation, named, commitIndex) => {
   const configuration = firstConfiguration(id('A'), ['A']);
   const entries: LogEntry[] = [
@@ -41,8 +41,8 @@ it.each([
   ['a command', COMMAND, 'A', ['forwardRequest']],
   ['a read', { kind: 'read' }, 'A', ['readIndexRequest']],
   ['no command that could take effect twice', { ...COMMAND, repeatable: false }, 'A', []],
-  ['no command if the link leads to another server', COMMAND, 'C', []],
-  ['no read if the link leads to another server', { kind: 'read' }, 'C', []],
+  ['no command if the link is not to the leader', COMMAND, 'C', []],
+  ['no read if the link is not to the leader', { kind: 'read' }, 'C', []],
 ] as const)('when a link opens, a follower resends %s', (_, operation, linked, repeated) => {
   const configuration = firstConfiguration(id('A'), ['A']);
   const raft = createRaft(options('B', { repeatsOnNewLink: true }), {

@@ -17,10 +17,14 @@ const roles = (cluster: CoreCluster): string[] => ['B', 'C'].map((name) => clust
 
 describe('two voters that request pre-votes at the same time', () => {
   it.each([
-    ['elect the lower id', {}, ['leader', 'follower']],
-    ['elect the longer log', { longer: 'C' }, ['follower', 'leader']],
-    ['elect the lower id, also if it runs an earlier release', { yielding: 'C' }, ['leader', 'follower']],
-    ['split the vote in the lab', { yielding: '' }, ['candidate', 'candidate']],
+    ['elect the one with the lower id', {}, ['leader', 'follower']],
+    ['elect the one with the longer log', { longer: 'C' }, ['follower', 'leader']],
+    [
+      'elect the one with the lower id, even if it runs an earlier release',
+      { yielding: 'C' },
+      ['leader', 'follower'],
+    ],
+    ['split the vote if neither yields, as in the lab', { yielding: '' }, ['candidate', 'candidate']],
   ])('%s', (_, setup, expected) => {
     const cluster = rivals(setup);
     cluster.settle();

@@ -72,8 +72,8 @@ describe('a state at its size limit', () => {
   });
 
   it.each<[string, number, Partial<typeof RULES>]>([
-    ['what', 200, {}],
-    ['the whole length of a compressed command that', 1, { uncompressedLength: () => 200 }],
+    ['a command that', 200, {}],
+    ['the uncompressed size of a compressed command that', 1, { uncompressedLength: () => 200 }],
   ])('counts %s is in the log and not applied yet', (_, length, rules) => {
     const cluster = clusterWith(700, { ...RULES, ...rules });
     cluster.isolate('A');

@@ -92,7 +92,7 @@ const hasAll = (cluster: CoreCluster) => (): boolean =>
 
 describe.each([
   ['a voter', 'ABX', ''],
-  ['a learner among many', 'ABC', 'DEFX'],
+  ['one of several learners', 'ABC', 'DEFX'],
   ['an observer', 'ABC', ''],
 ])('%s behind a slow link', (_, voters, learners) => {
   it('gets each chunk of a snapshot once', () => {

@@ -94,17 +94,22 @@ describe('a snapshot is due', () => {
 
   it.each<[string, number, Patch, boolean]>([
     ['after enough entries', 5, {}, true],
-    ['not before', 4, {}, false],
+    ['no earlier than the entry threshold', 4, {}, false],
     ['after enough bytes', 2, { delivered: { bytes: 1000 } }, true],
-    ['not after fewer', 2, { delivered: { bytes: 999 } }, false],
+    ['no earlier than the byte threshold', 2, { delivered: { bytes: 999 } }, false],
     ['on request', 1, { snapshots: { isWanted: true } }, true],
-    ['not without new entries', 2, { snapshot: stored(2, 0), snapshots: { isWanted: true } }, false],
-    ['counted from the last one', 6, { snapshot: stored(2, 0) }, false],
-    ['or from a failed one', 6, { snapshots: { failedIndex: 2 } }, false],
-    ['not while entries are being applied', 6, { delivered: { index: 7 } }, false],
-    ['not at a removed server', 6, { membership: { isRemoved: true } }, false],
-    ['not without a configuration', 6, { configurations: [] }, false],
-    ['not beyond the log', 11, {}, false],
+    [
+      'on request only if there are new entries',
+      2,
+      { snapshot: stored(2, 0), snapshots: { isWanted: true } },
+      false,
+    ],
+    ['only after enough entries since the last snapshot', 6, { snapshot: stored(2, 0) }, false],
+    ['only after enough entries since a failed snapshot', 6, { snapshots: { failedIndex: 2 } }, false],
+    ['only while no entries are being applied', 6, { delivered: { index: 7 } }, false],
+    ['only if the server has not been removed', 6, { membership: { isRemoved: true } }, false],
+    ['only if the server has a configuration', 6, { configurations: [] }, false],
+    ['only if the applied index is within the log', 11, {}, false],
   ])('%s', (_, applied, state, expected) => {
     expect(isAsked(raftOf(applied, { snapshotEntries: 5, snapshotBytes: 1000 }), state)).toBe(expected);
   });
@@ -370,9 +375,9 @@ describe('the receiver of a snapshot', () => {
   });
 
   it.each([
-    ['what is committed', { index: 3, term: 2 }, 3],
-    ['less than that', { index: 2, term: 1 }, 3],
-    ['an entry of its log', { index: 7, term: 1 }, 7],
+    ['its commit index', { index: 3, term: 2 }, 3],
+    ['an index below its commit index', { index: 2, term: 1 }, 3],
+    ['an entry that is already in its log', { index: 7, term: 1 }, 7],
   ])('skips a snapshot that ends at %s', (_, end, commitIndex) => {
     const raft = raftOf(3);
     chunk(raft, 0, 5);
@@ -432,11 +437,16 @@ describe('the receiver of a snapshot', () => {
   });
 
   it.each<[string, number, Patch, string[]]>([
-    ['installs and confirms it', 15, {}, INSTALLED],
-    ['confirms it to no leader', 15, { leader: null }, INSTALLED.slice(0, 3)],
-    ['does not confirm it to itself', 15, { leader: id('C') }, INSTALLED.slice(0, 3)],
-    ['only confirms it if the log has caught up', 15, { commitIndex: 15 }, ['accepted 15']],
-    ['ignores it if it is of another snapshot', 16, {}, []],
+    ['installs and acknowledges it', 15, {}, INSTALLED],
+    ['sends no acknowledgement if it knows no leader', 15, { leader: null }, INSTALLED.slice(0, 3)],
+    ['sends no acknowledgement to itself', 15, { leader: id('C') }, INSTALLED.slice(0, 3)],
+    [
+      'acknowledges it without installing it if the log has caught up',
+      15,
+      { commitIndex: 15 },
+      ['accepted 15'],
+    ],
+    ['ignores it if it belongs to a different snapshot', 16, {}, []],
   ])('with a loaded state %s', (_, index, state, expected) => {
     const raft = raftOf(3, { chunkBytes: 4 });
     chunk(raft, 0, 20);
@@ -468,7 +478,7 @@ describe('a full disk', () => {
   it.each([
     ['may omit a snapshot of the stored log', [taken], 10, true],
     ['may not omit a received snapshot', [received], 15, undefined],
-    ['may not omit a received snapshot that replaces a taken one', [taken, received], 15, undefined],
+    ['may not omit a received snapshot that replaces a local one', [taken, received], 15, undefined],
   ])('%s', (_, inputs, index, isOptional) => {
     const raft = patched(raftOf(10, { retainedEntries: 0 }), { snapshots: { isWanted: true } });
     step(raft, []);

@@ -33,10 +33,13 @@ it.each<[string, Call[]]>([
   ['a read after reordered appends', [unknown(append('x', 'a')), append('x', 'b'), get('x', '0ba')]],
   ['a range', [put('x', '1'), entries({ x: '1', y: '0' })]],
   [
-    'a range after a transaction',
+    'a range read after a transaction',
     [transact({ then: [{ put: 'x', value: '1' }] }), entries({ x: '1', y: '0' })],
   ],
-  ['a range after an unknown write', [unknown(put('x', '1')), entries({ x: '1', y: '0' })]],
+  [
+    'a range read after a write with an unknown outcome',
+    [unknown(put('x', '1')), entries({ x: '1', y: '0' })],
+  ],
   ['a condition', [transact({ if: [{ key: 'y', value: '0' }], then: [{ put: 'x', value: '1' }] })]],
 ])('the checker suggests the initial value that explains %s', (_name, calls) => {
   const { result, hint } = check(calls);
@@ -48,7 +51,7 @@ it.each<[string, Call[]]>([
 it.each<[string, Call[]]>([
   ['a lost append', [append('x', 'a'), append('x', 'b'), get('x', '0b')]],
   ['a lost write', [put('x', '1'), entries({ x: '0' })]],
-  ['two different stray values', [entries({ x: '0', y: '1' })]],
+  ['two different unexplained values', [entries({ x: '0', y: '1' })]],
 ])('the checker suggests no initial value for %s', (_name, calls) => {
   const { result, hint } = check(calls);
   expect(result.verdict).toBe('not linearizable');

@@ -37,18 +37,28 @@ function cutLinks(members: string, preset: string, ...names: string[]): string {
 
 describe('presets', () => {
   it.each([
-    ['split, those named from the rest', 'ABCD', ['split', 'A'], 'A>B A>C A>D B>A C>A D>A'],
+    ['split separates the named members from the rest', 'ABCD', ['split', 'A'], 'A>B A>C A>D B>A C>A D>A'],
     [
-      'split, two groups, and who is in none reaches both',
+      'split separates two groups, and unlisted members reach both',
       'ABCD',
       ['split', 'A', '|', 'B', 'C'],
       'A>B A>C B>A C>A',
     ],
-    ['majorities-ring of three, which is directed', 'ABC', ['majorities-ring'], 'A>B B>C C>A'],
-    ['majorities-ring of five', 'ABCDE', ['majorities-ring'], 'A>C A>D B>D B>E C>A C>E D>A D>B E>B E>C'],
+    [
+      'majorities-ring cuts links in one direction among three members',
+      'ABC',
+      ['majorities-ring'],
+      'A>B B>C C>A',
+    ],
+    [
+      'majorities-ring connects each of five members only to its neighbors',
+      'ABCDE',
+      ['majorities-ring'],
+      'A>C A>D B>D B>E C>A C>E D>A D>B E>B E>C',
+    ],
     ['bridge', 'ABCDE', ['bridge', 'C'], 'A>D A>E B>D B>E D>A D>B E>A E>B'],
-    ['one-way, to all', 'ABC', ['one-way', 'A'], 'A>B A>C'],
-    ['one-way, to one', 'ABC', ['one-way', 'A', 'C'], 'A>C'],
+    ['one-way cuts all of a member’s outgoing links', 'ABC', ['one-way', 'A'], 'A>B A>C'],
+    ['one-way cuts only the link to a given target', 'ABC', ['one-way', 'A', 'C'], 'A>C'],
   ])('%s', (_, members, [preset = '', ...names], expected) => {
     expect(cutLinks(members, preset, ...names)).toBe(expected);
   });

@@ -75,7 +75,7 @@ it.each([
   ['too many entries', { entries: Array.from({ length: 129 }, () => NOOP) }],
   ['a change without a key', { entries: [{ ...NOOP, data: [{ op: 'SET', val: '1' }] }] }],
   ['too many calls', { calls: Array.from({ length: 13 }, () => CALL) }],
-  ['a long value', { calls: [{ ...CALL, value: 'v'.repeat(65) }] }],
+  ['a value that is too long', { calls: [{ ...CALL, value: 'v'.repeat(65) }] }],
 ])('a student’s tab rejects a scene with %s', async (_, change) => {
   const scene = { ...sceneFrom(await Played.start()), entries: [NOOP], calls: [CALL] };
   expect(received(scene)).not.toBeNull();

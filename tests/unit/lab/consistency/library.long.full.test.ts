@@ -132,7 +132,11 @@ it.each<[string, Bug, string]>([
     inWatch((batch, number) => [number === 5 ? { ...batch, changes: batch.changes.slice(1) } : batch]),
     'shows a total of',
   ],
-  ['a watch that falls silent', inWatch((batch, number) => (number < 5 ? [batch] : [])), 'does not catch up'],
+  [
+    'a watch that stops delivering changes',
+    inWatch((batch, number) => (number < 5 ? [batch] : [])),
+    'does not catch up',
+  ],
 ])('the workload detects %s', async (_, bug, expected) => {
   expect(await judge(bug)).toContain(expected);
 });

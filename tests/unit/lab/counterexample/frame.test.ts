@@ -44,8 +44,12 @@ test('the voters are shown only if they change', () => {
 const FOUR_STEPS = { ...TWO_STEPS, steps: [...TWO_STEPS.steps, ...TWO_STEPS.steps] };
 
 test.each([
-  ['waits until it arrives', message(1, 3), ['', 'arrives', 'arrives', '', '']],
-  ['waits for its copy to arrive', message(1, 2, 4), ['', 'arrives', 'arrives', 'arrives', '']],
+  ['stays in flight until it arrives', message(1, 3), ['', 'arrives', 'arrives', '', '']],
+  [
+    'stays in flight until its duplicate arrives',
+    message(1, 2, 4),
+    ['', 'arrives', 'arrives', 'arrives', ''],
+  ],
   ['is dropped at once if it never arrives', message(1), ['', 'dropped', '', '', '']],
   ['is not dropped if the last step sends it', message(4), ['', '', '', '', 'arrives']],
 ])('a message %s', (_, sent, expected) => {

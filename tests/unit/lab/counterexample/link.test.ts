@@ -40,10 +40,10 @@ test.each([
   ['no members', { members: [] }],
   ['a huge index', { members: [server('A', { first: 2 ** 40 })] }],
   ['a fractional index', { members: [server('A', { first: 0.5 })] }],
-  ['a long name', { members: [server('A'.repeat(1000))] }],
-  ['a huge sentence', { start: 'word '.repeat(10_000) }],
+  ['a name that is too long', { members: [server('A'.repeat(1000))] }],
+  ['a description that is too long', { start: 'word '.repeat(10_000) }],
   ['too many steps', { steps: Array(MAX_STEPS + 1).fill({ text: '', member: null }) }],
-  ['an object as its text', { start: { strings: ['<b>'] } }],
+  ['an object instead of a string', { start: { strings: ['<b>'] } }],
 ])('a link with %s is rejected', async (_, change) => {
   expect(await recordingIn(fragmentOf({ ...TWO_STEPS, ...change }))).toBe('damaged');
 });

@@ -18,33 +18,51 @@ const reloaded = {
 const remembering = { ...reloaded, log: logOf(3, { commitIndex: 2, seenCommitted: 3 }) };
 
 test.each<[string, Record<string, Member>, string, string[], string[]]>([
-  ['a disk that is seen can lack it', { A: {}, B: behind }, 'committed', ['A'], []],
-  ['a disk that was last seen without it may have it', { A: {}, B: gone }, 'committed', ['A'], ['B']],
+  ['a reachable node is known to lack the write', { A: {}, B: behind }, 'committed', ['A'], []],
+  ['an offline node last seen without the write may have it', { A: {}, B: gone }, 'committed', ['A'], ['B']],
   [
-    'a disk that was last seen with it has it',
+    'an offline node last seen with the write still has it',
     { A: uncommitted, B: { state: 'gone' } },
     'committed',
     ['A', 'B'],
     [],
   ],
-  ['memory is no disk', { A: {}, B: { log: logOf(3, { durableIndex: 2 }) } }, 'committed', ['A'], []],
   [
-    'its leader knows that it waits',
+    'a write that is only in memory does not count as stored',
+    { A: {}, B: { log: logOf(3, { durableIndex: 2 }) } },
+    'committed',
+    ['A'],
+    [],
+  ],
+  [
+    'pending if the leader of its term has not committed it',
     { A: { ...uncommitted, role: 'leader' }, B: gone },
     'pending',
     ['A'],
     ['B'],
   ],
   [
-    'a later leader does not know',
+    'unknown if a later leader has not committed it',
     { A: { ...uncommitted, role: 'leader', term: 3 }, B: gone },
     'unknown',
     ['A'],
     ['B'],
   ],
-  ['all nodes together know that it waits', { A: uncommitted, B: behind }, 'pending', ['A'], []],
-  ['a restarted node does not know', { A: reloaded, B: uncommitted }, 'unknown', ['A', 'B'], []],
-  ['a commit that the page has seen stays', { A: remembering, B: gone }, 'committed', ['A'], ['B']],
+  [
+    'pending if all nodes are reachable and none has committed it',
+    { A: uncommitted, B: behind },
+    'pending',
+    ['A'],
+    [],
+  ],
+  ['unknown if a node has restarted', { A: reloaded, B: uncommitted }, 'unknown', ['A', 'B'], []],
+  [
+    'still committed once the page has seen the commit',
+    { A: remembering, B: gone },
+    'committed',
+    ['A'],
+    ['B'],
+  ],
 ])('the diagram reports the latest write’s commit status: %s', (_, members, commit, stored, unseen) => {
   const claim = writeClaimOf(drawn(momentWith(members)).figures, observed, labelsOf(entries));
   expect(claim).toEqual({ index: 3, term: 2, label: 'x=new', commit, stored, unseen });

@@ -33,15 +33,21 @@ function spelled(columns: readonly LogColumn[]): string {
 
 describe('the log columns', () => {
   test.each([
-    ['an empty log has none', '', [], 50, ''],
-    ['a new cluster has one fold', '......', [], 50, '(1–6)'],
-    ['each run of own entries is one fold', '...ww.w..', [], 50, '(1–3) 4 5 (6) 7 (8–9)'],
-    ['own entries push no write out of a small room', `.w${'.'.repeat(40)}`, [], 11, '(1) 2 (3–42)'],
-    ['the oldest writes are folded if the room is full', '.wwwww', [], 12, '[1–4] 5 6'],
-    ['unknown entries are not called the cluster’s own', '??.w', [], 50, '[1–3] 4'],
-    ['nor is a fold whose first entry is unknown', '?.w', [], 50, '[1–2] 3'],
-    ['a wanted entry is never folded', '......w', [3], 50, '(1–2) 3 (4–6) 7'],
-    ['wanted entries are drawn even without room', 'wwwww', [0, 2, 9, 1], 1, '1 2 [3–5]'],
+    ['are empty for an empty log', '', [], 50, ''],
+    ['collapse a new cluster’s entries into one column', '......', [], 50, '(1–6)'],
+    ['collapse consecutive internal entries into one column', '...ww.w..', [], 50, '(1–3) 4 5 (6) 7 (8–9)'],
+    [
+      'keep a write visible among many internal entries when space is tight',
+      `.w${'.'.repeat(40)}`,
+      [],
+      11,
+      '(1) 2 (3–42)',
+    ],
+    ['collapse the oldest writes when space runs out', '.wwwww', [], 12, '[1–4] 5 6'],
+    ['do not label unknown entries as internal', '??.w', [], 50, '[1–3] 4'],
+    ['do not label a collapsed range as internal if its first entry is unknown', '?.w', [], 50, '[1–2] 3'],
+    ['never collapse a requested entry', '......w', [3], 50, '(1–2) 3 (4–6) 7'],
+    ['show requested entries even if there is no space', 'wwwww', [0, 2, 9, 1], 1, '1 2 [3–5]'],
   ])('%s', (_, kinds, wanted, room, expected) => {
     const logs = [logOf(kinds.length), logOf(Math.min(1, kinds.length)), null];
     expect(spelled(columnsOf(logs, labelsOf(entriesOf(kinds)), { wanted, isShown }, room))).toBe(expected);

@@ -30,7 +30,7 @@ test('the diagram offers to replay an election that it has just shown', () => {
 
 test.each([
   ['is over a minute old', { agoMs: 61_000 }],
-  ['preceded the page', { watchedMs: -500 }],
+  ['happened before the page loaded', { watchedMs: -500 }],
   ['happened while the page was hidden', { watchedMs: 10_000 }],
   ['had a single voter', { voters: 1 }],
   ['is simulated', { isObserved: false }],

@@ -113,8 +113,8 @@ describe('an animated write in a real cluster', () => {
   });
 
   test.each([
-    ['ends in a cross where a rule has dropped it', 3, 'o-- A>C:dropped A>B:write'],
-    ['has no cross where a rule has dropped another entry', 2, 'o-- A>B:write'],
+    ['ends in a cross if a fault rule dropped it', 3, 'o-- A>C:dropped A>B:write'],
+    ['shows no cross if a fault rule dropped a different entry', 2, 'o-- A>B:write'],
   ])('%s', (_, prevIndex, expected) => {
     const viewer = new Viewer();
     const message = { to: 'C', message: 'appendRequest' };

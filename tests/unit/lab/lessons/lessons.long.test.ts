@@ -461,15 +461,15 @@ describe('the check for whether a lesson can start', () => {
   const { status } = view;
 
   it.each<[string, Partial<PageView>, RegExp | null]>([
-    ['nothing', {}, null],
-    ['a node that joins', { phase: 'joining' }, /once this tab has joined a cluster/],
+    ['passes in a healthy cluster', {}, null],
+    ['fails while the node is joining', { phase: 'joining' }, /once this tab has joined a cluster/],
     [
-      'too few tabs',
+      'fails with too few tabs',
       { status: { ...status, members: [member('A')] }, nodes: [{ name: 'A', state: 'running' }] },
       /need three tabs/,
     ],
     [
-      'tabs without a vote yet',
+      'fails while the other tabs are still learners',
       {
         status: {
           ...status,
@@ -479,13 +479,13 @@ describe('the check for whether a lesson can start', () => {
       /become voters shortly/,
     ],
     [
-      'too many',
+      'fails with too many voters',
       { status: { ...status, members: ['A', 'B', 'C', 'D', 'E'].map((name) => member(name)) } },
       /has 5/,
     ],
-    ['a learner’s tab', { status: { ...status, name: 'D' } }, /not a voter.* A, B or C/],
+    ['fails in a learner’s tab', { status: { ...status, name: 'D' } }, /not a voter.* A, B or C/],
     [
-      'nodes that do not run',
+      'names all nodes that are not running',
       {
         nodes: [
           { name: 'B', state: 'paused' },
@@ -494,10 +494,14 @@ describe('the check for whether a lesson can start', () => {
       },
       /^B is paused and C is offline\. Lessons need/,
     ],
-    ['a node that is paused', { nodes: [{ name: 'B', state: 'paused' }] }, /^B is paused/],
-    ['rules', { rules: [{ id: 'mine', kind: 'drop' }] }, /The cluster has active faults/],
+    ['names a paused node', { nodes: [{ name: 'B', state: 'paused' }] }, /^B is paused/],
     [
-      'a lesson in another tab, which nobody is to disturb',
+      'fails while faults are active',
+      { rules: [{ id: 'mine', kind: 'drop' }] },
+      /The cluster has active faults/,
+    ],
+    [
+      'reports a lesson in another tab ahead of other problems',
       {
         rules: [
           { id: 'lesson:B:out', kind: 'drop' },

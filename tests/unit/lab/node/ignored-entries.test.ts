@@ -18,13 +18,13 @@ function entryOf(word: string, at: number): LogEntry {
 }
 
 test.each([
-  ['a copy after another tab’s write', 'a1 b1 (a1)'],
-  ['copies of two writes', 'a1 a2>1 (a1) (a2>1) a3>2'],
-  ['a write that has overtaken an earlier one, but not its later copy', 'a1 (a3>2) a2>1 a3>2'],
-  ['a write that a later one has overtaken', 'a3 (a2>1)'],
-  ['no write without an order', 'a3 a2'],
-  ['nothing whose predecessor may lie before the first entry', 'a3>2 a3>2'],
-  ['nothing that may follow a long entry', 'a1 a2>1! a3>2'],
+  ['a duplicate that follows another tab’s write', 'a1 b1 (a1)'],
+  ['duplicates of two writes', 'a1 a2>1 (a1) (a2>1) a3>2'],
+  ['a write that arrives before its predecessor, but not its retry', 'a1 (a3>2) a2>1 a3>2'],
+  ['a write that arrives after a later one', 'a3 (a2>1)'],
+  ['none if the writes are unordered', 'a3 a2'],
+  ['none if a write’s predecessor may precede the first entry', 'a3>2 a3>2'],
+  ['none if a write’s predecessor may be in a large entry', 'a1 a2>1! a3>2'],
 ])('the ignored entries are: %s', (_, log) => {
   const words = log.split(' ');
   const entries = words.map((word, at) => entryOf(word.replace(/[()]/g, ''), at));

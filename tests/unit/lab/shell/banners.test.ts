@@ -46,12 +46,15 @@ describe('a problem that the diagram shows and can heal', () => {
     ['a single voter', { status: { ...status, members: [member('A'), member('B', { kind: 'learner' })] } }],
     ['a paused member', { paused: true }],
     ['a crashed member', { phase: 'crashed' }],
-    ['a majority that the user has cut off', { phase: 'no-quorum', rules: [cut] }],
+    ['a majority that the user has disconnected', { phase: 'no-quorum', rules: [cut] }],
     [
-      'a majority that the user has halted',
+      'a majority that the user has paused or crashed',
       { phase: 'no-quorum', nodes: states('running', 'paused', 'stopped') },
     ],
-    ['a crash beside one closed tab', { phase: 'no-quorum', nodes: states('running', 'stopped', 'gone') }],
+    [
+      'one crashed member and one closed tab',
+      { phase: 'no-quorum', nodes: states('running', 'stopped', 'gone') },
+    ],
   ])('has no banner: %s', (_, change) => {
     expect(idsOf(change)).toEqual([]);
   });

@@ -16,7 +16,7 @@ const defaults = { timing: { heartbeatMs: 100 }, signaling: { url: null } };
 describe('the page', () => {
   test.each([
     ['has no config.json', 404, PAGE],
-    ['answers every path with its page', 200, PAGE],
+    ['serves the HTML page for every path', 200, PAGE],
   ])('uses the default configuration if the host %s', async (_name, status, body) => {
     answering(status, body);
     expect(await loadConfig()).toMatchObject(defaults);
@@ -45,25 +45,43 @@ describe('the page', () => {
   });
 
   test.each([
-    ['what has an error', 200, '{"a":\n}', 'config.json is not valid', 'line 2, column 1: expected a value'],
-    ['what is not JSON', 200, '{"timing":', 'config.json is not valid', 'It is not JSON: '],
-    ['a wrong value', 200, '{"servers":[]}', 'config.json is not valid', 'servers: expected a list'],
     [
-      'a secret that everybody can read',
+      'a JSON syntax error, with its position',
+      200,
+      '{"a":\n}',
+      'config.json is not valid',
+      'line 2, column 1: expected a value',
+    ],
+    ['truncated JSON', 200, '{"timing":', 'config.json is not valid', 'It is not JSON: '],
+    ['an invalid value', 200, '{"servers":[]}', 'config.json is not valid', 'servers: expected a list'],
+    [
+      'a publicly exposed secret',
       200,
       '{"signaling":{"turnSecret":"shared"}}',
       'config.json is not valid',
       'signaling.turnSecret: this host exposes it publicly',
     ],
-    ['what the server found', 500, '{"problems":["servers: no"]}', 'config.json is not valid', 'servers: no'],
     [
-      'a proxy without a server',
+      'a configuration error reported by the server',
+      500,
+      '{"problems":["servers: no"]}',
+      'config.json is not valid',
+      'servers: no',
+    ],
+    [
+      'HTTP 502 from a proxy',
       502,
       PAGE,
       'config.json cannot be loaded',
       'The server returned 502 Some Status',
     ],
-    ['a name of others', 403, '{"problems":["x"]}', 'The server does not recognize this address', 'x'],
+    [
+      'a host name that the server does not recognize',
+      403,
+      '{"problems":["x"]}',
+      'The server does not recognize this address',
+      'x',
+    ],
   ])('says why it does not start: %s', async (_name, status, body, title, problem) => {
     answering(status, body);
     await expect(loadConfig()).rejects.toMatchObject({

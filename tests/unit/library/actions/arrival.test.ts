@@ -12,11 +12,11 @@ const actions = {
 const call = (number: number, action: keyof typeof actions) => encodeCall({ number, action, args: '[]' });
 
 test.each<[how: string, holding: Partial<CallRequest>[], releasing: Partial<CallRequest>]>([
-  ['skips a gap', [{ calls: [call(2, 'answer')] }], { first: 2 }],
-  ['fills a gap', [{ calls: [call(2, 'answer')] }], { calls: [call(1, 'large')] }],
-  ['names the right version', [{ version: 2, calls: [call(1, 'answer')] }], {}],
+  ['skips the missing earlier call', [{ calls: [call(2, 'answer')] }], { first: 2 }],
+  ['sends the missing earlier call', [{ calls: [call(2, 'answer')] }], { calls: [call(1, 'large')] }],
+  ['sends the correct version', [{ version: 2, calls: [call(1, 'answer')] }], {}],
   [
-    'takes its results',
+    'acknowledges its earlier results',
     [{ calls: [call(1, 'large'), call(2, 'large')] }, { calls: [call(3, 'answer')] }],
     { first: 3 },
   ],

@@ -57,8 +57,8 @@ const unrelated = Array.from({ length: 200 }, (_, at) => String.fromCharCode(0x1
 
 test.each([
   ['without a common prefix', unrelated, unrelated],
-  ['forwards among 5,000', padded, padded.filter((_, at) => at % 25 === 0)],
-  ['backwards among 5,000', padded, padded.filter((_, at) => at % 25 === 0).reverse()],
+  ['out of 5,000 in ascending order', padded, padded.filter((_, at) => at % 25 === 0)],
+  ['out of 5,000 in descending order', padded, padded.filter((_, at) => at % 25 === 0).reverse()],
   ['scattered among 5,000', idsOf(5000), idsOf(200)],
 ])('one action reads 200 keys %s in a few round trips', async (_, stored, wanted) => {
   const { reader } = readerOf(stored);

@@ -24,10 +24,10 @@ describe('an invitation', () => {
   it.each([
     ['a fragment', `#c=${SECRET}`],
     ['a link', `https://example.org/app/?day=1#c=${SECRET}`],
-    ['a link between blanks and line breaks', `\n  https://example.org/app/#c=${SECRET} \r\n`],
+    ['a link surrounded by whitespace', `\n  https://example.org/app/#c=${SECRET} \r\n`],
     ['a link after a greeting', `Join us: https://example.org/app/#c=${SECRET}`],
-    ['a fragment that says more', `#page=2&c=${SECRET}&lang=de`],
-    ['a fragment that lost its #', `c=${SECRET}`],
+    ['a fragment with additional parameters', `#page=2&c=${SECRET}&lang=de`],
+    ['a fragment without its #', `c=${SECRET}`],
   ])('is accepted as %s', (_form, invitation) => {
     expect(secretOf(invitation)).toBe(SECRET);
   });
@@ -35,9 +35,9 @@ describe('an invitation', () => {
   it.each([
     ['is absent', undefined],
     ['is null', null],
-    ['is the fragment of a page that has none', ''],
-    ['is a fragment about something else', '#top'],
-    ['is a fragment with other parameters', '#page=2&lang=de'],
+    ['is an empty fragment', ''],
+    ['is an unrelated fragment', '#top'],
+    ['is a fragment with only unrelated parameters', '#page=2&lang=de'],
   ])('yields no cluster secret if it %s', (_form, invitation) => {
     expect(secretOf(invitation)).toBeNull();
   });
@@ -48,8 +48,8 @@ describe('an invitation', () => {
       'https://example.org/app/',
       'This is not an invitation: it has to end with #c= and 22 characters.',
     ],
-    ['with another fragment', 'https://example.org/app/#top', 'it has to end with #c='],
-    ['that lost its last character', `https://example.org/#c=${SECRET.slice(0, -1)}`, 'The link is damaged'],
+    ['with an unrelated fragment', 'https://example.org/app/#top', 'it has to end with #c='],
+    ['without its last character', `https://example.org/#c=${SECRET.slice(0, -1)}`, 'The link is damaged'],
     ['that ends after #c=', 'https://example.org/#c=', 'The link is damaged'],
   ])('is rejected if it is a link %s', (_form, invitation, problem) => {
     // Without an error, the user would be alone in a cluster of their own.
@@ -65,7 +65,7 @@ describe('the signaling server URL', () => {
     ['an https address', 'https://example.net/signaling?key=1', 'wss://example.net/signaling?key=1'],
     ['an http address', 'http://localhost:8080/signaling', 'ws://localhost:8080/signaling'],
     ['a path', '/signaling', 'wss://example.org/signaling'],
-    ['a path beside the page', 'signaling', 'wss://example.org/app/signaling'],
+    ['a path relative to the page', 'signaling', 'wss://example.org/app/signaling'],
     ['a URL', new URL('https://example.net/signaling'), 'wss://example.net/signaling'],
     // A WebSocket takes no address with a fragment.
     ['an address with a fragment', 'wss://example.net/signaling#top', 'wss://example.net/signaling'],
@@ -119,53 +119,61 @@ describe('options', () => {
 
   it.each<[string, unknown, string]>([
     ['no options', undefined, 'openCluster: expected an object of options'],
-    ['a name in place of options', 'seats', 'openCluster: expected an object of options'],
+    ['a string instead of an options object', 'seats', 'openCluster: expected an object of options'],
     [
       'a misspelt option',
       { app: 'x', signalling: '/x' },
       'there is no option "signalling", only app, signaling',
     ],
     ['no app', {}, 'app: expected'],
-    ['an app without a name', { app: '' }, 'app: expected'],
-    ['a long name', { app: 'x'.repeat(101) }, "app: expected the app's name, of 1 to 100 characters"],
-    ['a name with half a character', { app: 'seats \ud83d' }, 'app: expected'],
-    ['an empty address', { app: 'x', signaling: '' }, 'signaling: expected an address such as wss://'],
-    ['an address of another kind', { app: 'x', signaling: 'ftp://x' }, 'received "ftp://x"'],
-    ['an address that is none', { app: 'x', signaling: 'wss://' }, 'received "wss://"'],
-    ['a port in place of an address', { app: 'x', signaling: 8080 }, 'signaling: expected'],
+    ['an empty app name', { app: '' }, 'app: expected'],
     [
-      'an invitation that is no text',
+      'an app name that is too long',
+      { app: 'x'.repeat(101) },
+      "app: expected the app's name, of 1 to 100 characters",
+    ],
+    ['an app name with a lone surrogate', { app: 'seats \ud83d' }, 'app: expected'],
+    ['an empty signaling URL', { app: 'x', signaling: '' }, 'signaling: expected an address such as wss://'],
+    ['a signaling URL with an unsupported scheme', { app: 'x', signaling: 'ftp://x' }, 'received "ftp://x"'],
+    ['a malformed signaling URL', { app: 'x', signaling: 'wss://' }, 'received "wss://"'],
+    ['a port number instead of a signaling URL', { app: 'x', signaling: 8080 }, 'signaling: expected'],
+    [
+      'an invitation that is not a string',
       { app: 'x', invitation: 7 },
       'invitation: expected a string, received 7',
     ],
     [
-      'one ICE server without a list',
+      'an ICE server that is not in an array',
       { app: 'x', iceServers: { urls: 'stun:x' } },
       'iceServers: expected a list',
     ],
-    ['ICE servers as texts', { app: 'x', iceServers: ['stun:x'] }, 'iceServers: expected a list'],
+    ['ICE servers given as strings', { app: 'x', iceServers: ['stun:x'] }, 'iceServers: expected a list'],
     [
-      'a relay that is no boolean',
+      'a relay option that is not a boolean',
       { app: 'x', relay: 'off' },
       'relay: expected true or false, received "off"',
     ],
-    ['a worker that is none', { app: 'x', worker: {} }, 'worker: expected the address'],
+    ['an invalid worker', { app: 'x', worker: {} }, 'worker: expected the address'],
     [
-      'an unknown quorum',
+      'an unknown quorum mode',
       { app: 'x', quorum: 'all' },
       'quorum: expected "fixed" or "dynamic", received "all"',
     ],
     [
-      "the lab's storage in memory",
+      'the lab’s in-memory storage',
       { app: 'x', storage: 'memory' },
       'storage: expected "indexeddb" or "opfs", received "memory"',
     ],
-    ['a storage as the lab configures it', { app: 'x', storage: { kind: 'opfs' } }, 'storage: expected'],
+    ['a storage object in the lab’s format', { app: 'x', storage: { kind: 'opfs' } }, 'storage: expected'],
     ['an even number of voters', { app: 'x', voters: 4 }, 'voters: expected 3 or 5, received 4'],
-    ['a level in place of a logger', { app: 'x', logger: 'debug' }, 'logger: expected a function'],
-    ['a logger without all levels', { app: 'x', logger: { warn: String } }, 'logger: expected a function'],
+    ['a log level instead of a logger', { app: 'x', logger: 'debug' }, 'logger: expected a function'],
+    [
+      'a logger that lacks some methods',
+      { app: 'x', logger: { warn: String } },
+      'logger: expected a function',
+    ],
     ['an unknown codec', { app: 'x', codec: 'xml' }, 'codec: expected "json"'],
-    ['half a codec', { app: 'x', codec: { encode: String } }, 'codec: expected "json"'],
+    ['a codec without decode()', { app: 'x', codec: { encode: String } }, 'codec: expected "json"'],
   ])('are rejected with an error that names the option: %s', (_what, options, problem) => {
     expect(() => parse(options)).toThrow(TypeError);
     expect(() => parse(options)).toThrow(problem);

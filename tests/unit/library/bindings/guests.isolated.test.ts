@@ -91,8 +91,8 @@ test.each(['guest', 'member'])('an anchor or route change keeps a %s in its room
 });
 
 test.each([
-  ['after a router’s slash', (link: string) => `#/${link.slice(1)}`],
-  ['after a hashbang', (link: string) => `#!/${link.slice(1)}`],
+  ['that starts with #/', (link: string) => `#/${link.slice(1)}`],
+  ['that starts with #!/', (link: string) => `#!/${link.slice(1)}`],
   ['in percent-encoding', (link: string) => `#${encodeURIComponent(link.slice(1))}`],
 ])('a provider without a link opens a room of its own, and then follows a link %s', async (_, changed) => {
   const { hooks, host, settle, show } = await setUp();

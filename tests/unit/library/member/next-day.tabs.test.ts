@@ -280,8 +280,8 @@ describe('a handover', () => {
   );
 
   it.each([
-    ['resolves if a player leaves with it', [0, 1], undefined],
-    ['throws if it would strand the absent member', [0], 'not-handed-over'],
+    ['resolves if another member leaves at the same time', [0, 1], undefined],
+    ['throws if it would leave an absent member without a quorum', [0], 'not-handed-over'],
   ])('by the last leave() %s', (_, leaving, code) =>
     inTabs(async (tabs) => {
       tabs.policy = { quorum: 'dynamic' };

@@ -22,8 +22,8 @@ afterEach(() => vi.unstubAllGlobals());
 describe.each([
   ['Node', {}],
   ['jsdom', JSDOM],
-  ['jsdom that claims a secure context', { ...JSDOM, isSecureContext: true }],
-  ['happy-dom that denies a secure context', { ...HAPPY_DOM, isSecureContext: false }],
+  ['jsdom with isSecureContext set to true', { ...JSDOM, isSecureContext: true }],
+  ['happy-dom with isSecureContext set to false', { ...HAPPY_DOM, isSecureContext: false }],
 ])('in %s', (_name, globals) => {
   it('the entry functions reject with an error that suggests tabraft/testing', async () => {
     stub(globals);

@@ -73,7 +73,7 @@ describe('opening a successor’s link', () => {
   );
 
   it.each<[string, number, (tab: OpenTab) => void]>([
-    ['with all records', 1, () => undefined],
+    ['with all stored records intact', 1, () => undefined],
     ['without localStorage', 1, ({ tab }) => tab.browser.localStorage.clear()],
     ['without space for a rollback', 0, failRollbacks],
   ])('compares it with a sibling successor but not with an unrelated room, %s', (_, rollbacks, lose) =>

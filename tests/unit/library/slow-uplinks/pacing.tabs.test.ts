@@ -104,7 +104,7 @@ it.each(['ab', 'abc', 'Kab'] as const)(
 );
 
 describe.each([
-  ['a sole voter', 'ab', 0, 1],
+  ['the only voter', 'ab', 0, 1],
   ['the leader', 'abc', 0, 1],
   ['a follower', 'abc', 1, 2],
 ] as const)('if the executor is %s', (_, letters, executorAt, callerAt) => {

@@ -56,7 +56,7 @@ test('two browsers agree on the fork report after concurrent changes, even if on
 test.each([
   ['another member’s report', (lineage: Lineage) => lineage.mergeRecord(REPORT)],
   ['a closed replica', (lineage: Lineage) => lineage.reportClosedCopy('member')],
-  ['an outlived successor', (lineage: Lineage) => lineage.onQuorum()],
+  ['regaining quorum despite having a successor', (lineage: Lineage) => lineage.onQuorum()],
 ])('a fork that is known from %s is reported after a crash at any step', async (_, notice) => {
   await interruptEveryStep(['a crash'], ({ step }) => {
     const storage = storageOf(new Map());

@@ -166,7 +166,7 @@ describe('a successor announced without its base, as by release 0.2.0,', () => {
       'newer-copy',
       'friday',
     ],
-    ['is joined if the longer log has only locks', tokenOf, 'joined', 'monday'],
+    ['is joined if the old room’s extra entries are only lock operations', tokenOf, 'joined', 'monday'],
   ])('%s', (_, friday, result, value) =>
     inTabs(async (tabs) => {
       const { founder, joiner } = await olderSuccessor(tabs, friday);

@@ -195,8 +195,8 @@ describe('now()', () => {
   );
 
   it.each([
-    ['waits for an answer', 5000, 0],
-    ['takes its own date if none comes', 60_000, HOUR],
+    ['waits for another member’s time', 5000, 0],
+    ['falls back to its system clock if no member responds', 60_000, HOUR],
   ])('in a new browser %s, before `ready` resolves', (_, lostMs, aheadMs) =>
     inTabs(async (tabs) => {
       const a = await tabs.open();

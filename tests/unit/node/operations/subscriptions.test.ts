@@ -70,7 +70,7 @@ it('a new watch falls back to the local replica after one second without a major
 
 it.each([
   ['that is resumed', {}, {}, true],
-  ['of a joining node', { isJoining: true }, {}, false],
+  ['on a joining node', { isJoining: true }, {}, false],
   ['from a revision that the node cannot know yet', { level: FIRST_CLUSTER_VERSION }, { from: 2 }, false],
 ])('a watch %s retries its quorum read until it succeeds', (_, options, scope, isResumed) => {
   const { clock, replica, watch, answer } = rig(options);

@@ -39,7 +39,7 @@ class Scene {
 describe('pings', () => {
   it.each([
     ['a stall', 0, 50],
-    ['a slow link', PERIOD_MS, 10_050],
+    ['delays on a slow link', PERIOD_MS, 10_050],
   ])('measure the typical round trip after %s', (_, apartMs, typicalMs) => {
     const scene = new Scene();
     scene.pinger.setLinks([id('B')]);

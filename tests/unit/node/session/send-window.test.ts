@@ -32,15 +32,15 @@ it('the send window shrinks to eight commands after a gap, grows on success, and
 const MEBIBYTE = 1024 * 1024;
 
 it.each<[string, Partial<Batch>, number, boolean]>([
-  ['a new command below 2 MiB in flight', {}, 2 * MEBIBYTE - 1, true],
-  ['a new command at 2 MiB in flight', {}, 2 * MEBIBYTE, false],
-  ['a retry at 2 MiB in flight', { isAdmitted: true }, 2 * MEBIBYTE, true],
-  ['an eighth copy', { inFlight: 7 }, 0, true],
-  ['a ninth copy', { inFlight: 8 }, 0, false],
-  ['a copy beside 16 KiB of copies', { inFlight: 2, bytes: 8192 }, 0, true],
-  ['a copy beside more', { inFlight: 2, bytes: 8193 }, 0, false],
-  ['the last command whose reply is kept', { sequence: 5 + MAX_REPLIES }, 0, true],
-  ['the command after it', { sequence: 6 + MAX_REPLIES }, 0, false],
+  ['a new command with less than 2 MiB in flight', {}, 2 * MEBIBYTE - 1, true],
+  ['a new command with 2 MiB in flight', {}, 2 * MEBIBYTE, false],
+  ['a retry with 2 MiB in flight', { isAdmitted: true }, 2 * MEBIBYTE, true],
+  ['an eighth concurrent attempt', { inFlight: 7 }, 0, true],
+  ['a ninth concurrent attempt', { inFlight: 8 }, 0, false],
+  ['a retry with 16 KiB of earlier attempts in flight', { inFlight: 2, bytes: 8192 }, 0, true],
+  ['a retry with over 16 KiB of earlier attempts in flight', { inFlight: 2, bytes: 8193 }, 0, false],
+  ['the last command that fits in the reply cache', { sequence: 5 + MAX_REPLIES }, 0, true],
+  ['the first command that does not fit in the reply cache', { sequence: 6 + MAX_REPLIES }, 0, false],
 ])('the send window correctly admits or blocks %s', (_, fields, sentBytes, isAdmitted) => {
   expect(new SendWindow().admits(commandWith(fields), 5, sentBytes)).toBe(isAdmitted);
 });

@@ -135,9 +135,9 @@ describe('the hello message', () => {
   });
 
   it.each<[string, (0 | 1)[]]>([
-    ['of one side', [0]],
-    ['of the other side', [1]],
-    ['of both', [0, 1]],
+    ['from the first peer', [0]],
+    ['from the second peer', [1]],
+    ['from both peers', [0, 1]],
   ])('is resent if the first hellos %s are lost', (_who, losing) => {
     const scene = new Scene();
     for (const end of losing) scene.ends[end].isLosing = true;

@@ -207,9 +207,9 @@ describe('the receiver rejects', () => {
 
   it.each([
     ['an empty preload', part(0, 0, 0), 'is empty'],
-    ['a preload beyond its limit', part(65 * MIB, 0, 1), 'exceeds the limit'],
+    ['a preload that exceeds the size limit', part(65 * MIB, 0, 1), 'exceeds the limit'],
     ['a gap', part(10, 1, 1), 'does not continue'],
-    ['a part beyond the end', part(10, 0, 11), 'does not continue'],
+    ['a part that extends past the end of its preload', part(10, 0, 11), 'does not continue'],
   ])('%s', (_, body, reason) => {
     expect(() => new ReceivedPreloads().addPart(body)).toThrow(reason);
   });

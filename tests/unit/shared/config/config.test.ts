@@ -229,25 +229,41 @@ describe('a fault rule', () => {
 
   test.each<[string, unknown, RegExp]>([
     ['nothing', undefined, /^rule: expected an object, received nothing$/],
-    ['a delay without bounds', { id: 'x', kind: 'delay' }, /expected delayMs with kind delay/],
+    ['of kind delay without delayMs', { id: 'x', kind: 'delay' }, /expected delayMs with kind delay/],
     [
-      'bounds without a delay',
+      'of kind drop with delayMs',
       { id: 'x', kind: 'drop', delayMs: [1, 2] },
       /expected no delayMs with kinds drop and hold/,
     ],
-    ['a hold with bounds', { id: 'x', kind: 'hold', delayMs: [1, 2] }, /expected no delayMs/],
-    ['one to itself', { id: 'x', kind: 'drop', from: 'A', to: ['A'] }, /from and to to be different/],
-    ['bounds the wrong way', { id: 'x', kind: 'delay', delayMs: [2, 1] }, /^delayMs: .*min not above max/],
-    ['no id', { kind: 'drop' }, /^id: /],
-    ['an empty id', { id: '', kind: 'drop' }, /^id: expected 1 to 64 characters/],
-    ['an unknown message', { id: 'x', kind: 'drop', messages: ['gossip'] }, /^messages\.0: expected one of/],
-    ['no message at all', { id: 'x', kind: 'drop', messages: [] }, /^messages: /],
-    ['no name', { id: 'x', kind: 'drop', to: [''] }, /^to: expected a name or a list of names/],
-    ['a probability over 1', { id: 'x', kind: 'drop', probability: 1.1 }, /^probability: /],
-    ['a probability that is none', { id: 'x', kind: 'drop', probability: NaN }, /^probability: /],
-    ['an unknown key', { id: 'x', kind: 'drop', form: 'A' }, /^form: unknown key/],
-    ['what JSON cannot say', { id: 5n, kind: 'drop' }, /^id: /],
-    ['a function', { id: () => 5, kind: 'drop' }, /^id: /],
+    ['of kind hold with delayMs', { id: 'x', kind: 'hold', delayMs: [1, 2] }, /expected no delayMs/],
+    [
+      'from a member to itself',
+      { id: 'x', kind: 'drop', from: 'A', to: ['A'] },
+      /from and to to be different/,
+    ],
+    [
+      'with a minimum delay above its maximum',
+      { id: 'x', kind: 'delay', delayMs: [2, 1] },
+      /^delayMs: .*min not above max/,
+    ],
+    ['without an id', { kind: 'drop' }, /^id: /],
+    ['with an empty id', { id: '', kind: 'drop' }, /^id: expected 1 to 64 characters/],
+    [
+      'with an unknown message type',
+      { id: 'x', kind: 'drop', messages: ['gossip'] },
+      /^messages\.0: expected one of/,
+    ],
+    ['with an empty list of message types', { id: 'x', kind: 'drop', messages: [] }, /^messages: /],
+    [
+      'with an empty member name',
+      { id: 'x', kind: 'drop', to: [''] },
+      /^to: expected a name or a list of names/,
+    ],
+    ['with a probability above 1', { id: 'x', kind: 'drop', probability: 1.1 }, /^probability: /],
+    ['with a probability of NaN', { id: 'x', kind: 'drop', probability: NaN }, /^probability: /],
+    ['with an unknown key', { id: 'x', kind: 'drop', form: 'A' }, /^form: unknown key/],
+    ['with a BigInt as its id', { id: 5n, kind: 'drop' }, /^id: /],
+    ['with a function as its id', { id: () => 5, kind: 'drop' }, /^id: /],
   ])('%s is rejected', (_name, value, problem) => {
     const parsed = parseFaultRule(value);
     expect(parsed.ok ? [] : parsed.problems).toEqual([expect.stringMatching(problem)]);

@@ -169,8 +169,8 @@ describe.skipIf(REDIS_SERVER === undefined)('servers that share a Redis', () => 
     });
 
     test.each([
-      ['an old page', true, false],
-      ['a page of a server without the relay', false, true],
+      ['a page from an older release', true, false],
+      ['a page on a server without a relay', false, true],
     ])('close a circuit to %s', async (_name, hasRelay, circuits) => {
       const { alice, bob } = await meet([await start(), await start({}, redis, hasRelay)], circuits);
       alice.sendFrame(BOB, 'sealed');

@@ -68,29 +68,36 @@ describe('the signaling server of an app', () => {
   const host = 'tabs.example.org';
 
   test.each<[string, Headers, readonly string[]]>([
-    ['a program, which sends no origin', {}, []],
-    ['a page of its own host', { host, origin: `https://${host}` }, []],
-    ['a page of its own host at another port', { host: `${host}:8080`, origin: `http://${host}:5173` }, []],
+    ['a non-browser client, which sends no origin', {}, []],
+    ['a page from the same host', { host, origin: `https://${host}` }, []],
     [
-      'a page behind a proxy that tells the name',
+      'a page from the same host on another port',
+      { host: `${host}:8080`, origin: `http://${host}:5173` },
+      [],
+    ],
+    [
+      'a page behind a proxy that sets X-Forwarded-Host',
       { 'x-forwarded-host': host, origin: `https://${host}` },
       [],
     ],
     ['a page from localhost, such as a development server’s', { host, origin: 'http://localhost:5173' }, []],
     ['a page at another address of this machine', { host, origin: `https://${address?.address}:5173` }, []],
-    ['a page of a listed site', FOREIGN, ['https://other.example', 'https://evil.example/its/page']],
-    ['any page, where all are listed', FOREIGN, ['*']],
+    ['a page from an allowed origin', FOREIGN, ['https://other.example', 'https://evil.example/its/page']],
+    ['any page if the allowed origins include *', FOREIGN, ['*']],
   ])('admits %s', async (_name, headers, origins) => {
     expect(await visit(headers, { origins })).toEqual({ type: 'joined', peers: [] });
     expect(logged).toEqual([]);
   });
 
   test.each<[string, Headers]>([
-    ['a page of another site', FOREIGN],
-    ['a page of a site that is named like its own', { host, origin: `https://${host}.evil.example` }],
-    ['a page of a part of its own site', { host, origin: `https://x.${host}` }],
-    ['a page without an address, such as one in a sandbox', { origin: 'null' }],
-    ['a listed site over another scheme', { origin: 'http://listed.example' }],
+    ['a page from another site', FOREIGN],
+    [
+      'a page whose host name only starts with the server’s',
+      { host, origin: `https://${host}.evil.example` },
+    ],
+    ['a page from a subdomain', { host, origin: `https://x.${host}` }],
+    ['a page with a null origin, such as a sandboxed one', { origin: 'null' }],
+    ['an allowed host with a different scheme', { origin: 'http://listed.example' }],
   ])('rejects %s', async (_name, headers) => {
     expect(await visit(headers, { origins: ['https://listed.example'] })).toMatchObject({
       type: 'refused',

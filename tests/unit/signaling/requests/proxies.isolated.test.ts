@@ -33,8 +33,13 @@ test.each<[string, Proxies, string, string]>([
   ['a proxy on this machine', 'loopback', '192.0.2.1', '192.0.2.2'],
   ['one proxy', 1, '192.0.2.1', '192.0.2.2'],
   ['two proxies', 2, '192.0.2.1, 10.0.0.1', '192.0.2.2, 10.0.0.1'],
-  ['a list of proxies', ['127.0.0.1', '10.0.0.0/8'], '192.0.2.1, 10.0.0.1', '192.0.2.2, 10.0.0.1'],
-  ['a list with commas', 'loopback, uniquelocal', '192.0.2.1, 10.0.0.1', '192.0.2.2, 10.0.0.1'],
+  ['proxies listed in an array', ['127.0.0.1', '10.0.0.0/8'], '192.0.2.1, 10.0.0.1', '192.0.2.2, 10.0.0.1'],
+  [
+    'proxies listed in a comma-separated string',
+    'loopback, uniquelocal',
+    '192.0.2.1, 10.0.0.1',
+    '192.0.2.2, 10.0.0.1',
+  ],
   ['a proxy that adds ports', 1, '192.0.2.1:5000', '192.0.2.2:5000'],
   [
     'listed proxies that add ports',
@@ -42,30 +47,45 @@ test.each<[string, Proxies, string, string]>([
     '192.0.2.1, 10.0.0.1:80',
     '192.0.2.2, 10.0.0.1:80',
   ],
-  ['a proxy with IPv6', 1, '[2001:db8:0:1::1]:5000', '[2001:db8:0:2::1]:5000'],
+  ['a proxy that forwards IPv6 addresses', 1, '[2001:db8:0:1::1]:5000', '[2001:db8:0:2::1]:5000'],
 ])('behind %s, each client has its own limits', async (_name, ...clients) => {
   expect(await secondResponse(...clients)).toMatchObject({ type: 'joined' });
   expect(logged).toEqual([]);
 });
 
 test.each<[string, Proxies, string, string]>([
-  ['a header while the option is off', false, '192.0.2.1', '192.0.2.2'],
-  ['a header that comes from no trusted proxy', '10.0.0.0/8', '192.0.2.1', '192.0.2.2'],
-  ['an entry before that of a listed proxy', 'loopback', '192.0.2.1', '198.51.100.1, 192.0.2.1'],
-  ['an entry before that of a counted proxy', 1, '192.0.2.1', '198.51.100.1, 192.0.2.1'],
-  ['an entry that names a proxy', 'loopback', '192.0.2.1', '198.51.100.1, 127.0.0.1, 192.0.2.1'],
-  ['an entry that is no address', 1, 'unknown', '_hidden'],
+  ['sending X-Forwarded-For while trustProxy is off', false, '192.0.2.1', '192.0.2.2'],
+  ['sending X-Forwarded-For from an untrusted address', '10.0.0.0/8', '192.0.2.1', '192.0.2.2'],
+  [
+    'prepending a forged address when proxies are trusted by address',
+    'loopback',
+    '192.0.2.1',
+    '198.51.100.1, 192.0.2.1',
+  ],
+  [
+    'prepending a forged address when proxies are trusted by count',
+    1,
+    '192.0.2.1',
+    '198.51.100.1, 192.0.2.1',
+  ],
+  [
+    'adding a trusted proxy’s address to X-Forwarded-For',
+    'loopback',
+    '192.0.2.1',
+    '198.51.100.1, 127.0.0.1, 192.0.2.1',
+  ],
+  ['sending an invalid address in X-Forwarded-For', 1, 'unknown', '_hidden'],
   ['another port', 1, '192.0.2.1:5000', '192.0.2.1:5001'],
-  ['another address of its /64', 1, '2001:db8:0:1::1', '2001:DB8:0:1:ffff::2'],
+  ['using another address in its /64', 1, '2001:db8:0:1::1', '2001:DB8:0:1:ffff::2'],
 ])('a client cannot bypass its limits by %s', async (_name, ...clients) => {
   expect(await secondResponse(...clients)).toMatchObject({ code: 'too-many-connections' });
 });
 
 test.each([
   ['no trusted proxy', 'the proxy’s', false, '127.0.0.1'],
-  ['too few proxies', 'the edge’s', 1, '203.0.113.1'],
-  ['the right number', 'the client’s', 2, '2001:db8::1'],
-  ['too many proxies', 'a forged', 3, '192.0.2.1'],
+  ['too few trusted proxies', 'the edge’s', 1, '203.0.113.1'],
+  ['the right number of trusted proxies', 'the client’s', 2, '2001:db8::1'],
+  ['too many trusted proxies', 'a forged', 3, '192.0.2.1'],
 ] as const)('with %s, /healthz?address shows %s address', async (_name, _whose, trustProxy, address) => {
   const asked = forwardedFor('192.0.2.1, [2001:db8::1]:5000, 203.0.113.1');
   for (const kind of KINDS) {
@@ -83,8 +103,8 @@ test('each IPv4 address has its own limits, even in IPv4-mapped IPv6 notation', 
 });
 
 test.each([
-  ['names the client', forwardedFor('192.0.2.1')],
-  ['only ends HTTPS', { origin: 'https://quiz.example', headers: { host: 'quiz.example' } }],
+  ['sets X-Forwarded-For', forwardedFor('192.0.2.1')],
+  ['only terminates TLS', { origin: 'https://quiz.example', headers: { host: 'quiz.example' } }],
 ])('without trustProxy, the server warns once about a proxy that %s', async (_name, proxied) => {
   const site = await startSite();
   await joinRoom(site, 'carol-0123456789abcdef', { origin: 'http://localhost:5173' });

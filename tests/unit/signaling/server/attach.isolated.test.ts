@@ -144,20 +144,32 @@ test.each<[string, unknown, string]>([
   ],
   ['an empty list of paths', { path: [] }, 'path: expected a path'],
   ['no object', 5173, 'the options: expected an object, received 5173'],
-  ['what is no server', { server: () => undefined }, 'server: expected a server of node:http or node:https'],
   [
-    'a path without a slash',
+    'a server option that is not an HTTP server',
+    { server: () => undefined },
+    'server: expected a server of node:http or node:https',
+  ],
+  [
+    'a path without a leading slash',
     { path: 'live' },
     'path: expected a path such as /live/signaling, received "live"',
   ],
-  ['a whole address', { path: 'ws://x/live' }, 'path: expected a path such as /live/signaling'],
-  ['origins that are no list', { origins: 'https://x' }, 'origins: expected a list of addresses such as'],
+  ['a full URL as the path', { path: 'ws://x/live' }, 'path: expected a path such as /live/signaling'],
+  [
+    'an origins option that is not an array',
+    { origins: 'https://x' },
+    'origins: expected a list of addresses such as',
+  ],
   ['an origin without a scheme', { origins: ['x.org'] }, 'or "*", received "x.org"'],
-  ['a Redis without a scheme', { redis: 'x:6379' }, 'redis: expected an address such as redis://10.0.0.5'],
+  [
+    'a Redis URL without a scheme',
+    { redis: 'x:6379' },
+    'redis: expected an address such as redis://10.0.0.5',
+  ],
   ['an unknown limit', { limits: { room: 1 } }, 'limits: there is no "room", only frameBytes, rooms, '],
-  ['a limit that is no number', { limits: { rooms: '9' } }, 'limits.rooms: expected an integer from 1 to'],
-  ['a limit of nothing', { limits: { heartbeatMs: 0 } }, 'limits.heartbeatMs: expected an integer from 1 to'],
-  ['a limit without end', { limits: { peersPerRoom: Infinity } }, 'received Infinity'],
+  ['a limit that is not a number', { limits: { rooms: '9' } }, 'limits.rooms: expected an integer from 1 to'],
+  ['a limit of 0', { limits: { heartbeatMs: 0 } }, 'limits.heartbeatMs: expected an integer from 1 to'],
+  ['an infinite limit', { limits: { peersPerRoom: Infinity } }, 'received Infinity'],
 ])('%s is rejected with an error that names the option', (_name, options, problem) => {
   expect(() => createSignalingServer(options as SignalingOptions)).toThrow(TypeError);
   expect(() => createSignalingServer(options as SignalingOptions)).toThrow(problem);

@@ -53,7 +53,7 @@ const sumOf = (senders: readonly Sender[]): number => senders.reduce((sum, one) 
 test.each([
   ['two heavy senders', () => many(2, LARGE, 1)],
   ['twenty heavy senders', () => many(20, LARGE, 1)],
-  ['twenty senders, each far below the rate', () => many(20, 4000, 5)],
+  ['twenty light senders', () => many(20, 4000, 5)],
   ['senders of large and of small frames', () => [...many(5, LARGE, 1), ...many(5, 2000, 1)]],
 ])('%s share the rate limit equally', (_name, make) => {
   const rate = new ByteRate(RATE);

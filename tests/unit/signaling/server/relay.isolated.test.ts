@@ -40,7 +40,7 @@ describe('a frame', () => {
 
   test.each([
     ['in another room', { room: 'other-0123456789abcdef' }],
-    ['of an older release', { circuits: false }],
+    ['from an older release', { circuits: false }],
   ])(
     'to a page %s gets a close frame in reply, unless it is a close frame itself',
     async (_name, options) => {
@@ -80,8 +80,8 @@ describe('a frame', () => {
 
 test.each([
   ['a page that asks for it', {}, true, { circuits: true }, [frame(BOB, '')]],
-  ['no page that does not', {}, false, {}, [{ code: 'malformed' }]],
-  ['no page if it is off', { relay: false }, true, {}, [{ code: 'malformed' }]],
+  ['only pages that ask for it', {}, false, {}, [{ code: 'malformed' }]],
+  ['no page if it is disabled', { relay: false }, true, {}, [{ code: 'malformed' }]],
 ])('the relay serves %s', async (_name, options, circuits, offer, responses) => {
   const alice = await sendJoin(await startSite(options), ALICE, { circuits });
   expect(await alice.next()).toEqual({ type: 'joined', peers: [], ...offer });

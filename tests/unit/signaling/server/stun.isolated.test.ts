@@ -58,8 +58,12 @@ test.each([
   ['an optional attribute with padding', '8022 0001 74000000', SUCCESS],
   ['a known attribute that the server does not need', '0006 0004 74657374', SUCCESS],
   ['an unknown required attribute', '0003 0004 00000006', `${ERROR_420} 000a 0002 0003 0000`],
-  ['several unknown ones', '7fff 0000 8022 0000 0003 0000 7fff 0000', `${ERROR_420} 000a 0004 7fff 0003`],
-  ['an unknown one after the proof of integrity', `0008 0014 ${'00'.repeat(20)} 7fff 0000`, SUCCESS],
+  [
+    'several unknown attributes',
+    '7fff 0000 8022 0000 0003 0000 7fff 0000',
+    `${ERROR_420} 000a 0004 7fff 0003`,
+  ],
+  ['an unknown attribute after MESSAGE-INTEGRITY', `0008 0014 ${'00'.repeat(20)} 7fff 0000`, SUCCESS],
   ['an attribute that is longer than the packet', '8022 0005 74657374', null],
 ])('a request with %s gets the response specified by RFC 8489', (_name, attributes, expected) => {
   const request = hex(`0001 0000 ${ID} ${attributes}`);

@@ -90,7 +90,7 @@ describe('a stored certificate', () => {
 
   test.each([
     ['damaged', 'certificate.pem', 'nonsense', 'the previous one is corrupt'],
-    ['without a key that can be read', 'private-key.pem', '', 'the previous one is corrupt'],
+    ['missing a readable private key', 'private-key.pem', '', 'the previous one is corrupt'],
   ])('is replaced if it is %s', async (_name, file, text, reason) => {
     await inDays(0);
     await writeFile(join(directory, file), text);
@@ -170,7 +170,7 @@ describe('the local certificate authority', () => {
 
   test.each([
     ['is damaged', 0, 'nonsense'],
-    ['would end before the certificate', 3650 - 300, null],
+    ['would expire before that certificate', 3650 - 300, null],
   ])('is replaced along with the next certificate if it %s', async (_name, days, text) => {
     const first = await inDays(0);
     if (text !== null) await writeFile(join(directory, 'authority.pem'), text);

@@ -67,7 +67,7 @@ describe('a file that a build changes between stat and read', () => {
   test.each([
     ['shortens', () => truncate(file, 40), 'old '.repeat(10)],
     [
-      'writes another text of the same length to',
+      'writes different content of the same length to',
       () => writeFile(file, 'new '.repeat(1000)),
       'new '.repeat(1000),
     ],
@@ -80,7 +80,7 @@ describe('a file that a build changes between stat and read', () => {
 });
 
 test.each([
-  ['does not stop changing', () => writeFile(file, 'more', { flag: 'a' })],
+  ['keeps changing', () => writeFile(file, 'more', { flag: 'a' })],
   ['stays empty', () => truncate(file, 0)],
 ])('a file that %s is answered with 503', async (_name, act) => {
   betweenStatAndRead(act, 'always');

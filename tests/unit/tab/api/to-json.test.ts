@@ -22,15 +22,15 @@ describe('comparing two JSON strings by value', () => {
   it.each([
     ['20 digits', '1'.repeat(20), true],
     ['21 digits', '9'.repeat(21), false],
-    ['21 digits around a point', `${'1'.repeat(10)}.${'0'.repeat(10)}1`, false],
-    ['zeros at both ends', `0.${'0'.repeat(30)}1${'0'.repeat(30)}`, true],
+    ['21 digits with a decimal point', `${'1'.repeat(10)}.${'0'.repeat(10)}1`, false],
+    ['leading and trailing zeros', `0.${'0'.repeat(30)}1${'0'.repeat(30)}`, true],
     ['many short numbers', `[${'12345,'.repeat(9)}1]`, true],
     ['digits and brackets in a string', `"\\"${'1'.repeat(30)}${'['.repeat(600)}"`, true],
     ['21 digits after a string', `["\\\\",${'1'.repeat(21)}]`, false],
-    ['a depth of 500', nested(500), true],
-    ['a depth of 501', nested(501), false],
-    ['objects in a depth of 501', `${'{"a":'.repeat(501)}1${'}'.repeat(501)}`, false],
-    ['many shallow parts', `[${'[],{},'.repeat(600)}1]`, true],
+    ['a nesting depth of 500', nested(500), true],
+    ['a nesting depth of 501', nested(501), false],
+    ['objects nested 501 levels deep', `${'{"a":'.repeat(501)}1${'}'.repeat(501)}`, false],
+    ['many shallow arrays and objects', `[${'[],{},'.repeat(600)}1]`, true],
   ])('finds them equal only if all engines parse them identically: %s', (_, text, isPortable) => {
     expect(isSameJson(text, ` ${text}`)).toBe(isPortable);
   });

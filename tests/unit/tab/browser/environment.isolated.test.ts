@@ -26,11 +26,16 @@ describe('browser feature detection', () => {
 
   it.each<[string, object, string | undefined, string]>([
     ['nothing', {}, undefined, ''],
-    ['nothing in a jsdom that has all features', JSDOM, undefined, ''],
-    ['a browser in a jsdom', { ...JSDOM, Worker: undefined }, 'page', 'tabraft/testing'],
-    ['a browser in an insecure jsdom', { ...JSDOM, isSecureContext: false }, 'page', 'tabraft/testing'],
-    ['a page in a worker', { document: undefined }, 'page', 'in a browser page'],
-    ['a secure address', { isSecureContext: false }, 'secure-address', 'https://app.test is not secure'],
+    ['nothing, in jsdom with all features', JSDOM, undefined, ''],
+    ['a real browser, in jsdom without Worker', { ...JSDOM, Worker: undefined }, 'page', 'tabraft/testing'],
+    [
+      'a real browser, in jsdom without a secure context',
+      { ...JSDOM, isSecureContext: false },
+      'page',
+      'tabraft/testing',
+    ],
+    ['a page, when run in a worker', { document: undefined }, 'page', 'in a browser page'],
+    ['a secure context', { isSecureContext: false }, 'secure-address', 'https://app.test is not secure'],
     ['features', { Worker: undefined, indexedDB: undefined }, 'feature', 'lacks Worker, indexedDB:'],
     ['locks', { navigator: { userAgent: '' } }, 'feature', 'lacks navigator.locks:'],
     ['a permission', failing('SecurityError'), 'storage', 'blocked (Failed).'],

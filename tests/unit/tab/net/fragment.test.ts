@@ -17,17 +17,17 @@ describe('a member invitation link', () => {
   });
 
   it.each([
-    ['other things beside it', `#x=1&c=${SECRET}&y`],
-    ['a slash behind #', `#/c=${SECRET}`],
-    ['a slash at its end', `#c=${SECRET}/`],
+    ['other parameters', `#x=1&c=${SECRET}&y`],
+    ['a slash after the #', `#/c=${SECRET}`],
+    ['a trailing slash', `#c=${SECRET}/`],
     ['a capital C', `#C=${SECRET}`],
     ['an encoded =', `#c%3D${SECRET}`],
-    ['all of it encoded', encodeURIComponent(`#c=${SECRET}`)],
-    ['all of it encoded twice', encodeURIComponent(encodeURIComponent(`#c=${SECRET}`))],
-    ['the whole address encoded', encodeURIComponent(`https://example.test/#c=${SECRET}`)],
-    ['an encoded &', `#x=1&amp;c=${SECRET}`],
-    ['a space before it', `# c=${SECRET}`],
-    ['a "%" that encodes nothing', `#c=${SECRET}%`],
+    ['a percent-encoded fragment', encodeURIComponent(`#c=${SECRET}`)],
+    ['a fragment that is percent-encoded twice', encodeURIComponent(encodeURIComponent(`#c=${SECRET}`))],
+    ['the whole URL percent-encoded', encodeURIComponent(`https://example.test/#c=${SECRET}`)],
+    ['an HTML-escaped &', `#x=1&amp;c=${SECRET}`],
+    ['a space after the #', `# c=${SECRET}`],
+    ['a stray percent sign', `#c=${SECRET}%`],
     ...['.', ',', ')', '>', '”', '**', '_', '!?', '\u200B', '%20', '=='].map((end) => [
       `"${end}" at its end`,
       `#c=${SECRET}${end}`,
@@ -37,15 +37,15 @@ describe('a member invitation link', () => {
   });
 
   it.each([
-    ['nothing behind #c=', '#c='],
-    ['a letter too few', '#c=AAECAwQFBgcICQoLDA0OD'],
-    ['a letter too many', `#c=${SECRET}A`],
-    ['a length that base64 cannot have', `#c=${SECRET}AAA`],
-    ['a letter of the other base64', '#c=AAECAwQFBgcICQoLDA0O/w'],
+    ['nothing after #c=', '#c='],
+    ['one character missing', '#c=AAECAwQFBgcICQoLDA0OD'],
+    ['one extra character', `#c=${SECRET}A`],
+    ['an invalid base64 length', `#c=${SECRET}AAA`],
+    ['a character that is not in base64url', '#c=AAECAwQFBgcICQoLDA0O/w'],
     ['a space in the middle', '#c=AAECAwQFBgcICQoLDA0O%20w'],
-    ['small letters alone', '#c=AAECAwQFBgcICQoLDA0OAA'.toLowerCase()],
-    ['capital letters alone', fragmentOf(SECRET).toUpperCase()],
-    ['a word at its end', `#c=${SECRET}. See you`],
+    ['all letters lowercased', '#c=AAECAwQFBgcICQoLDA0OAA'.toLowerCase()],
+    ['all letters uppercased', fragmentOf(SECRET).toUpperCase()],
+    ['trailing words', `#c=${SECRET}. See you`],
   ])('is reported as damaged with %s', (_what, hash) => {
     expect(parseFragment(hash)).toEqual({ kind: 'invalid' });
   });

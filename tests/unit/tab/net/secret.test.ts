@@ -81,10 +81,10 @@ describe('encrypted messages', () => {
   });
 
   it.each([
-    ['from somebody else', { from: 'page-X', to: 'page-B' }],
-    ['for somebody else', { from: 'page-A', to: 'page-X' }],
-    ['the other way round', { from: 'page-B', to: 'page-A' }],
-    ['with names that only together are the same', { from: 'page-A","page', to: 'B' }],
+    ['from a different sender', { from: 'page-X', to: 'page-B' }],
+    ['to a different recipient', { from: 'page-A', to: 'page-X' }],
+    ['with sender and recipient swapped', { from: 'page-B', to: 'page-A' }],
+    ['with a sender name that contains the field separator', { from: 'page-A","page', to: 'B' }],
   ])('cannot be decrypted if addressed %s', async (_who, envelope) => {
     expect(await unseal(keys, envelope, await seal(keys, A_TO_B, plain))).toBeNull();
   });

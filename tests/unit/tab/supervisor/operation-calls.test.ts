@@ -170,10 +170,10 @@ describe('a node that retires', () => {
     ['a local read', readAll, READ, ['transact']],
     ['a write that has failed', transact('b'), { ...REFUSED, code: 'too-large' }, ['transact']],
     ['a read that has succeeded', read, READ, []],
-    ['a query of the locks', { method: 'locks' }, { outcome: 'ok', queues: [] }, []],
+    ['a lock query', { method: 'locks' }, { outcome: 'ok', queues: [] }, []],
     ['a write that has succeeded', transact('b'), WRITTEN, []],
     ['a write whose condition has failed', transact('b'), { ...REFUSED, code: 'assertion', index: 7 }, []],
-    ['an unknown write', transact('b'), { ...REFUSED, outcome: 'unknown' }, []],
+    ['a write with an unknown outcome', transact('b'), { ...REFUSED, outcome: 'unknown' }, []],
     ['a write without a response', transact('b'), null, []],
   ])('keeps the order of a refused write and %s', async (_, second, response, expected) => {
     const responses = [REFUSED, response];
@@ -199,8 +199,8 @@ describe('a node that retires', () => {
   });
 
   it.each([
-    ['at once if no member replaces it', false, 60_000],
-    ['at its deadline if it is not replaced by then', true, 0],
+    ['immediately if no member will replace the node', false, 60_000],
+    ['at its deadline if the node has not been replaced by then', true, 0],
   ])('fails a refused write %s', async (_, isReplaceable, timeoutMs) => {
     const { calls: port } = connected({ transact: (respond, id) => respond(id, REFUSED) });
     if (isReplaceable) port.isReplaceable = true;

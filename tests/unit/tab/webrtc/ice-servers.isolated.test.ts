@@ -50,8 +50,8 @@ test('a static list of ICE servers is used unchanged', async () => {
 
 test.each<[string, () => unknown, string]>([
   ['fails', () => Promise.reject(new Error('offline')), 'offline'],
-  ['returns no list', () => ({ urls: 'stun:x' }), 'iceServers: expected a list'],
-  ['returns servers that the browser refuses', () => [{ urls: 'refused' }], 'iceServers: invalid URL'],
+  ['does not return an array', () => ({ urls: 'stun:x' }), 'iceServers: expected a list'],
+  ['returns servers that the browser rejects', () => [{ urls: 'refused' }], 'iceServers: invalid URL'],
   ['never answers', () => new Promise(() => undefined), 'no answer within 5 seconds'],
 ])(
   'the previous ICE servers are kept if the function %s, and the failure is reported once',

@@ -26,10 +26,10 @@ describe('a JSON array', () => {
   const lines = events.map((event) => JSON.stringify(event)).join('\n');
 
   it.each([
-    ['in one line', JSON.stringify(events)],
-    ['as the console copies it', JSON.stringify(events, null, 2)],
+    ['on a single line', JSON.stringify(events)],
+    ['copied from the browser console', JSON.stringify(events, null, 2)],
     ['without its brackets', events.map((event) => JSON.stringify(event, null, 2)).join('\n')],
-    ['with an event a line', `[\n${lines.replaceAll('\n', ',\n')}\n]\n`],
+    ['with one event per line', `[\n${lines.replaceAll('\n', ',\n')}\n]\n`],
   ])('%s parses to the same history as JSON lines', (_, text) => {
     expect(told(operationsIn(text))).toEqual(told(operationsIn(lines)));
   });
@@ -70,16 +70,16 @@ const REGISTER = [
 
 describe('Jepsen and Knossos EDN', () => {
   it.each([
-    ['one map a line', REGISTER.join('\n')],
-    ['a vector', `[${REGISTER.join('\n ')}]`],
-    ['a list with commas', `(${REGISTER.join(', ')})\n`],
-    ['records with a tag', REGISTER.map((map) => `#jepsen.history.Op${map}`).join('\n')],
+    ['with one map per line', REGISTER.join('\n')],
+    ['written as a vector', `[${REGISTER.join('\n ')}]`],
+    ['written as a comma-separated list', `(${REGISTER.join(', ')})\n`],
+    ['with tagged records', REGISTER.map((map) => `#jepsen.history.Op${map}`).join('\n')],
     [
-      'comments between and within the maps',
+      'with comments between and within the maps',
       `; a history {\n#_{:process 9}\n${REGISTER.join(' ; ] one\r').replaceAll(':type', ':n 1 ; }\r:type')}`,
     ],
     [
-      'more fields',
+      'with extra fields',
       REGISTER.map((map, at) => map.replace('{', `{:index ${at} :time ${at * 1000} `)).join(''),
     ],
   ])('%s parses as a history', (_, text) => {

@@ -78,7 +78,7 @@ describe('a lock', () => {
     ['passes to the next holder after a release', `${C1_HOLDS}${C1_RELEASES}\n c1 ok release job${C2_GETS}`],
     ['may be free once its release has begun', `${C1_HOLDS}${C1_RELEASES}${C2_GETS}\n c1 ok release job`],
     [
-      'may be lost at any time after a loss of unknown outcome',
+      'may become free at any time after a lose operation with an unknown outcome',
       `${C1_HOLDS}\n c1 invoke lose job {"value":5}\n c1 info lose job${C2_GETS}`,
     ],
     [
@@ -86,12 +86,12 @@ describe('a lock', () => {
       `${C1_HOLDS}\n c2 invoke acquire job {"value":{"steal":true}}\n c2 ok acquire job {"value":9}`,
     ],
     [
-      'can be shared, also with one token',
+      'can be shared, even by holders with the same token',
       `c1 invoke acquire job ${SHARED}\n c2 invoke acquire job ${SHARED}
        c1 ok acquire job {"value":5}\n c2 ok acquire job {"value":5}`,
     ],
     [
-      'refuses who does not want to wait while somebody holds it',
+      'denies an ifAvailable request while it is held',
       `${C1_HOLDS}\n c2 invoke acquire job {"value":{"ifAvailable":true}}\n c2 ok acquire job {"applied":false}`,
     ],
     [
@@ -103,25 +103,22 @@ describe('a lock', () => {
 
   it.each([
     ['has two holders', `${C1_HOLDS}${C2_GETS}`],
+    ['is granted again after a failed release', `${C1_HOLDS}${C1_RELEASES}\n c1 fail release job${C2_GETS}`],
     [
-      'is granted although its release has failed',
-      `${C1_HOLDS}${C1_RELEASES}\n c1 fail release job${C2_GETS}`,
-    ],
-    [
-      'has an exclusive holder beside a sharing one',
+      'has both an exclusive and a shared holder',
       `c1 invoke acquire job ${SHARED}\n c1 ok acquire job {"value":5}${C2_GETS}`,
     ],
     [
-      'has a token that does not rise',
+      'has a non-increasing fencing token',
       `${C1_HOLDS}${C1_RELEASES}\n c1 ok release job\n c2 invoke acquire job\n c2 ok acquire job {"value":5}`,
     ],
     [
-      'refuses somebody although it is free',
+      'denies a request while it is free',
       `${C1_HOLDS}${C1_RELEASES}\n c1 ok release job
        c2 invoke acquire job {"value":{"ifAvailable":true}}\n c2 ok acquire job {"applied":false}`,
     ],
     [
-      'lets its old holder write',
+      'lets a former holder write',
       `${C1_HOLDS}${C1_RELEASES}\n c1 ok release job
        c1 invoke transact - {"value":{"if":[{"lock":"job","token":5}],"then":[{"put":"a","value":"1"}]}}
        c1 ok transact -`,
@@ -144,37 +141,40 @@ const swap = (condition: string, response: string): string =>
 
 describe('keys that are used together', () => {
   it.each([
-    ['are read together', `${BOTH}${reads(ONE, TWO)}`],
-    ['are read in any order', `${BOTH}${reads(TWO, ONE)}`],
-    ['are compared by revision', `${BOTH}${swap('{"key":"a/2","revision":3}', '{"revision":4}')}`],
-    ['are compared by version', `${BOTH}${swap('{"key":"a/2","version":1}', '{}')}`],
-    ['are compared by absence', `${BOTH}${swap('{"key":"a/3","value":null}', '{}')}`],
+    ['can be returned by one read', `${BOTH}${reads(ONE, TWO)}`],
+    ['can be returned in any order', `${BOTH}${reads(TWO, ONE)}`],
+    ['can be compared by revision', `${BOTH}${swap('{"key":"a/2","revision":3}', '{"revision":4}')}`],
+    ['can be compared by version', `${BOTH}${swap('{"key":"a/2","version":1}', '{}')}`],
+    ['can be checked for absence', `${BOTH}${swap('{"key":"a/3","value":null}', '{}')}`],
     [
       'may change at any time after a transaction of unknown outcome',
       `c1 invoke transact - ${put('a/1', 'a/2')}\n c1 info transact -${reads()}${reads(ONE, TWO)}`,
     ],
     [
-      'may get the revision that a read has named from a write of unknown outcome',
+      'take their revision from a later read if the write’s outcome is unknown',
       `c1 invoke put a/1 {"value":"1"}\n c1 info put a/1${reads('{"key":"a/1","value":"1","revision":7}')}
        ${swap('{"key":"a/1","revision":7}', '{"revision":8}')}`,
     ],
   ])('%s', (_, text) => expect(verdictOf(text)).toBe('linearizable'));
 
   it.each([
-    ['only one key of a transaction is read', `${BOTH}${reads(ONE)}`],
-    ['a key is read that nobody has set', `${BOTH}${reads(ONE, TWO, '{"key":"a/3","value":"1"}')}`],
+    ['a read returns only one of a transaction’s two keys', `${BOTH}${reads(ONE)}`],
+    ['a read returns a key that was never written', `${BOTH}${reads(ONE, TWO, '{"key":"a/3","value":"1"}')}`],
     [
-      'a transaction applies although the revision is another',
+      'a transaction is applied despite a revision mismatch',
       `${BOTH}${swap('{"key":"a/2","revision":2}', '{}')}`,
     ],
-    ['a transaction applies although the key exists', `${BOTH}${swap('{"key":"a/2","value":null}', '{}')}`],
     [
-      'a transaction is refused although all conditions hold',
+      'a transaction that requires an absent key is applied although it exists',
+      `${BOTH}${swap('{"key":"a/2","value":null}', '{}')}`,
+    ],
+    [
+      'a transaction is rejected although all its conditions are met',
       `${BOTH}${swap('{"key":"a/2","value":"1"}', '{"applied":false}')}`,
     ],
     ['a later change has a lower revision', `${BOTH}${swap('{"key":"a/2","value":"1"}', '{"revision":2}')}`],
     [
-      'two keys are read in opposite orders of their changes',
+      'two reads see two writes in opposite orders',
       `c1 invoke put a/1 {"value":"1"}\n c3 invoke put a/2 {"value":"1"}
        ${reads(ONE)}${reads(TWO)}\n c1 ok put a/1\n c3 ok put a/2`,
     ],

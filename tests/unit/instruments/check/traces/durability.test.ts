@@ -60,40 +60,55 @@ const EARLY_VOTE = 'A sends its vote in term 2 before it has stored it';
 const EARLY_COMMIT = 'A commits entry 5 with 1 of the 2 stored replicas that it needs';
 
 it.each<[string, Step[], string]>([
-  ['a vote that is sent before the write', [follows, write, vote(true), vote(), grants], EARLY_VOTE],
-  ['such a vote after a start', [starts(1), vote(), grants], EARLY_VOTE],
-  ['such a vote after a commit', [commit(1, 1), vote(), grants], EARLY_VOTE],
+  ['a vote that is sent before it is stored', [follows, write, vote(true), vote(), grants], EARLY_VOTE],
+  ['an unstored vote that is sent after a node starts', [starts(1), vote(), grants], EARLY_VOTE],
+  ['an unstored vote that is sent after a commit', [commit(1, 1), vote(), grants], EARLY_VOTE],
   [
-    'an early acknowledgement',
+    'an entry that is acknowledged before it is stored',
     [request(2), append(5), append(6), acknowledges(5)],
     'A acknowledges entry 5 before it has stored it',
   ],
   [
-    'a leader that counts its unwritten entry',
+    'a commit that counts the leader’s unstored entry',
     [...leader, append(6), storedBy('B'), commit(5)],
     EARLY_COMMIT,
   ],
-  ['a follower that counts twice', [...leader, storedBy('B'), storedBy('B'), commit(5)], EARLY_COMMIT],
-  ['a follower that lags', [...leader, write, storedBy('B', 4), commit(5)], EARLY_COMMIT],
-  ['an acknowledgement of an earlier term', [...leader, write, storedBy('B', 5, 1), commit(5)], EARLY_COMMIT],
-  ['too few for the outgoing voters', [...leader, voters('A', 'ABC'), write, commit(5)], EARLY_COMMIT],
+  [
+    'a commit that counts one follower twice',
+    [...leader, storedBy('B'), storedBy('B'), commit(5)],
+    EARLY_COMMIT,
+  ],
+  ['a commit that counts a lagging follower', [...leader, write, storedBy('B', 4), commit(5)], EARLY_COMMIT],
+  [
+    'a commit that counts an acknowledgement from an earlier term',
+    [...leader, write, storedBy('B', 5, 1), commit(5)],
+    EARLY_COMMIT,
+  ],
+  [
+    'a commit without a majority of the outgoing voters',
+    [...leader, voters('A', 'ABC'), write, commit(5)],
+    EARLY_COMMIT,
+  ],
 ])('the checker reports %s', (_, steps, text) => {
   expect(violationsIn(steps)).toEqual([text]);
 });
 
 it.each<[string, Step[]]>([
   ['a stored vote that is repeated', [follows, vote(), write, grants, vote(), grants]],
-  ['a vote that an earlier run may have stored', [starts(2), vote(), grants]],
+  ['a vote that may have been stored before a restart', [starts(2), vote(), grants]],
   ['a vote that may predate the trace', [vote(), grants]],
   ['a rejection', [follows, vote(), send('voteResponse', { term: 2, granted: false })]],
   ['a pre-vote', [follows, vote(), send('preVoteResponse', { term: 2, granted: true })]],
-  ['a gap that may hide the write', [follows, vote(), 'gap', grants]],
+  ['a vote whose write may fall in a gap in the trace', [follows, vote(), 'gap', grants]],
   ['an acknowledgement of earlier entries', [request(2), append(5), write, append(6), acknowledges(5)]],
   ['an acknowledgement of an entry that was replaced', [request(3), request(2), append(5), acknowledges(5)]],
-  ['a commit by the leader and a follower', [...leader, write, storedBy('B'), storedBy('B', 4), commit(5)]],
-  ['a commit by two followers', [...leader, storedBy('B'), storedBy('C'), commit(5)]],
-  ['a commit of an earlier term', [...leader, commit(4)]],
-  ['a commit of a follower', [...leader, follows, append(5), commit(5)]],
+  [
+    'a commit of an entry stored by the leader and a follower',
+    [...leader, write, storedBy('B'), storedBy('B', 4), commit(5)],
+  ],
+  ['a commit of an entry stored by two followers', [...leader, storedBy('B'), storedBy('C'), commit(5)]],
+  ['a commit of an entry from an earlier term', [...leader, commit(4)]],
+  ['a commit on a follower', [...leader, follows, append(5), commit(5)]],
   [
     'a commit under an unknown configuration',
     [voters('ABC'), { kind: 'truncate', from: 1 }, leads, append(5), write, commit(5)],

@@ -164,10 +164,10 @@ describe('a violation of each invariant is detected', () => {
 
 describe('no violation is reported', () => {
   it.each<[string, readonly Step[]]>([
-    ['in a good run', []],
-    ['when somebody else leads another term', [['B', leads(3)]]],
+    ['for a correct run', []],
+    ['when different nodes lead different terms', [['B', leads(3)]]],
     [
-      'by pre-votes, and by a vote that is given twice to the same one',
+      'for pre-votes, or for a repeated vote for the same candidate',
       [
         ['C', votes('A', 3, true)],
         ['C', votes('B', 3, true)],
@@ -176,7 +176,7 @@ describe('no violation is reported', () => {
       ],
     ],
     [
-      'when a restart loses a vote of which nobody was told',
+      'when a restart loses a vote that was never sent',
       [
         ['C', votes('A', 3)],
         ['C', { run: 2 }],
@@ -185,7 +185,7 @@ describe('no violation is reported', () => {
       ],
     ],
     [
-      'when a restart loses what was not durable',
+      'when a restart loses entries that were not durable',
       [
         ['B', appends(3, 2, [2, 2])],
         ['B', { run: 2 }],
@@ -196,7 +196,7 @@ describe('no violation is reported', () => {
       ],
     ],
     [
-      'when a conflicting end is replaced, though the log was other before',
+      'when conflicting entries are truncated and replaced',
       [
         ['C', starts(0, 0)],
         ['C', appends(1, 0, [1, 1])],
@@ -207,7 +207,7 @@ describe('no violation is reported', () => {
       ],
     ],
     [
-      'when a snapshot brings what the trace does not tell',
+      'when a snapshot covers entries that the node’s trace does not show',
       [
         ['C', starts(0, 0)],
         ['C', appends(1, 0, [1])],
@@ -216,7 +216,7 @@ describe('no violation is reported', () => {
       ],
     ],
     [
-      'by a node of whose log the trace tells nothing, or not everything',
+      'for a node whose log is partly or entirely missing from the trace',
       [
         ['C', leads(3)],
         ['D', starts(0, 0)],
@@ -225,7 +225,7 @@ describe('no violation is reported', () => {
       ],
     ],
     [
-      'when the end of a run is missing, in which the log was rewritten',
+      'when the trace lacks the end of a run that rewrote the log',
       [
         ['C', starts(0, 0)],
         ['C', appends(1, 0, [1, 1])],
@@ -235,7 +235,7 @@ describe('no violation is reported', () => {
       ],
     ],
     [
-      'by a leader of a term before the one in which something was known as committed',
+      'when a leader lacks an entry that was committed in a later term',
       [
         ['B', commits(2, 2, 5)],
         ['C', starts(0, 0)],

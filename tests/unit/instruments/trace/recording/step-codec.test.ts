@@ -115,10 +115,10 @@ const OTHER_BYTES = Uint8Array.of(1, 2, 3, 250, 254);
 /** Each with one that differs in one thing. */
 const PAIRS: readonly [what: string, one: Effect, other: Effect][] = [
   ['a vote', WRITE, { ...WRITE, hardState: { ...WRITE.hardState, votedFor: B } }],
-  ['what an entry holds', WRITE, withCommand(OTHER_BYTES)],
-  ['how long it is', WRITE, withCommand(BYTES.subarray(0, 4))],
+  ['entries with different content', WRITE, withCommand(OTHER_BYTES)],
+  ['entries of different lengths', WRITE, withCommand(BYTES.subarray(0, 4))],
   [
-    'a snapshot’s data',
+    'snapshots with different data',
     { ...WRITE, snapshot: SNAPSHOT },
     {
       ...WRITE,
@@ -126,29 +126,29 @@ const PAIRS: readonly [what: string, one: Effect, other: Effect][] = [
     },
   ],
   [
-    'what is restored',
+    'restores of different snapshots',
     { type: 'restore', snapshot: SNAPSHOT },
     { type: 'restore', snapshot: { ...SNAPSHOT, metadata: { ...SNAPSHOT.metadata, checksum: 10 } } },
   ],
   [
-    'what it waits for',
+    'messages that wait for different writes',
     { type: 'send', message: APPEND, awaits: 0 },
     { type: 'send', message: APPEND, awaits: 4 },
   ],
   [
-    'the receiver',
+    'messages with different recipients',
     { type: 'send', message: APPEND, awaits: 0 },
     { type: 'send', message: { ...APPEND, to: A }, awaits: 0 },
   ],
   [
-    'how many entries are sent',
+    'messages with different numbers of entries',
     { type: 'send', message: APPEND, awaits: 0 },
     { type: 'send', message: { ...APPEND, entries: [] }, awaits: 0 },
   ],
-  ['an answer’s value', REPLY, { ...REPLY, result: { ...REPLY.result, value: OTHER_BYTES } }],
-  ['an answer’s index', REPLY, { ...REPLY, result: { ...REPLY.result, index: 5 + 2 ** 32 } }],
+  ['replies with different values', REPLY, { ...REPLY, result: { ...REPLY.result, value: OTHER_BYTES } }],
+  ['replies with different indexes', REPLY, { ...REPLY, result: { ...REPLY.result, index: 5 + 2 ** 32 } }],
   [
-    'who waits for an answer',
+    'apply effects that request different results',
     { type: 'apply', entries: WRITE.entries, wanted: [] },
     { type: 'apply', entries: WRITE.entries, wanted: [5] },
   ],

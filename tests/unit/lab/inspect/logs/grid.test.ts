@@ -136,7 +136,7 @@ describe('internal entries', () => {
     ['is the same', {}, '1-4 6-12'],
     ['is unknown', null, '1-4 6-12'],
     ['is shorter', { last: 8 }, '1-4 6-8 9-12'],
-    ['has not stored the last one', { durableIndex: 11 }, '1-4 6-11'],
+    ['has not stored the last entry', { durableIndex: 11 }, '1-4 6-11'],
     [
       'has entries of unknown content',
       {

@@ -348,12 +348,12 @@ describe('rules on the control channel', () => {
   it.each<[string, unknown]>([
     ['no list', {}],
     ['no rule', [{ ...entry('x', 1, 'A', null), rule: 'drop' }]],
-    ['a rule of no kind', [{ ...entry('x', 1, 'A', null), rule: { id: 'x', kind: 'explode' } }]],
-    ['a rule under another id than its own', [entry('x', 1, 'A', drop('y'))]],
-    ['a version below 0', [entry('x', -1, 'A', null)]],
-    ['a version that is no number', [{ ...entry('x', 1, 'A', null), version: '1' }]],
-    ['a version that cannot be counted on', [entry('x', Number.MAX_SAFE_INTEGER + 1, 'A', null)]],
-    ['an author that is no id', [{ ...entry('x', 1, 'A', null), author: 'A' }]],
+    ['a rule of an unknown kind', [{ ...entry('x', 1, 'A', null), rule: { id: 'x', kind: 'explode' } }]],
+    ['a rule whose id differs from its entry’s id', [entry('x', 1, 'A', drop('y'))]],
+    ['a negative version', [entry('x', -1, 'A', null)]],
+    ['a version that is not a number', [{ ...entry('x', 1, 'A', null), version: '1' }]],
+    ['a version that is not a safe integer', [entry('x', Number.MAX_SAFE_INTEGER + 1, 'A', null)]],
+    ['an author that is not a valid id', [{ ...entry('x', 1, 'A', null), author: 'A' }]],
     ['an id of 65 characters', [entry('x'.repeat(65), 1, 'A', null)]],
     ['too many', Array.from({ length: MAX_RULE_ENTRIES + 1 }, () => entry('x', 1, 'A', null))],
   ])('are rejected: %s', (_what, entries) => {

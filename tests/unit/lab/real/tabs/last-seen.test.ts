@@ -30,9 +30,9 @@ test.each([null, '{', 'null', '{"clusterId":"one","nodes":[{}],"entries":[]}'])(
 );
 
 test.each<[string, LogSummary, number]>([
-  ['as far as another log has committed', logOf(9, { commitIndex: 4 }), 4],
-  ['as far as the page had seen before', logOf(9, { commitIndex: 1, seenCommitted: 5 }), 5],
-  ['no further than its disk reached', logOf(9), 6],
+  ['up to another log’s commit index', logOf(9, { commitIndex: 4 }), 4],
+  ['up to the last commit that the page saw', logOf(9, { commitIndex: 1, seenCommitted: 5 }), 5],
+  ['only up to its last restored entry', logOf(9), 6],
   [
     'only up to a conflict',
     logOf(9, {
@@ -43,7 +43,7 @@ test.each<[string, LogSummary, number]>([
     }),
     3,
   ],
-  ['by no log whose terms are compacted', logOf(9, { first: 9, terms: [[9, 2]] }), 0],
+  ['no entries if the other log’s terms were compacted away', logOf(9, { first: 9, terms: [[9, 2]] }), 0],
 ])('a restarted log counts as committed %s', (_, other, expected) => {
   const restored = { entries: 6, registers: 0 };
   const detail = { votedFor: null, timer: null, progress: [], log: logOf(7, { commitIndex: 0 }), restored };

@@ -208,7 +208,7 @@ describe('a page that watches an idle cluster', () => {
 });
 
 it.each([
-  ['more rounds than a rest has', { rounds: 6 }],
+  ['more rounds than an idle interval covers', { rounds: 6 }],
   [
     'a key that is too long',
     { known: { logEnd: null, lastWrite: { index: 1, term: 1, key: 'k'.repeat(257) } } },

@@ -65,7 +65,7 @@ async function setUp(kind: string, body: Body) {
 describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
   it.each<[string, Body, string]>([
     ['a put', (tx, forget) => forget(sell(tx, 'stock')), MISSING_AWAIT],
-    ['a put, through its own write', (tx, forget) => forget(sell(tx, 'paid')), MISSING_AWAIT],
+    ['a put after reading its own write', (tx, forget) => forget(sell(tx, 'paid')), MISSING_AWAIT],
     ['more reads and a put', (tx, forget) => forget(sell(tx, 'a', 'b', 'c', 'd')), MISSING_AWAIT],
     [
       'a delete',
@@ -83,7 +83,7 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
     ['an error instead of a put', (tx, forget) => forget(sell(tx, 'bad')), '"bad"'],
     ['another read that fails', (tx, forget) => forget(sell(tx, 'a', 'bad')), '"bad"'],
     [
-      'an error that passes a catch',
+      'an error that passes through an empty catch()',
       (tx, forget) =>
         forget(
           tx
@@ -184,10 +184,10 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
   it.each<[string, Body]>([
     ['an unused read', (tx) => void tx.get('stock')],
     ['an unused read that fails', (tx) => void tx.get('bad')],
-    ['an unused range that fails into a catch', (tx) => void tx.entries().catch(() => null)],
+    ['an unused range read whose error is caught', (tx) => void tx.entries().catch(() => null)],
     ['a read whose continuation does not write', (tx, forget) => forget(tx.get('a').then(() => tx.get('b')))],
     ['a late read', (tx, forget) => forget(afterMicrotasks(20).then(() => tx.get('a')))],
-    ['a race of reads', (tx) => Promise.race([tx.get('a'), tx.get('b').then(() => tx.get('c'))])],
+    ['reads in Promise.race()', (tx) => Promise.race([tx.get('a'), tx.get('b').then(() => tx.get('c'))])],
     [
       'a failed read that it has handled',
       async (tx) => {

@@ -180,9 +180,14 @@ describe.each<[string, Schema<Item>, number]>([
   it.each<[string, Step[], number, Warning]>([
     ['through mutations, spreads and moves', MOVES, 60, 'fails'],
     ['through copies and removals', [...MOVES, 'copy', 'remove'], 100, 'fails'],
-    ['if a strict object rejects its copy', [...MOVES, 'copy-to-strict'], 100, 'is-allowed'],
-    ['or there is a warning if ids are reassigned', ['reorder', 'renumber'], 50, 'excuses'],
-    ['or there is a warning', [...MOVES, 'copy', 'remove', 'rebuild', 'replace'], 60, 'excuses'],
+    ['if a strict schema rejects a copy of the object', [...MOVES, 'copy-to-strict'], 100, 'is-allowed'],
+    ['when ids are reassigned, unless a warning is logged', ['reorder', 'renumber'], 50, 'excuses'],
+    [
+      'through rebuilds and replacements, unless a warning is logged',
+      [...MOVES, 'copy', 'remove', 'rebuild', 'replace'],
+      60,
+      'excuses',
+    ],
   ])('%s', async (__, steps, secretPercent, warning) => {
     const network = createTestNetwork({ seed: 1 });
     onTestFinished(() => network.close());

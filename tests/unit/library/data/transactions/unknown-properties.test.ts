@@ -102,11 +102,11 @@ describe('array elements', () => {
   const tagsOf = (items: unknown) => (items as { tag?: number }[]).map(({ tag }) => tag ?? '-').join('');
 
   it.each<[string, Json, (items: Item[]) => Item[], string, number]>([
-    ['edited in their places', itemsOf('abc'), (items) => items.map(edit), '012', 0],
-    ['edited in their places with ids', itemsOf('abc', true), (items) => items.map(edit), '012', 0],
-    ['cloned in their places', itemsOf('aab'), (items) => structuredClone(items), '012', 1],
+    ['edited without being moved', itemsOf('abc'), (items) => items.map(edit), '012', 0],
+    ['edited without being moved, and have ids', itemsOf('abc', true), (items) => items.map(edit), '012', 0],
+    ['cloned without being moved', itemsOf('aab'), (items) => structuredClone(items), '012', 1],
     [
-      'edited, and only another has unknown ones',
+      'edited, and only an unedited element has unknown properties',
       [added, ...itemsOf('a')],
       (items) => items.with(0, edit(added)),
       '-0',
@@ -114,7 +114,7 @@ describe('array elements', () => {
     ],
     ['equal, and one is removed', itemsOf('aaa'), (items) => items.slice(1), '12', 0],
     [
-      'moved and edited in place',
+      'reordered and mutated',
       itemsOf('abc'),
       (items) => items.reverse().map((each) => Object.assign(each, added)),
       '210',
@@ -122,7 +122,7 @@ describe('array elements', () => {
     ],
     ['cloned and reordered', itemsOf('abc'), (items) => structuredClone(items).reverse(), '210', 1],
     [
-      'cloned and reordered with ids',
+      'cloned and reordered, and have ids',
       itemsOf('abc', true),
       (items) => structuredClone(items).reverse(),
       '210',
@@ -157,10 +157,16 @@ describe('array elements', () => {
       '0-',
       1,
     ],
-    ['edited and moved with ids', itemsOf('aaa', true), (items) => items.map(edit).reverse(), '210', 0],
-    ['replaced with another id', itemsOf('ab', true), (items) => items.with(0, { ...added, id: 9 }), '-1', 0],
-    ['edited and moved without ids', itemsOf('ab'), (items) => items.map(edit).reverse(), '10', 0],
-    ['removed and added at once', itemsOf('ab'), (items) => [...items.slice(1), added], '1-', 1],
+    ['edited and moved, and have ids', itemsOf('aaa', true), (items) => items.map(edit).reverse(), '210', 0],
+    [
+      'replaced by an element with a different id',
+      itemsOf('ab', true),
+      (items) => items.with(0, { ...added, id: 9 }),
+      '-1',
+      0,
+    ],
+    ['edited and moved, and have no ids', itemsOf('ab'), (items) => items.map(edit).reverse(), '10', 0],
+    ['removed and added in the same write', itemsOf('ab'), (items) => [...items.slice(1), added], '1-', 1],
     ['equal clones, and one is removed', itemsOf('aa'), (items) => structuredClone(items).slice(1), '-', 1],
   ])('never get each other’s properties if they are %s', async (_, stored, change, tags, warningCount) => {
     const { update, raw, warnings } = await setUp(z.array(item), stored);
@@ -300,12 +306,12 @@ describe('a write under another schema', () => {
     ['is spread', (tx, read) => tx.put('k', { ...read, name: 'A' }), { ...stored, name: 'A' }],
     ['is cloned', (tx, read) => tx.put('k', structuredClone(read)), stored],
     [
-      'loses a row',
+      'has an array element removed',
       (tx, read) => tx.put('k', { ...read, pets: read.pets.slice(1) }),
       { ...stored, pets: pets.slice(1) },
     ],
     [
-      'moves within its schema',
+      'moves to another key with the same schema',
       (tx, read) => {
         tx.delete('k');
         tx.put('k2', read);
@@ -486,7 +492,7 @@ describe('a copy that still has a tracking symbol', () => {
     ['update', (room, value) => room.update('undo', () => value)],
     ['a transaction', (room, value) => room.runTransaction((tx) => tx.put('undo', value))],
     [
-      'a transaction that has its own symbols',
+      'a transaction with its own tracking symbols',
       (room, value) => room.runTransaction((tx) => tx.get('k').then(() => tx.put('undo', value))),
     ],
     [
@@ -609,14 +615,22 @@ describe('in a list where only the first element has unknown properties', () => 
   const renumber = (people: People) => people.map((each, id) => ({ ...each, id }));
 
   it.each<[string, (people: People) => People, number]>([
-    ['warns if the second takes its id', (old) => renumber(old.slice(1)), 1],
+    ['warns if the second element gets the first one’s id', (old) => renumber(old.slice(1)), 1],
     [
-      'warns if a new one also takes the second’s id',
+      'warns if the ids shift and a new element gets the second one’s id',
       (old) => renumber([...old.slice(1), { id: 9, name: 'Cy' }]),
       1,
     ],
-    ['is silent if it rebuilds both', (old) => old.map(({ id, name }) => ({ id, name: `${name}!` })), 0],
-    ['is silent if the first takes the second’s name', (old) => old.with(0, { id: 0, name: 'Bob' }), 0],
+    [
+      'does not warn if it rebuilds both elements',
+      (old) => old.map(({ id, name }) => ({ id, name: `${name}!` })),
+      0,
+    ],
+    [
+      'does not warn if the first element gets the second one’s name',
+      (old) => old.with(0, { id: 0, name: 'Bob' }),
+      0,
+    ],
   ])('a write %s', async (_, change, warningCount) => {
     const { update, warnings } = await setUp(z.array(person), [
       { id: 0, name: 'Ada', meal: 'vegan' },

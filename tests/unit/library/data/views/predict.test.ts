@@ -34,7 +34,7 @@ async function setUp(count = 3, seed = 1) {
 describe.each([
   ['a follower', 3],
   ['the second of two browsers', 2],
-  ['a tab that is alone', 1],
+  ['a single tab', 1],
 ])('in %s', (_, count) => {
   it('put, update and delete are visible immediately, and each is confirmed in a single snapshot', async () => {
     const { cluster, view, now } = await setUp(count);

@@ -13,7 +13,7 @@ function denied(): HintStorage {
 
 it.each([
   ['the browser denies all access', denied, ''],
-  ['the terms alone exceed the size', () => memory, 'x'.repeat(256 * 1024)],
+  ['the invitation’s permissions alone exceed the size limit', () => memory, 'x'.repeat(256 * 1024)],
 ])('a store keeps nothing and warns if %s', (_, storage, prefix) => {
   const warn = vi.fn<(text: string) => void>();
   const store = new CacheStore({

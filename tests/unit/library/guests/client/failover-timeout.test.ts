@@ -23,7 +23,7 @@ describe('a guest’s read', () => {
   it.each([
     ['a follower', 'abc', 2, 500],
     ['the leader', 'abc', 0, 500],
-    ['the non-voter of two members', 'ab', 1, 500],
+    ['the learner in a two-member room', 'ab', 1, 500],
     // A guest may dial all three tabs in turn, which takes longer than a member's default timeout.
     ['a device with three tabs', 'aaabc', 0, 5000],
   ])('with the default timeout succeeds after %s vanishes', (_, letters, vanishing, minPauseMs) =>

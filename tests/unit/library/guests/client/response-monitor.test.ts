@@ -29,28 +29,23 @@ it.each<[string, number, Step[], string[]]>([
     ['250 ping', '750 overdue'],
   ],
   ['pings at most twice a second', 0, ['onPing', 10, 'onHeard', 'onCall'], ['500 ping', '1000 overdue']],
-  ['starts with the patience that it is given', 2000, ['onPing'], ['2000 overdue']],
+  ['starts with the given timeout', 2000, ['onPing'], ['2000 overdue']],
+  ['halves its timeout each minute, from at most six seconds', 20_000, [60_000, 'onPing'], ['63000 overdue']],
   [
-    'halves its patience each minute, from at most six seconds',
-    20_000,
-    [60_000, 'onPing'],
-    ['63000 overdue'],
-  ],
-  [
-    'allows twice the slowest response',
+    'waits twice as long as the slowest response took',
     0,
     ['onPing', 400, 'onHeard', 'onPing', 'onHeard', 'onPing'],
     ['1200 overdue'],
   ],
   [
-    'only doubles its patience after one long gap',
+    'no more than doubles its timeout after one long delay',
     0,
     ['onPing', 5000, 'onHeard', 'onPing'],
     ['500 overdue', '5000 back', '6000 overdue'],
   ],
-  ['learns nothing from a response without a ping', 0, ['onCall', 'onHeard', 'onPing'], ['500 overdue']],
-  ['allows at most six seconds', 6000, ['onPing', 5000, 'onHeard', 'onPing'], ['11000 overdue']],
-  ['is silent once it is stopped', 0, ['onCall', 'stopTimer'], []],
+  ['keeps its timeout after a response without a ping', 0, ['onCall', 'onHeard', 'onPing'], ['500 overdue']],
+  ['waits at most six seconds', 6000, ['onPing', 5000, 'onHeard', 'onPing'], ['11000 overdue']],
+  ['does nothing after it is stopped', 0, ['onCall', 'stopTimer'], []],
 ])('the response monitor %s', (_, firstPatienceMs, steps, expected) =>
   inTabs(async (tabs) => {
     const { monitor, events } = start(tabs, firstPatienceMs);

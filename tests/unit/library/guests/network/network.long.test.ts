@@ -240,11 +240,11 @@ describe('a guest that breaks the rules', () => {
   }
 
   test.each([
-    ['a signal before its admission', 'sv=0'],
-    ['a move without a data channel', 'm'],
+    ['sending a WebRTC signal before it is admitted', 'sv=0'],
+    ['switching to a data channel that does not exist', 'm'],
     ['a record of an unknown kind', 'x'],
-    ['a text that is too long', `t${'x'.repeat(MAX_WIRE_CHARS + 1)}`],
-    ['a repeated record', null],
+    ['a message that is too long', `t${'x'.repeat(MAX_WIRE_CHARS + 1)}`],
+    ['a replayed record', null],
   ])('is disconnected for %s', async (_, record) => {
     const world = await start();
     const { send, seal } = await shakeHands(world, (await world.connect()).host.id);

@@ -187,7 +187,7 @@ describe('a lost update', () => {
 
   it.each([
     ['restricts the link in a successor', null],
-    ['yields to a later update in the successor', { read: ['z/'] }],
+    ['is overridden by a later update in the successor', { read: ['z/'] }],
   ])('%s', (_, later) =>
     inTabs(async (tabs) => {
       const [ada, absent] = await tabs.gather('ab');

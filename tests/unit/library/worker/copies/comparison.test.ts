@@ -42,9 +42,9 @@ const endsAt = (lastIndex: number, commitIndex = lastIndex) => ({ lastIndex, com
 describe('comparing two replicas', () => {
   it.each([
     ['one lags', copy([], endsAt(9)), copy([X], WROTE), 'shared shared'],
-    ['a deposed leader has a tail', copy([X], endsAt(20, 9)), copy([Y]), 'shared shared'],
+    ['a deposed leader has uncommitted entries', copy([X], endsAt(20, 9)), copy([Y]), 'shared shared'],
     [
-      'a tail is newer than a committed entry (Figure 8)',
+      'uncommitted entries have a later term than a committed entry (Figure 8)',
       copy([Y], endsAt(20, 9)),
       copy([X], { term: 5 }),
       'shared shared',
@@ -56,7 +56,7 @@ describe('comparing two replicas', () => {
       'parted prevails',
     ],
     [
-      'both have committed one index',
+      'they have committed different entries at the same index',
       copy([X], { ...endsAt(10), term: 9 }),
       copy([Y], { ...endsAt(11, 10), term: 9 }),
       'parted prevails',
@@ -67,10 +67,20 @@ describe('comparing two replicas', () => {
       copy([[10, 3, 8]], endsAt(11, 9)),
       'parted prevails',
     ],
-    ['a leadership goes on in one of them', copy([X], endsAt(30)), copy([], WROTE), 'parted prevails'],
+    [
+      'the old leader keeps writing in one of them',
+      copy([X], endsAt(30)),
+      copy([], WROTE),
+      'parted prevails',
+    ],
     ['only their random numbers differ', copy([X], { run: 4 }), copy([Y]), 'parted prevails'],
-    ['both have written', copy([X], WROTE), copy([Y], WROTE), 'forked forked'],
-    ['one has given up', copy([X], { ...WROTE, isAbandoned: true }), copy([Y], WROTE), 'forked prevails'],
+    ['both have accepted writes', copy([X], WROTE), copy([Y], WROTE), 'forked forked'],
+    [
+      'one has been abandoned',
+      copy([X], { ...WROTE, isAbandoned: true }),
+      copy([Y], WROTE),
+      'forked prevails',
+    ],
     ['one has forgotten a vote', copy([], endsAt(9)), copy([X], { votedTerm: 3 }), 'behind shared'],
     [
       'one remembers its vote',
@@ -78,14 +88,24 @@ describe('comparing two replicas', () => {
       copy([X], { votedTerm: 3 }),
       'shared shared',
     ],
-    ['one has forgotten an entry', copy([], endsAt(9)), copy([], { storedIndex: 10 }), 'behind shared'],
     [
-      'one has another entry in its place',
+      'one has lost an entry that it had stored',
+      copy([], endsAt(9)),
+      copy([], { storedIndex: 10 }),
+      'behind shared',
+    ],
+    [
+      'one has a different entry from the one it had stored',
       copy([X], endsAt(20, 9)),
       copy([Y], { storedIndex: 10 }),
       'behind shared',
     ],
-    ['one remembers the entry', copy([X], endsAt(20, 9)), copy([Y], { storedIndex: 9 }), 'shared shared'],
+    [
+      'one still has the entry that it had stored',
+      copy([X], endsAt(20, 9)),
+      copy([Y], { storedIndex: 9 }),
+      'shared shared',
+    ],
   ])('gives the expected verdicts if %s', (_, one, other, expected) => {
     expect(verdicts(one, other)).toBe(expected);
   });

@@ -61,11 +61,21 @@ const MEMBER = logOf(OWN, 4);
 const DAMAGED = corrupt('a run is missing');
 
 it.each<[string, StoredState, Sibling[], object | null]>([
-  ['a new member of a new browser has no newer data', EMPTY, [], null],
+  ['a new member finds no newer data in a browser without replicas', EMPTY, [], null],
   ['a new member uses a replica with a single entry', EMPTY, [{ stored: 1 }], served(1)],
   ['a new member uses the newest replica', EMPTY, [{ stored: 3 }, { stored: 7 }, { stored: 5 }], served(7)],
-  ['a recorded write extends the committed entries', EMPTY, [{ stored: 3, seen: [6, 1] }], served(6)],
-  ['a write of another term extends nothing', EMPTY, [{ stored: 3, seen: [6, 2] }], served(3)],
+  [
+    'a recorded write advances a replica’s known commit index',
+    EMPTY,
+    [{ stored: 3, seen: [6, 1] }],
+    served(6),
+  ],
+  [
+    'a recorded write from a different term does not advance the commit index',
+    EMPTY,
+    [{ stored: 3, seen: [6, 2] }],
+    served(3),
+  ],
   [
     'a new member waits for a running replica',
     EMPTY,
@@ -73,7 +83,7 @@ it.each<[string, StoredState, Sibling[], object | null]>([
     awaited(6),
   ],
   [
-    'a new member waits to join if a position is unknown',
+    'a new member waits until it joins if a running replica’s log position is unknown',
     EMPTY,
     [{ stored: 9, runBy: 'tab' }],
     awaited(0, true),

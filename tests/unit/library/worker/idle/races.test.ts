@@ -112,9 +112,9 @@ describe('a leader', () => {
   });
 
   it.each<[string, (rig: Rig) => unknown]>([
-    ['an input waits for its turn', ({ driver }) => (driver.isBetweenTurns = false)],
+    ['an input is waiting to be processed', ({ driver }) => (driver.isBetweenTurns = false)],
     ['a read is in flight', (rig) => rig.read('A')],
-    ['a lease that no member has named owns a key', ({ values }) => (values.owners = () => [7])],
+    ['a key belongs to a lease that no member has reported', ({ values }) => (values.owners = () => [7])],
     [
       'a follower lacks an entry',
       ({ cluster }) => {
@@ -143,7 +143,7 @@ describe('a follower', () => {
   }
 
   it.each<[string, (rig: Rig) => unknown, number, number]>([
-    ['an input waits for its turn', ({ driver }) => (driver.isBetweenTurns = false), 0, 0],
+    ['an input is waiting to be processed', ({ driver }) => (driver.isBetweenTurns = false), 0, 0],
     ['a read is in flight', (rig) => rig.read('B'), 0, 0],
     ['it has missed a round', () => undefined, 1, 0],
     ['it lacks an entry', () => undefined, 0, 1],

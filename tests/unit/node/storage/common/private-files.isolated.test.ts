@@ -31,7 +31,7 @@ function inPrivateWindow(): void {
 describe.each([
   ['a private window', inPrivateWindow, 'Security error when calling GetDirectory'],
   [
-    'a browser without such files',
+    'a browser without synchronous OPFS access',
     () => undefined,
     'its workers cannot write to private files synchronously',
   ],

@@ -47,7 +47,7 @@ describe('a page with a blocked main thread', () => {
 
   it.each([
     ['hands over a lock whose signal is first checked after the dialog', true],
-    ['keeps a lock whose signal only a test kit has taken', false],
+    ['keeps a lock whose signal only a test kit has accessed', false],
   ])('%s', (_, isHandedOver) =>
     inTabs(async (tabs) => {
       const [leader, blocked] = await tabs.gather('ab');

@@ -75,8 +75,8 @@ it('a page whose clock is ahead of its worker’s compares clocks once, then get
 });
 
 it.each([
-  ['before the question', 60_000, 60_000],
-  ['during the question', 2000, 60_000],
+  ['before the request', 60_000, 60_000],
+  ['during the request', 2000, 60_000],
   ['during the response', 2000, 2000],
 ])('when page and worker compare clocks, a sleep %s ends the lease', (_, askedOn, workerDate) => {
   const { date, lease, questions } = rig();

@@ -52,8 +52,8 @@ function expectNoRestart({ tab }: OpenTab): void {
 
 describe('a full disk', () => {
   it.each([
-    ['one write at a time', 1],
-    ['300 writes at once', 300],
+    ['sequential writes', 1],
+    ['300 concurrent writes', 300],
   ])('rejects %s, and accepts writes again after deletions', (_, atOnce) =>
     inTabs(async (tabs) => {
       const alone = await tabs.open();

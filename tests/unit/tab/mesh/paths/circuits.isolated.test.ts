@@ -329,8 +329,8 @@ describe('a relay circuit', () => {
 
   it.each([
     ['the server has no relay', false, true, true],
-    ['the page that dials has none', true, true, false],
-    ['the other page has none', true, false, true],
+    ['the initiating page has no relay support', true, true, false],
+    ['the receiving page has no relay support', true, false, true],
   ])('never opens if %s', async (_, ofServer, ofA, ofB) => {
     web.hasRelay = ofServer;
     const a = web.open('a', { relay: ofA });

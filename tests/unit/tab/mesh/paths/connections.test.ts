@@ -166,8 +166,8 @@ describe('two pages that the server lists', () => {
 
 describe('a page and its link are removed', () => {
   it.each([
-    ['once it has closed', (_: MeshPage, b: MeshPage) => b.mesh.close()],
-    ['and stays so, once it is dismissed', (a: MeshPage) => a.mesh.dismiss(pageOf('b'))],
+    ['once the page has closed', (_: MeshPage, b: MeshPage) => b.mesh.close()],
+    ['permanently once the page is dismissed', (a: MeshPage) => a.mesh.dismiss(pageOf('b'))],
   ])('%s', async (_, end) => {
     const [a, b] = await connected();
     end(a, b);
