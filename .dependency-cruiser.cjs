@@ -236,7 +236,12 @@ module.exports = {
       },
       to: {
         path: '^src/(tab|library)/',
-        pathNot: ['^src/tab/index\\.ts$', '^src/library/[a-z]+\\.ts$', '^src/library/(contract|rollbacks|worker)/', ADD_ONS],
+        pathNot: [
+          '^src/tab/index\\.ts$',
+          '^src/library/[a-z]+\\.ts$',
+          '^src/library/(contract|rollbacks|worker)/',
+          ADD_ONS,
+        ],
       },
     },
     seam(

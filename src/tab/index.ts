@@ -15,7 +15,14 @@ export type { NodeWorker, PageMesh } from './supervisor/platform.ts';
 // The node in the worker
 export type { PageMessages } from './supervisor/connections.ts';
 export { NodeHandle, type HandleOptions } from './supervisor/node-handle.ts';
-export { ENDED, NodeGone, nullIfGone, OperationCalls, SILENT, WORKER_GRACE_MS } from './supervisor/operation-calls.ts';
+export {
+  ENDED,
+  NodeGone,
+  nullIfGone,
+  OperationCalls,
+  SILENT,
+  WORKER_GRACE_MS,
+} from './supervisor/operation-calls.ts';
 export { phaseOf, whyNotStartAnew } from './supervisor/phase.ts';
 
 // Keys and locks

@@ -1,4 +1,11 @@
-import { ClusterError, OperationCalls, SharedData, TEXT, type ErrorCode, type Shared } from '../../tab/index.ts';
+import {
+  ClusterError,
+  OperationCalls,
+  SharedData,
+  TEXT,
+  type ErrorCode,
+  type Shared,
+} from '../../tab/index.ts';
 import { APP_DEFAULTS } from '../../shared/config/node-config.ts';
 import { NodeOperations } from '../../node/operations/node-operations.ts';
 import { serveOperations } from '../../node/operations/operation-port.ts';
