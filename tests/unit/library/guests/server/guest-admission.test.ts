@@ -2,6 +2,7 @@ import { describe, expect, test, vi } from 'vitest';
 import { ORIGIN_KEY } from '../../../../../src/core/kv/reserved.ts';
 import { keysOfGrant } from '../../../../../src/library/guests/protocol/grants.ts';
 import type { Welcome } from '../../../../../src/library/guests/protocol/messages.ts';
+import type { ReadCounters } from '../../../../../src/shared/base/clock.ts';
 import { hold, OWN_TIMEOUT_MS, settle } from './fake-data.ts';
 import {
   digestOf,
@@ -317,4 +318,18 @@ describe('a connection without a session', () => {
     await report({ hasGuestKeys: false });
     expect(wire.isClosed).toBe(true);
   });
+});
+
+test('a guest that leaves during a download leaves no bytes on the shared uplink', async () => {
+  const { data, clock, dial, guest } = await withGuest();
+  const counters: ReadCounters[] = [];
+  Object.assign(clock, { watchCounters: (counter: ReadCounters) => counters.push(counter) });
+  const uplinkBytes = () => counters[0]?.()?.['uplinkBytes'];
+  dial();
+  await data.set('public/a', 'x'.repeat(60_000));
+  guest.isSilent = true;
+  await guest.say(read('public/a'));
+  expect(uplinkBytes()).toBeGreaterThan(0);
+  await guest.leave();
+  expect(uplinkBytes()).toBe(0);
 });

@@ -101,3 +101,11 @@ test('leftovers that exactly fill a commit need only one scan', async () => {
   await data.pass(100);
   expect(data.items).toHaveBeenCalledOnce();
 });
+
+test('a new leader deletes a name that became unused several changes ago', async () => {
+  const { data, link, invite, report } = await withInvitation({ name: 'n' });
+  await data.set(keyOf(link), null);
+  await invite();
+  await report({ role: 'leader' });
+  expect(data.stored.has(NAME_KEY)).toBe(false);
+});

@@ -11,7 +11,7 @@ import {
   type Served,
 } from '../fake-member.ts';
 
-/** A guest whose revocation the member has seen, but not yet confirmed with a linearizable read. */
+/** Revokes the invitation, and delays the read of the reason until the returned function is called. */
 async function suspend({ data, link }: Served) {
   data.items.mockResolvedValueOnce([]);
   const release = hold(data.items);
