@@ -14,7 +14,7 @@ export const OWN_TIMEOUT_MS = 4000;
 export const settle = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** The node's end of a watch. */
-export class NodeWatch {
+class NodeWatch {
   readonly reader: Watch<WatchMessage>;
   /** The messages from the page. */
   readonly requests: WatchResponse[] = [];
@@ -53,7 +53,7 @@ export class FakeData {
   /** While true, the mirrors miss all writes. */
   isMirrorStale = false;
 
-  readonly deps = { config: APP_DEFAULTS, platform: { clock: this.clock } };
+  readonly deps = { config: structuredClone(APP_DEFAULTS), platform: { clock: this.clock } };
   readonly views = { add: () => undefined, delete: () => undefined };
   readonly calls = { node: {} as object | null, claims: { untilFree: vi.fn(() => Promise.resolve()) } };
   readonly progress = { advancedAt: -Infinity };
@@ -110,7 +110,7 @@ export class FakeData {
     }
     const changes = written
       .filter(({ key }) => key.startsWith(GUESTS))
-      .map((each) => ({ ...each, revision }));
+      .map((each) => ({ ...each, revision, previous: null }));
     if (changes.length > 0 && !this.isMirrorStale)
       for (const mirror of this.mirrors) void mirror.push({ type: 'changes', revision, changes });
     return { applied: true, revision };
@@ -162,15 +162,12 @@ export class FakeData {
 }
 
 /** Delays the next `count` calls of a fake until the returned function is called. */
-export function hold<A extends unknown[], R>(
-  fake: Mock<(...given: A) => Promise<R>>,
-  count = 1,
-): () => Promise<void> {
+export function hold(fake: Mock, count = 1): () => Promise<void> {
   const original = fake.getMockImplementation() ?? expect.unreachable();
   let release = (): void => undefined;
   const released = new Promise<void>((resolve) => (release = resolve));
   for (let call = 0; call < count; call += 1)
-    fake.mockImplementationOnce((...given) => released.then(() => original(...given)));
+    fake.mockImplementationOnce((...given: unknown[]) => released.then(() => original(...given) as unknown));
   return () => {
     release();
     return settle();

@@ -29,7 +29,7 @@ export const times = <T>(length: number, create: (at: number) => T) =>
   Array.from({ length }, (_, at) => create(at));
 
 /** A wire whose other end is the test. That end answers pings and acknowledges data, unless it is silent. */
-export class FakeWire implements Wire {
+class FakeWire implements Wire {
   readonly path = 'direct';
   readonly received: MemberMessage[] = [];
   wasCut = false;

@@ -148,7 +148,7 @@ describe('an update', () => {
   test('is rejected if its date makes the invitation too long', async () => {
     const { data, invite, link } = await withInvitation(NAMED);
     const valueBytes = (data.stored.get(keyOf(link))?.value.length ?? 0) + 5;
-    data.deps.config = { ...data.deps.config, limits: { ...data.deps.config.limits, valueBytes } };
+    Object.assign(data.deps.config.limits, { valueBytes });
     await expect(invite(UPDATE)).rejects.toThrow('too long');
   });
 

@@ -16,7 +16,11 @@ const item = (key: string, revision = 5, value = '1') => ({
 });
 const state = (...items: ReturnType<typeof item>[]) => ({ type: 'state', revision: 5, items }) as const;
 const changes = (revision: number, ...keys: string[]) =>
-  ({ type: 'changes', revision, changes: keys.map((key) => item(key, revision)) }) as const;
+  ({
+    type: 'changes',
+    revision,
+    changes: keys.map((key) => ({ key, value: '1', revision, previous: null })),
+  }) as const;
 
 /** A guest whose watch has delivered the state at revision 5. */
 async function open(fields?: object) {
