@@ -90,17 +90,21 @@ describe('the simulator', () => {
     expect(failure?.violation?.detail).toMatch(/could be elected without it after a crash$/);
   });
 
-  it.each(['lab', 'room'] as const)('the nodes of a seed have all options of the %s profile', (profile) => {
-    const [node] = createWorld({
-      seed: 10_001,
-      nodes: 3,
-      algorithm: 'raft',
-      profile,
-      mutant: null,
-    }).members();
-    const switches = Object.entries(node?.raft.options ?? {}).filter(([, value]) => value === true);
-    expect(Object.fromEntries(switches)).toEqual(PROFILES[profile]);
-  });
+  it.each(['lab', 'room'] as const)(
+    'the nodes of a seed have the Raft options of the %s profile',
+    (profile) => {
+      const [node] = createWorld({
+        seed: 10_001,
+        nodes: 3,
+        algorithm: 'raft',
+        profile,
+        mutant: null,
+      }).members();
+      const switches = Object.entries(node?.raft.options ?? {}).filter(([, value]) => value === true);
+      const omitted = profile === 'lab' && { storesIdleCommitIndex: undefined };
+      expect(Object.fromEntries(switches)).toEqual({ ...PROFILES[profile], ...omitted });
+    },
+  );
 });
 
 // The hashes date from cluster version 5. Each seed mixes cluster versions in another way.
@@ -117,3 +121,10 @@ it.each([
     expect((await run({ seed, nodes: null, algorithm, mutant: null })).hash).toBe(hash);
   },
 );
+
+it.each([
+  ['lab', 'c11c6351794caabe'],
+  ['room', 'cec3e4e49334664d'],
+] as const)('a seed of the %s profile has the same hash as in release 0.8.0', async (profile, hash) => {
+  expect((await run({ seed: 3, nodes: null, algorithm: 'raft', profile, mutant: null })).hash).toBe(hash);
+});

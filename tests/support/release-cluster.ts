@@ -5,7 +5,7 @@ import type { Message } from '../../src/core/message.ts';
 import { firstConfiguration } from '../../src/core/raft/configuration.ts';
 import type { RaftOptions } from '../../src/core/raft/interface.ts';
 import type { OperationResult } from '../../src/core/raft/message.ts';
-import { PROFILES, type Profile } from '../../src/core/raft/profiles.ts';
+import { MOVING_VOTES, PROFILES, type Profile } from '../../src/core/raft/profiles.ts';
 import type { KnownVersion, Raft } from '../../src/core/raft/state.ts';
 import { createRandom } from '../../src/core/common/random.ts';
 import { createReplica } from '../../src/node/replica/replica.ts';
@@ -267,7 +267,7 @@ type Create = (
 
 /** These nodes have no page, so the core has to place the votes. A release ignores the options that it does not know. */
 const PROFILE: Profile = Object.fromEntries(
-  Object.entries(PROFILES.room).filter(([name]) => name !== 'driverPlacesVotes'),
+  Object.entries(PROFILES.room).filter(([name]) => !(name in MOVING_VOTES)),
 );
 
 const optionsOf = (name: string, release: Release): RaftOptions =>

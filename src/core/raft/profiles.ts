@@ -7,13 +7,14 @@ export type Profile = {
 
 const RELEASED_SEEDS: Profile = { commitsOnResponses: true, offersCommit: true };
 
-const LAB: Profile = {
+const LAB_SEEDS: Profile = {
   ...RELEASED_SEEDS,
   repeatsOnNewLink: true,
   forwardsWithJoin: true,
   retainsForTransfers: true,
-  storesIdleCommitIndex: true,
 };
+
+const LAB: Profile = { ...LAB_SEEDS, storesIdleCommitIndex: true };
 
 /** A room's votes move whenever tabs open and close, so each move must be short, and absent members must recover. */
 export const MOVING_VOTES: Profile = {
@@ -37,3 +38,9 @@ export const PROFILES = {
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof PROFILES;
+
+/**
+ * The profiles of the node simulator. Its `lab` seeds omit the idle disk write, which would change the runs behind
+ * existing links. The `room` seeds test that write.
+ */
+export const SEED_PROFILES: Readonly<Record<ProfileName, Profile>> = { ...PROFILES, lab: LAB_SEEDS };

@@ -13,8 +13,8 @@ import { shortenValue } from './shorten.ts';
 type Values = Pick<KeyValueMachine, 'get'>;
 
 /**
- * Describes what a node has read from its disk. A restarted node applies its newest entries only once a leader confirms
- * them, so its state machine alone would look as if they were lost.
+ * Describes what a node has read from its disk. It applies the entries after its stored commit index only once a leader
+ * confirms them, so its state machine alone would look as if they were lost.
  */
 export class RestoredDisk {
   readonly #entries: number;

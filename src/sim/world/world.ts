@@ -10,7 +10,7 @@ import { findMember, voters as votersOf } from '../../core/raft/configuration.ts
 import type { RaftOptions } from '../../core/raft/interface.ts';
 import type { Configuration, Member } from '../../core/raft/log-entry.ts';
 import type { Operation, OperationResult } from '../../core/raft/message.ts';
-import { PROFILES } from '../../core/raft/profiles.ts';
+import { SEED_PROFILES } from '../../core/raft/profiles.ts';
 import { configurationInForce, configurationUpTo } from '../../core/raft/state.ts';
 import { createRandom, drawOne, nextInteger, type Random } from '../../core/common/random.ts';
 import type { DriverEvent } from '../../node/driver/driver.ts';
@@ -681,7 +681,7 @@ function raftOptions(id: MemberId, mix: Mix, clusterVersion: number): RaftOption
     replaceVoterTicks: Math.round(mix.replaceVoterMs / TICK_MS),
     removeLearnerTicks: Math.round(mix.removeLearnerMs / TICK_MS),
     level: clusterVersion,
-    ...PROFILES[mix.profile],
+    ...SEED_PROFILES[mix.profile],
     ...(mix.hasAppRules && { offersToAll: true, yieldsToRival: true }),
     memberNames: [],
     // Use tiny sizes to exercise chunks and packed entries, which in a browser occur only with large states.

@@ -96,8 +96,8 @@ function factsText(facts: MessageFacts, nameOf: NameOf): string {
 }
 
 /**
- * Describes a storage write's contents. A write without entries or registers holds a term, vote or snapshot, and is
- * described as "its state".
+ * Describes a storage write's contents. A write without entries or registers holds a term, vote, commit index
+ * or snapshot, and is described as "its state".
  */
 function writtenText({ entries, registers }: TraceEvent & { kind: 'write' }): string {
   const told = (count: number, one: string, more: string): string[] =>
