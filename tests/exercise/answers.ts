@@ -86,7 +86,7 @@ export const MORE_UNSAFE: readonly Mistake[] = [
 /** `durableBefore` is absent because it cannot refuse anything. */
 export const REFUSALS: readonly Mistake[] = [
   ['hasVoteToGive', 'false', 'votes once a term'],
-  ['isUpToDate', 'false', 'the same end'],
+  ['isUpToDate', 'false', 'the same last term and the same length'],
   ['isElected', 'false', 'wins only with a majority'],
   ['nextIndexAfterRejection', 'rejectedIndex + 1', 'Figure 7'],
   ['quorumIndex', '0', 'once a majority stores it'],

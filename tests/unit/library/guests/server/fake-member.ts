@@ -12,7 +12,7 @@ import { GUEST_PROTOCOL, type MemberMessage } from '../../../../../src/library/g
 import { GuestServer, type GuestServerSetup } from '../../../../../src/library/guests/server/guest-server.ts';
 import { Invitations } from '../../../../../src/library/guests/server/invitations.ts';
 import type { ChannelPacket } from '../../../../../src/library/topics/channel-packet.ts';
-import { PAGE_LIMITS } from '../../../../../src/tab/supervisor/page-limits.ts';
+import { PAGE_LIMITS } from '../../../../../src/library/contract/page-limits.ts';
 import { FakeData, settle } from './fake-data.ts';
 
 export const KEYS = { address: 'a'.repeat(65), secret: 'secret' };

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import { ORIGIN_KEY } from '../../../../../src/core/kv/reserved.ts';
+import { ORIGIN_KEY } from '../../../../../src/library/contract/room-keys.ts';
 import { keysOfGrant } from '../../../../../src/library/guests/protocol/grants.ts';
 import type { Welcome } from '../../../../../src/library/guests/protocol/messages.ts';
 import type { ReadCounters } from '../../../../../src/shared/base/clock.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { GUEST_KEYS_KEY, NAMES_PREFIX } from '../../../../../src/core/kv/reserved.ts';
+import { GUEST_KEYS_KEY, NAMES_PREFIX } from '../../../../../src/library/contract/room-keys.ts';
 import type { InviteOptions } from '../../../../../src/library/api/types.ts';
 import type { ClusterError } from '../../../../../src/tab/api/cluster-error.ts';
 import { hold, settle } from './fake-data.ts';

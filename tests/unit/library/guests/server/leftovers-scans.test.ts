@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { NAMES_PREFIX } from '../../../../../src/core/kv/reserved.ts';
+import { NAMES_PREFIX } from '../../../../../src/library/contract/room-keys.ts';
 import { LeftoverCollector } from '../../../../../src/library/guests/server/leftovers.ts';
 import { RECEIPTS_PREFIX } from '../../../../../src/library/seam/action-protocol.ts';
 import { hold } from './fake-data.ts';
