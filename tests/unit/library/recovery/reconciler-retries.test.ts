@@ -125,3 +125,13 @@ test('the comparison repeats within five seconds after any replica is released',
   await clock.pass(5000);
   expect(comparisons).toHaveBeenCalledTimes(2);
 });
+
+test('the next run repeats a comparison that was waiting for a replica', async () => {
+  const { clock, run, reconciler, comparisons, update } = reconciling();
+  run.node.discardClosed.mockResolvedValue(null);
+  await update();
+  run.servesData = false;
+  reconciler.update({ ...run, servesData: true } as never);
+  await clock.pass();
+  expect(comparisons).toHaveBeenCalledTimes(2);
+});

@@ -101,3 +101,15 @@ test('a full disk is reported instead of the aborted request', async () => {
   stubDatabase(error);
   await expect(rollbackDatabase.update(() => [ENTRY], FILE)).rejects.toBe(error);
 });
+
+test.each([
+  ['stored', [ENTRY]],
+  ['deleted', []],
+])('an update fails, and keeps the index, if a file cannot be %s', async (_, entries) => {
+  const { write } = stubDatabase();
+  const before = [entryOf('b', 'room')];
+  await rollbackDatabase.update(() => before);
+  write.mockRejectedValueOnce(new Error('Write failed.'));
+  await expect(rollbackDatabase.update(() => entries, FILE)).rejects.toThrow('Write failed.');
+  expect(await rollbackDatabase.index()).toEqual(before);
+});
