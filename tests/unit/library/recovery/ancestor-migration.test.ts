@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { RANGE_VERSION } from '../../../../src/core/common/cluster-version.ts';
-import { ANCESTORS_KEY } from '../../../../src/core/kv/reserved.ts';
+import { ANCESTORS_KEY } from '../../../../src/library/contract/room-keys.ts';
 import { REVISION_GAP } from '../../../../src/library/contract/fingerprint.ts';
 import { AncestorMigration } from '../../../../src/library/recovery/ancestor-migration.ts';
 import { BASE, fakeRun, NEXT, OLD, TWIN, type StatusChanges } from '../successors/support.ts';

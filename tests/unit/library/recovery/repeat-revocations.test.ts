@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { GUEST_KEYS_KEY } from '../../../../src/core/kv/reserved.ts';
+import { GUEST_KEYS_KEY } from '../../../../src/library/contract/room-keys.ts';
 import { invitationKeyOf } from '../../../../src/library/guests/protocol/grants.ts';
 import { existenceOf } from '../../../../src/library/guests/protocol/invitation-writes.ts';
 import { KnownRevocations } from '../../../../src/library/member/known-revocations.ts';

@@ -314,3 +314,14 @@ it.each(SEEDS)('the manual’s list always shows consecutive keys, in both direc
   const tabs = new SimTabs({ seed });
   return tabs.time.run(pageUnderWrites(tabs, seed), 3_600_000);
 });
+
+it(
+  'only a guest is limited to 64 open views of actions',
+  inTabs(async (tabs) => {
+    const { member, guestActions } = await setUp(tabs);
+    for (const { live } of [member, guestActions])
+      for (let count = 0; count < 64; count += 1) live({ prefix });
+    expect(() => guestActions.live({ prefix })).toThrow('A guest can have 64 open views');
+    expect(() => member.live({ prefix })).not.toThrow();
+  }),
+);
