@@ -53,6 +53,13 @@ describe('the votes', () => {
     ['dynamic', 'A:yield b', 'b'],
     ['fixed', 'A:leave b', 'b'],
     ['dynamic', 'b A', 'a'],
+    ['fixed', 'A1 a2 a3', 'a1 a2 a3'],
+    ['fixed', 'A1 a2 a3 b', 'a1 a2 b'],
+    ['fixed', 'A1 a2', 'a1'],
+    ['dynamic', 'B A1 A2', 'a1 a2 b'],
+    ['fixed', 'A1:gone A2:gone B', 'a1 a2 b'],
+    ['fixed', 'A1:leave A2:yield B', 'b'],
+    ['dynamic', 'A:quiet B:yield C:yield', 'a'],
     // A learner replaces a voter.
     ['fixed', 'A B C:quiet d', 'a b c'],
     ['fixed', 'A B C:silent d', 'a b d'],
@@ -60,6 +67,11 @@ describe('the votes', () => {
     ['fixed', 'A B C:gone d:quiet', 'a b c'],
     ['fixed', 'A B C:silent d:flaky', 'a b d'],
     ['fixed', 'A b c:flaky', 'a'],
+    ['fixed', 'A B C:gone d:flaky', 'a b d'],
+    ['fixed', 'A B C:yield d:flaky', 'a b d'],
+    ['fixed', 'A b c:flaky d:gone', 'a'],
+    ['fixed', 'A B:gone C:yield d', 'a d c'],
+    ['fixed', 'A B C d e', 'a b c'],
     // The number of voters falls.
     ['dynamic', 'A B C:silent', 'a b c'],
     ['dynamic', 'A B C:gone', 'a'],
@@ -68,11 +80,21 @@ describe('the votes', () => {
     // No tab stays.
     ['fixed', 'A:leave B:leave:leader C:leave', 'b'],
     ['fixed', 'A:leave:leader B:leave C:yield', 'c'],
+    ['fixed', 'A:leave:leader B:gone C:gone', 'a'],
+    ['fixed', 'A:leave B:leave C:gone', 'a b c'],
+    ['fixed', 'A:leave:leader B:leave C:yield d:gone', 'c'],
+    // A tab stays, but cannot take a vote yet.
+    ['fixed', 'A:leave:leader B:leave C:yield d:behind', 'a b c'],
+    ['fixed', 'A:leave:leader B:leave C:yield d:quiet', 'a b c'],
+    ['fixed', 'A:leave:leader B:leave C:quiet', 'a'],
+    ['fixed', 'A:leave:leader B1 B2:quiet b3', 'b1 b2 b3'],
     // Keepers take the votes, but only while they are open.
     ['fixed', 'A B C k:keeper', 'k'],
     ['fixed', 'A B C k:keeper:behind', 'a b c'],
     ['fixed', 'A B K:keeper:yield', 'a b k'],
     ['fixed', 'A B K:keeper:gone l:keeper', 'l'],
+    ['fixed', 'A B K:keeper:quiet', 'k'],
+    ['fixed', 'A B K:keeper:silent', 'a b k'],
     // Among keepers, the quorum is fixed.
     ['dynamic', 'K:keeper:yield l:keeper a b', 'k'],
     ['dynamic', 'K:keeper L:keeper M:keeper:gone a', 'k l m'],
@@ -83,6 +105,16 @@ describe('the votes', () => {
   ] as const)('in a %s quorum with members %s are assigned to %s', (quorum, members, expected) => {
     expect(wantedOf(membersOf(members), quorum).map(({ id }) => id)).toEqual(expected.split(' '));
   });
+});
+
+it.each([
+  [5, 'A b c d', 3],
+  [5, 'A b c', 3],
+  [5, 'A b c d e f', 5],
+  [4, 'A b c d', 4],
+  [1, 'A b c', 1],
+])('with a target of %i voters, %s get %i votes', (voters, members, count) => {
+  expect(wantedVoters(membersOf(members), { quorum: 'fixed', voters })).toHaveLength(count);
 });
 
 describe('the next placement step', () => {
@@ -98,6 +130,9 @@ describe('the next placement step', () => {
     ['A:leader:yield B C', { kind: 'transfer', to: 'b' }],
     ['A:leader:yield B:old C', { kind: 'transfer', to: 'c' }],
     ['A:leader:yield B:behind C:yield', null],
+    ['A:leader B:quiet', null],
+    ['A:leader B K:keeper:quiet', null],
+    ['A:leader:yield B:quiet C', { kind: 'transfer', to: 'c' }],
     ['A:leader B:yield C', null],
   ])('for a fixed quorum with members %s is %j', (text, expected) => {
     const members = membersOf(text);

@@ -116,3 +116,51 @@ it('members belong to the same browser if their lists of stored replicas overlap
   roster.onAnnouncement(id('D'), 'd', { ...STAYS, stored: [C, id('D')] });
   expect([browsers(), roster.browserOf(id('E'))]).toEqual([2, id('E')]);
 });
+
+it('another tab’s leave counts as recent for 30 seconds', () => {
+  const { clock, roster } = rig();
+  roster.onAnnouncement(B, 'page', { ...STAYS, wish: 'leave' });
+  clock.advance(29_999);
+  expect(roster.hasSeenRecentLeave).toBe(true);
+  clock.advance(1);
+  expect(roster.hasSeenRecentLeave).toBe(false);
+});
+
+it.each([
+  ['leave', null],
+  ['stay', 'stay'],
+] as const)('a tab that wants to %s makes the intent of its crashed sibling %s', (wish, intent) => {
+  const { roster } = rig();
+  roster.onLinks([B, C], isMember);
+  roster.onAnnouncement(C, 'c', STAYS);
+  roster.onAnnouncement(B, 'b', { ...STAYS, wish, closed: [C] });
+  expect(roster.intentOf(C)).toBe(intent);
+});
+
+it('a member whose page reloads twice must wait for a vote', () => {
+  const { roster } = rig();
+  for (const isSteady of [true, false]) {
+    roster.onLinks([], isMember);
+    roster.onGoodbye(B, null);
+    roster.onLinks([B], isMember);
+    expect(roster.isSteady(B)).toBe(isSteady);
+  }
+});
+
+it('a change of the links does not reset the age of a tab that stayed open', () => {
+  const { clock, roster } = rig();
+  const openedAt = clock.now();
+  roster.onLinks([B], isMember);
+  clock.advance(500);
+  roster.onLinks([B, C], isMember);
+  expect(roster.openedAt(B)).toBe(openedAt);
+});
+
+it('each announcement keeps a stranger’s record for another minute', () => {
+  const { clock, roster } = rig();
+  roster.onAnnouncement(B, 'page', STAYS);
+  clock.advance(61_000);
+  roster.onAnnouncement(B, 'page', STAYS);
+  roster.onLinks([], () => false);
+  expect(roster.intentOf(B)).toBe('stay');
+});
