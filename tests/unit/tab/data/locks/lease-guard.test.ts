@@ -104,3 +104,72 @@ it('restoring a faked page clock does not hide a later sleep', () => {
   date.ms = 4000;
   expect(lease.isValid).toBe(false);
 });
+
+it('a lease is fresh while 2.5 seconds of it remain', () => {
+  const { clock, lease } = rig();
+  lease.extend({ leftMs: 3500, endsAt: 3500 });
+  expect(lease.isFresh).toBe(true);
+  clock.skip(1);
+  expect(lease.isFresh).toBe(false);
+});
+
+it('a renewal that arrives after its end is not fresh', () => {
+  const { date, lease } = rig();
+  date.ms = 5000;
+  lease.extend({ leftMs: 5000, endsAt: 5000 });
+  expect(lease.isFresh).toBe(false);
+});
+
+it('a page asks for the date only if a renewal seems more than a second old', () => {
+  const { date, lease, questions } = rig();
+  for (const ageMs of [1000, 1001]) {
+    date.ms = ageMs;
+    lease.extend({ leftMs: 5000, endsAt: 5000 });
+  }
+  expect(questions).toEqual([1001]);
+});
+
+it('a worker whose date is ahead does not shorten the lease', () => {
+  const { date, lease } = rig();
+  lease.extend({ leftMs: 5000, endsAt: 65_000 });
+  lease.compareDates(0, 60_000);
+  date.ms = 63_999;
+  expect(lease.isValid).toBe(true);
+});
+
+it.each([
+  [1000, true],
+  [1001, false],
+  [-1000, true],
+  [-1001, false],
+])('a lease survives only a jump of the real date of up to a second (%i ms)', (jumpMs, isValid) => {
+  const { date, clock, lease, questions } = rig();
+  clock.isFaked = () => false;
+  lease.extend({ leftMs: 5000, endsAt: 5000 });
+  date.ms = jumpMs;
+  expect(lease.isValid).toBe(isValid);
+  expect(questions).toEqual(isValid ? [] : [jumpMs]);
+});
+
+it('after a jump of the date, a page ignores renewals and repeats its question until that is answered', () => {
+  const { date, clock, lease, questions } = rig();
+  const term = { leftMs: 5000, endsAt: 7000 };
+  clock.isFaked = () => false;
+  date.ms = 2000;
+  lease.extend(term);
+  lease.compareDates(0, 0);
+  lease.extend(term);
+  expect(lease.isValid).toBe(false);
+  expect(questions).toEqual([2000, 2000, 2000]);
+  lease.compareDates(2000, 2000);
+  lease.extend(term);
+  expect(lease.isValid).toBe(true);
+});
+
+it('reading `aborted` checks the lease without waiting for a poll', () => {
+  const { date, lease, signal, hold } = rig();
+  lease.extend({ leftMs: 5000, endsAt: 5000 });
+  hold();
+  date.ms = 4000;
+  expect(signal.aborted).toBe(true);
+});

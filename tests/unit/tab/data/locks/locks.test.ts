@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { TransferProgress } from '../../../../../src/shared/base/deadline.ts';
-import type { LockOptions } from '../../../../../src/tab/api/types.ts';
+import type { Lock, LockOptions } from '../../../../../src/tab/api/types.ts';
 import { NODE_DEFAULTS } from '../../../../../src/shared/config/node-config.ts';
 import { ClusterError } from '../../../../../src/tab/api/cluster-error.ts';
 import { DataCalls } from '../../../../../src/tab/data/calls/data-calls.ts';
@@ -26,9 +26,10 @@ class Rig {
   readonly calls = new DataCalls(this.clock, NODE_DEFAULTS, this.waits);
   readonly posted: PageRequest[] = [];
   readonly node = { post: (request: PageRequest) => this.posted.push(request), call: vi.fn() };
+  readonly progress = new TransferProgress(this.clock);
   readonly locks = new ClusterLocks({
     waits: this.waits,
-    progress: new TransferProgress(this.clock),
+    progress: this.progress,
     clock: this.clock,
     calls: this.calls,
     timeoutMs: () => 5000,
@@ -221,6 +222,71 @@ describe('a lock request in the page', () => {
     expect(await rig.hold().ended).toMatchObject({ code: 'timed-out', outcome: 'failed' });
   });
 
+  it('with an aborted signal rejects without reaching the node', async () => {
+    const rig = new Rig();
+    const holder = rig.hold({ signal: AbortSignal.abort('too late') });
+    expect(rig.take()).toEqual([]);
+    expect(await holder.ended).toBe('too late');
+  });
+
+  it('rejects with its callback’s error after the release', async () => {
+    const rig = new Rig();
+    const result = rig.locks.request('job', () => Promise.reject(new Error('the bug')));
+    rig.grant(1);
+    await settled();
+    rig.locks.onEvent({ type: 'released', id: 1 });
+    await expect(result).rejects.toThrow('the bug');
+  });
+
+  it('is sent again if the cluster has removed this member', () => {
+    const rig = new Rig();
+    rig.hold();
+    rig.locks.onEvent({ type: 'failed', id: 1, failure: { ...TROUBLE, code: 'not-a-member' } });
+    expect(rig.take()).toEqual(['lock 1', 'release 1', 'lock 2']);
+  });
+
+  it('does not count as a slow call while it is queued or holds the lock', () => {
+    const rig = new Rig();
+    rig.hold();
+    expect(rig.waits.isIdle).toBe(false);
+    rig.locks.onEvent({ type: 'queued', id: 1 });
+    expect(rig.waits.isIdle).toBe(true);
+    rig.locks.onEvent({ type: 'granted', id: 1, token: 7 });
+    expect(rig.waits.isIdle).toBe(false);
+    rig.renew();
+    expect(rig.waits.isIdle).toBe(true);
+  });
+
+  it('with ifAvailable gets more time when a transfer makes progress', async () => {
+    const rig = new Rig();
+    const holder = rig.hold({ ifAvailable: true });
+    rig.clock.advance(6000);
+    rig.progress.onAdvanced();
+    rig.clock.advance(6999);
+    expect(await hasSettled(holder.ended)).toBe(false);
+  });
+
+  it('with ifAvailable no longer extends later calls once it is granted', () => {
+    const rig = new Rig();
+    rig.hold({ ifAvailable: true });
+    rig.grant(1);
+    const later = rig.progress.timeout(1000);
+    const { at } = later;
+    rig.clock.advance(500);
+    rig.progress.onAdvanced();
+    expect(later.at).toBe(at);
+  });
+
+  it('asks for the worker’s date first if the device has slept, so that its lease counts', () => {
+    const rig = new Rig();
+    rig.clock.deviceNow = () => 60_000;
+    const holder = rig.hold();
+    expect(rig.posted).toMatchObject([{ type: 'date', askedOn: 60_000 }, { type: 'lock' }]);
+    rig.locks.onEvent({ type: 'date', askedOn: 60_000, date: 60_000 });
+    rig.grant(1);
+    expect(holder.calls).toHaveLength(1);
+  });
+
   it('removes its listener from the caller’s signal', () => {
     const rig = new Rig();
     const { signal } = new AbortController();
@@ -230,6 +296,50 @@ describe('a lock request in the page', () => {
     rig.grant(1);
     expect(remove.mock.calls).toEqual(add.mock.calls);
   });
+});
+
+describe('a lock’s signal', () => {
+  /** Holds the lock without reading its signal. */
+  function granted(rig: Rig, id: number): Promise<Lock> {
+    return new Promise((resolve) => {
+      const hold = (lock: Lock) => new Promise(() => resolve(lock));
+      rig.locks.request(`job ${id}`, hold).catch(() => undefined);
+      rig.grant(id);
+      rig.take();
+    });
+  }
+
+  it('is reported to the node when its holder first reads it', async () => {
+    const rig = new Rig();
+    const lock = await granted(rig, 1);
+    lock.signal.throwIfAborted();
+    lock.signal.throwIfAborted();
+    expect(rig.posted).toEqual([{ type: 'abortable', lock: 1, name: 'job 1' }]);
+  });
+
+  it('is not reported when a test kit reads it', async () => {
+    const rig = new Rig();
+    await granted(rig, 1);
+    const lock = await granted(rig, 2);
+    const signal = rig.locks.signalOf(lock);
+    expect(rig.posted).toEqual([]);
+    expect(signal).toBe(lock.signal);
+  });
+
+  it('is not reported after the lock is lost', async () => {
+    const rig = new Rig();
+    const lock = await granted(rig, 1);
+    rig.locks.onEvent({ type: 'lost', id: 1, failure: TROUBLE });
+    expect(lock.signal.aborted).toBe(true);
+    expect(rig.take()).toEqual(['release 1']);
+  });
+});
+
+it('a page confirms a lease renewal only if the node asks for a receipt', () => {
+  const rig = new Rig();
+  rig.renew();
+  rig.locks.onEvent({ type: 'lease', session: 1, term: { leftMs: 1e6, endsAt: 1e6 }, needsReceipt: true });
+  expect(rig.posted).toEqual([{ type: 'receipt' }]);
 });
 
 it('query() lists held and pending locks with their owners, or rejects with the outcome failed', async () => {
