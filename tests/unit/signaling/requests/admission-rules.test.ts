@@ -1,7 +1,10 @@
-import type { IncomingMessage } from 'node:http';
+import { IncomingMessage } from 'node:http';
+import { Socket } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 import { expect, test, vi } from 'vitest';
 import { Admission } from '../../../../signaling/requests/admission.ts';
+
+const requestWith = (fields: object) => Object.assign(new IncomingMessage(new Socket()), fields);
 
 function rig(options: Partial<ConstructorParameters<typeof Admission>[0]> = {}) {
   const error = vi.fn();
@@ -15,8 +18,8 @@ function rig(options: Partial<ConstructorParameters<typeof Admission>[0]> = {}) 
   return {
     error,
     page: (origin?: string, more = {}) =>
-      admission.judgePage({ url: '/', headers: { origin, host: 'signal.test', ...more } } as IncomingMessage),
-    host: (host?: string, url = '/') => admission.judgeHost({ url, headers: { host } } as IncomingMessage),
+      admission.judgePage(requestWith({ url: '/', headers: { origin, host: 'signal.test', ...more } })),
+    host: (host?: string, url = '/') => admission.judgeHost(requestWith({ url, headers: { host } })),
   };
 }
 

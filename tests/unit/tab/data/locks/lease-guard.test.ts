@@ -5,7 +5,7 @@ import { ManualClock } from '../../../../support/manual-clock.ts';
 /** The test moves each clock alone, as only a faked one can without ending the lease. */
 function rig() {
   const date = { ms: 0 };
-  const clock = Object.assign(new ManualClock(), { deviceNow: () => date.ms, isFaked: () => true });
+  const clock = Object.assign(new ManualClock(), { deviceNow: () => date.ms, isFaked: (): boolean => true });
   const questions: number[] = [];
   const lease = new LeaseGuard(clock, (askedOn) => questions.push(askedOn));
   const holder = new AbortController();

@@ -21,7 +21,7 @@ const TROUBLE = { outcome: 'unknown', code: 'timed-out', reason: 'the reason' } 
 
 /** The locks of a page whose node is the test. */
 class Rig {
-  readonly clock = Object.assign(new ManualClock(), { deviceNow: () => 0 });
+  readonly clock = Object.assign(new ManualClock(), { deviceNow: (): number => 0 });
   readonly waits = new LongWaits(this.clock);
   readonly calls = new DataCalls(this.clock, NODE_DEFAULTS, this.waits);
   readonly posted: PageRequest[] = [];
