@@ -11,7 +11,7 @@ import tabraft from '../../../src/library/bindings/vite.ts';
 import { test as base } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 
-const MAIN = `
+const APP_SCRIPT = `
   import { openGuest } from '../lib/guest.js';
   async function start() {
     const options = { app: 'early', signaling: '/signaling', invitation: location.hash || undefined };
@@ -28,7 +28,7 @@ const test = base.extend<{ policy: string; url: string }>({
     const root = join(site.folder, 'early-socket');
     await mkdir(root, { recursive: true });
     await writeFile(join(root, 'index.html'), '<head><script type="module" src="./main.js"></script></head>');
-    await writeFile(join(root, 'main.js'), MAIN);
+    await writeFile(join(root, 'main.js'), APP_SCRIPT);
     await build({ root, configFile: false, logLevel: 'error', plugins: [tabraft()] });
     const serve = sirv(join(root, 'dist'), { maxAge: 3600, immutable: true });
     const server = createServer((request, response) =>
