@@ -13,11 +13,13 @@ import '../../src/lab/common/look/theme.css';
 import { questionOf, sceneOf } from '../../src/lab/classroom/scene.ts';
 import { chooseTheme } from '../../src/lab/common/look/theme.ts';
 import { RevealEvent } from '../../src/lab/common/reveal.ts';
+import { CounterexampleViewer } from '../../src/lab/counterexample/viewer.ts';
 import '../../src/lab/inspect/timeline/file.ts';
 import { StoryDialog } from '../../src/lab/stories/story-dialog.ts';
 import type { PageView } from '../../src/lab/model/view.ts';
 import { id } from '../support/core-cluster.ts';
 import { randomTrace } from '../support/random-trace.ts';
+import { TWO_STEPS } from '../unit/lab/counterexample/support.ts';
 import { reloadedAlone, clusterOf, splitOf } from './cluster-of.ts';
 import {
   failedTest,
@@ -260,6 +262,11 @@ const STATES: Readonly<Record<string, State>> = {
     document.body.append(document.createElement('tabraft-trace-file'));
     await expect.element(page.getByText('60 events of 3 nodes')).toBeVisible();
   },
+  'a counterexample at its violation': async (app) => {
+    app.replaceWith(new CounterexampleViewer(TWO_STEPS));
+    await userEvent.keyboard('{End}');
+    await expect.element(page.getByText(/B is wrong/).first()).toBeVisible();
+  },
   'an open class': async (_, show) => {
     show({ lesson: lessonView() });
     await button('Open a class').click();
@@ -419,7 +426,7 @@ beforeAll(() => {
 afterEach(() => {
   app?.remove();
   for (const left of document.querySelectorAll(
-    'tabraft-trace-file, tabraft-follow, tabraft-story, #trace, #report',
+    'tabraft-trace-file, tabraft-follow, tabraft-story, tabraft-counterexample, #trace, #report',
   ))
     left.remove();
   chooseTheme('system');
@@ -474,7 +481,7 @@ test('the tested states cover every component', async () => {
   for (const name of Object.keys(STATES)) {
     if (shownTags.has(name)) continue;
     await open(name);
-    document.querySelector('tabraft-story')?.remove();
+    document.querySelector('tabraft-story, tabraft-counterexample')?.remove();
     app?.remove();
   }
   const shown = new Set([...shownTags.values()].flat());

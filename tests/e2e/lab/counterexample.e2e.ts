@@ -6,7 +6,8 @@ import axe from 'axe-core';
 import { invitationTo } from '../../../tools/explore/report/link.ts';
 import { exploreDoubleVoting } from '../../../scripts/screenshots/counterexample.ts';
 import { filledIn } from '../../exercise/answers.ts';
-import { fragmentOf, TWO_STEPS } from '../../unit/lab/counterexample/support.ts';
+import { fragmentOf } from '../../unit/lab/counterexample/fragment.ts';
+import { TWO_STEPS } from '../../unit/lab/counterexample/support.ts';
 import { expect, ROOT, Tab, test } from '../support/fixtures.ts';
 
 const LAB = 'http://localhost:5173/';

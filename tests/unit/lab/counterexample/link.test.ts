@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { MAX_JSON_BYTES, MAX_LINK_LENGTH, recordingIn } from '../../../../src/lab/counterexample/link.ts';
 import { MAX_STEPS } from '../../../../src/lab/counterexample/recording.ts';
-import { fragmentOf, server, TWO_STEPS } from './support.ts';
+import { fragmentOf } from './fragment.ts';
+import { server, TWO_STEPS } from './support.ts';
 
 const FRAGMENT = fragmentOf(TWO_STEPS);
 

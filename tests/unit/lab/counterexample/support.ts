@@ -1,5 +1,3 @@
-import { deflateSync } from 'node:zlib';
-import { LINK_PREFIX } from '../../../../src/lab/counterexample/link.ts';
 import type { RaftMember, RecordedMessage, Recording } from '../../../../src/lab/counterexample/recording.ts';
 
 export function server(name: string, change: Partial<RaftMember> = {}): RaftMember {
@@ -37,7 +35,3 @@ export const TWO_STEPS: Recording = {
   calls: [{ at: 'A', kind: 'write', value: '1', askedAt: 1, answer: { outcome: 'ok', at: 2 } }],
   violation: { invariant: 'durability', detail: 'B is wrong', members: ['B'], index: 1, term: null },
 };
-
-export function fragmentOf(data: unknown): string {
-  return LINK_PREFIX + deflateSync(JSON.stringify(data)).toString('base64url');
-}
