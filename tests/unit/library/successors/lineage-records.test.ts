@@ -207,3 +207,18 @@ describe('a fork report', () => {
     expect(lineage.isForked).toBe(true);
   });
 });
+
+test.each(['successor', 'predecessor'] as const)('another page never reads a %s without its base', (kind) => {
+  const { lineage, hints } = fakeRun();
+  const bases = new Set<string>();
+  const store = hints.set.bind(hints);
+  hints.set = (key, value) => {
+    store(key, value);
+    const record = kind === 'successor' ? lineage.successor : lineage.predecessors[0];
+    if (record) bases.add(JSON.stringify(record.base));
+    return hints;
+  };
+  if (kind === 'successor') lineage.setSuccessor({ secret: NEXT, base: BASE });
+  else lineage.setPredecessor(OLD, BASE);
+  expect([...bases]).toEqual([JSON.stringify(BASE)]);
+});

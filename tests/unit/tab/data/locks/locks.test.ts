@@ -370,3 +370,16 @@ it('a lock name can have up to 65,536 characters, and round-trips through the lo
     expect(originalName(storedName(name))).toBe(name);
   expect(storedName('job 😀')).toBe('job 😀');
 });
+
+it('a request that is aborted behind a delayed write still reaches the node, followed by its release', () => {
+  const rig = new Rig();
+  vi.spyOn(rig.calls.claims, 'holding').mockReturnValue(() => true);
+  void rig.calls.write([{ op: 'SET', key: 'x', val: '1' }], 1000);
+  const controller = new AbortController();
+  rig.hold({ signal: controller.signal });
+  rig.hold();
+  controller.abort();
+  expect(rig.take()).toEqual([]);
+  rig.clock.advance(500);
+  expect(rig.take()).toEqual(['lock 1', 'lock 2', 'release 1']);
+});
