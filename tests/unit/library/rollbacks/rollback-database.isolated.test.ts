@@ -67,6 +67,12 @@ test('a rollback survives later updates with its content and type', async () => 
   expect(await backup?.text()).toBe('data');
 });
 
+test('a file is stored as a buffer, because WebKit rejects blobs in a private window', async () => {
+  const { stores } = stubDatabase();
+  await rollbackDatabase.update(() => [ENTRY], FILE);
+  expect(stores.get('files')?.get('a')).toHaveProperty('bytes', expect.any(ArrayBuffer));
+});
+
 test('an update is one durable transaction on a short-lived connection', async () => {
   const { db, open } = stubDatabase();
   await rollbackDatabase.update(() => [ENTRY], FILE);
