@@ -53,9 +53,10 @@ async function playSlowdown(room: UplinkRoom): Promise<Rows> {
   return rows;
 }
 
-/** One member's uplink is almost unusable. Calls may fail, but must not stay pending. */
+/** One member's uplink is almost unusable. Calls may fail, but must not stay pending. Once it recovers, writes work. */
 async function playTrickle(room: UplinkRoom): Promise<Rows> {
-  const { tab, cluster } = room.chance(0.5) ? room.leader : room.pick(room.members);
+  const member = room.chance(0.5) ? room.leader : room.pick(room.members);
+  const { tab, cluster } = member;
   const rows = [{ put: 'row/0', value: room.noise(VALUE_BYTES / 2) }];
   tab.browser.uplink.limit = { ...room.line, mbps: room.pick(TRICKLE.mbps) };
   const calls = [
@@ -66,7 +67,9 @@ async function playTrickle(room: UplinkRoom): Promise<Rows> {
   tab.browser.uplink.limit = null;
   await room.sleep(AFTERMATH_MS);
   const [write] = await Promise.allSettled(calls);
-  return write?.status === 'fulfilled' ? rows : [];
+  const laterRows = [{ put: 'row/1', value: 'recovered' }];
+  await writeRows(room, member, laterRows);
+  return write?.status === 'fulfilled' ? [...rows, ...laterRows] : laterRows;
 }
 
 /** One member's callback never returns. Its calls must time out as usual, although another member keeps uploading. */
@@ -95,6 +98,7 @@ async function playStuckCall(room: UplinkRoom): Promise<Rows> {
   return rows;
 }
 
+/** Only these writes count as an episode's acknowledged calls, so that an episode that writes nothing fails its test. */
 async function writeRows(
   { referee }: UplinkRoom,
   { name, cluster }: UplinkMember,
@@ -112,9 +116,9 @@ async function checkSettles(
   limitMs: number,
 ): Promise<void> {
   const { referee } = room;
-  referee.note('call', name);
+  referee.note('started', name);
   const settled = call.then(
-    () => referee.note('answer', name),
+    () => referee.note('resolved', name),
     (error: unknown) => referee.check(error instanceof ClusterError, 'errors', `${name}: ${String(error)}`),
   );
   const isInTime = await Promise.race([settled.then(() => true), room.sleep(limitMs).then(() => false)]);
