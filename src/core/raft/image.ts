@@ -1,7 +1,7 @@
 import { FIRST_CLUSTER_VERSION } from '../common/cluster-version.ts';
 import { IntegerMap } from '../common/integer-map.ts';
 import { RaftLog } from './log.ts';
-import { MOVING_VOTES } from './profiles.ts';
+import type { Profile } from './profiles.ts';
 import type { Rules } from './rules.ts';
 import type { Leadership, Raft } from './state.ts';
 
@@ -102,6 +102,19 @@ const missingOfLeader = (): Partial<Leadership> => ({
   offerRounds: 0,
 });
 
+/**
+ * In images up to release 0.8.0, `driverPlacesVotes` also stands for these options. Never add one, or those recordings
+ * would replay with a protocol that they did not run.
+ */
+const IMPLIED_BY_PLACED_VOTES: Profile = {
+  soleVoterSkipsJoint: true,
+  hurriesVoterChanges: true,
+  successorsNeedLog: true,
+  handsOverOnStepDown: true,
+  votersAskToRejoin: true,
+  forgetsSilentLeader: true,
+};
+
 /** Creates a `Raft` that continues from the image. */
 export function raftOf({ log, ...rest }: RaftImage, rules: Rules): Raft {
   const fields = { ...missing(rest['options'] as Raft['options']), ...(copied(rest) as Fields) };
@@ -109,8 +122,7 @@ export function raftOf({ log, ...rest }: RaftImage, rules: Rules): Raft {
   for (const [inImage, inRaft] of PATHS) move(fields, inImage, inRaft);
   const raft = fields as unknown as Raft;
   const level = (raft.options as Partial<Raft['options']>).level ?? FIRST_CLUSTER_VERSION;
-  // In images up to release 0.8.0, this one option stands for the whole group.
-  const implied = raft.options.driverPlacesVotes && MOVING_VOTES;
+  const implied = raft.options.driverPlacesVotes && IMPLIED_BY_PLACED_VOTES;
   return {
     ...raft,
     leadership: raft.leadership && { ...missingOfLeader(), ...raft.leadership },

@@ -47,5 +47,13 @@ it('a room’s image from release 0.8.0 gets the options that `driverPlacesVotes
   const cluster = new CoreCluster();
   cluster.add('A', undefined, { driverPlacesVotes: true });
   const raft = cluster.raft('A');
-  expect(raftOf(raftImage(raft), raft.rules).options).toMatchObject(MOVING_VOTES);
+  expect(raftOf(raftImage(raft), raft.rules).options).toEqual({
+    ...raft.options,
+    soleVoterSkipsJoint: true,
+    hurriesVoterChanges: true,
+    successorsNeedLog: true,
+    handsOverOnStepDown: true,
+    votersAskToRejoin: true,
+    forgetsSilentLeader: true,
+  });
 });
