@@ -118,6 +118,11 @@ export class NodeCluster implements ClusterPort {
     return snapshot;
   }
 
+  async storedCommitIndexOf(name: string): Promise<number> {
+    const { hardState } = await this.#seatOf(name).storage.load();
+    return hardState.commitIndex;
+  }
+
   async transferLeadership(name: string): Promise<WriteResult> {
     return this.#own().change('transfer', name, TIMING.requestTimeoutMs);
   }
