@@ -13,7 +13,7 @@ export const solve = 'Solve one';
 export const exercise = 'Write Raft yourself';
 export const aboutExercise =
   'In a checkout, “npm run exercise” lets you write twelve of Raft’s rules, and watch what each mistake does.';
-export const aboutSimulated = 'Three simulated tabs replicate a log. They run the same code as real tabs.';
+export const aboutSimulated = 'Three simulated tabs replicate a log. They run the real Raft core.';
 export const simulate = 'Simulate';
 export const switchOff = 'Disable a rule';
 export const seen = 'completed';
