@@ -187,6 +187,14 @@ describe('a fork report', () => {
     expect(lineage.record).toEqual({ stamp: 201, kind: 'started-anew', leftMs: WEEK_MS });
   });
 
+  test.each([201, 202, 203, 210])('that was dismissed at %i is not reopened by an earlier sighting', (at) => {
+    const { lineage } = fakeRun();
+    lineage.reportSighting(100);
+    lineage.endFork(at);
+    lineage.reportSighting(at - 1);
+    expect(lineage.isForked).toBe(false);
+  });
+
   test('is renewed by an earlier sighting only once it has expired', async () => {
     const { clock, lineage } = fakeRun();
     lineage.reportSighting(201);

@@ -108,6 +108,14 @@ it('a link counts as flaky only if the same page reconnects', () => {
   expect([true, false].map((isAway) => roster.setAway(B, isAway))).toEqual([false, false]);
 });
 
+it('a member that is reported as away twice has not returned', () => {
+  const { roster } = rig();
+  roster.onAnnouncement(B, 'one', STAYS);
+  roster.setAway(B, true);
+  expect(roster.setAway(B, true)).toBe(false);
+  expect(roster.setAway(B, false)).toBe(true);
+});
+
 it('members belong to the same browser if their lists of stored replicas overlap', () => {
   const { roster } = rig();
   const browsers = (): number => new Set(Array.from('BCDE', (name) => roster.browserOf(id(name)))).size;
