@@ -162,7 +162,7 @@ test('without any network interface three tabs form a cluster within their brows
   context,
   server,
 }) => {
-  // loopback.waiting.e2e.ts runs this test where there is none.
+  // loopback.waiting.full.e2e.ts runs this test where there is none.
   test.skip(hasInterface, 'this machine has a network interface');
   const tabs = await openCluster(context, server.url, 3);
   const ids = (await Promise.all(tabs.map((tab) => tab.status()))).map((status) => status.memberId);

@@ -8,10 +8,8 @@ const TESTS = ['without any network interface', 'with the server stopped'];
 
 test('tabs connect, and load without their server, on a machine with no network interface', async () => {
   test.skip(!hasInterface, 'this machine has none, so the tests themselves show it');
-  // One of these tests is in the tier `full`.
-  const env = { ...process.env, TEST_TIER: '' };
   const run = async (command: readonly string[]): Promise<{ stdout: string }> =>
-    promisify(execFile)('sh', ['scripts/netns.sh', '--loopback-only', ...command], { cwd: ROOT, env });
+    promisify(execFile)('sh', ['scripts/netns.sh', '--loopback-only', ...command], { cwd: ROOT });
   const canRun = await run(['true']).then(
     () => true,
     () => false,
