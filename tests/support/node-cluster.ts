@@ -120,7 +120,7 @@ export class NodeCluster implements ClusterPort {
 
   async storedCommitIndexOf(name: string): Promise<number> {
     const { hardState } = await this.#seatOf(name).storage.load();
-    return hardState.commitIndex;
+    return hardState?.commitIndex ?? 0;
   }
 
   async transferLeadership(name: string): Promise<WriteResult> {
