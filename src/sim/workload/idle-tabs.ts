@@ -92,7 +92,7 @@ function countersOfTab({ tab: { page, workers }, cluster }: HealedTab, all: read
 }
 
 function resourcesOfTab(
-  { tab, hasOpenRelative = false }: HealedTab,
+  { tab, cluster, hasOpenRelative = false }: HealedTab,
   all: readonly HealedTab[],
   { links }: TabNetwork,
   idle: IdleTab,
@@ -107,11 +107,13 @@ function resourcesOfTab(
     .filter((id) => browser.storage.members.includes(id));
   const keepsClone = (replica: Replica | null): boolean =>
     originals.some((id) => replica?.raft.membership.linked.includes(id) === false);
+  // While both sides of a fork are open, one timer refreshes the fingerprint that decides which side should move.
+  const isComparing = cluster?.status.fork?.isOtherSideOpen === true;
   return [
     {
       what: 'timers of the page',
       now: page.timers,
-      idle: idle.pageTimers + sockets + Number(hasOpenRelative),
+      idle: idle.pageTimers + sockets + Number(hasOpenRelative) + Number(isComparing),
     },
     { what: 'listeners', now: tab.listeners, idle: idle.listeners + 2 * sockets },
     { what: 'sockets', now: sockets, idle: idle.sockets },
