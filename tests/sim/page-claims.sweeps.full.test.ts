@@ -43,19 +43,28 @@ async function openThree(lab: Lab): Promise<[LabTab, LabTab, LabTab]> {
   return tabs;
 }
 
-test.each<[string, (api: Tabraft) => Promise<unknown>, string | null | undefined]>([
-  ['a put', ({ raft }) => raft.put('x', 'new'), 'new'],
-  ['a deletion', ({ raft }) => raft.put('x', null), null],
-  ['a swap', ({ raft }) => raft.cas('x', '1', 'new'), 'new'],
-  ['a failed compare-and-swap', ({ raft }) => raft.cas('x', '7', 'new'), '1'],
-  ['an ephemeral put', ({ cluster }) => cluster.put('x', 'new', { ephemeral: true }), undefined],
-])(
-  'a follower that reloads without its peers shows the state known from its disk after %s',
-  (_, write, value) =>
+type Shown = string | null | undefined;
+/** Each write, with the value that is shown before and after the idle node has stored its commit index. */
+const WRITES: [string, (api: Tabraft) => Promise<unknown>, Shown, Shown][] = [
+  ['a put', ({ raft }) => raft.put('x', 'new'), 'new', 'new'],
+  ['a deletion', ({ raft }) => raft.put('x', null), null, null],
+  ['a swap', ({ raft }) => raft.cas('x', '1', 'new'), 'new', 'new'],
+  ['a failed compare-and-swap', ({ raft }) => raft.cas('x', '7', 'new'), '1', '1'],
+  ['an ephemeral put', ({ cluster }) => cluster.put('x', 'new', { ephemeral: true }), undefined, 'new'],
+];
+
+test.each(
+  WRITES.flatMap(([name, write, unapplied, applied]) => [
+    { name, write, idleMs: 200, value: unapplied },
+    { name, write, idleMs: 1000, value: applied },
+  ]),
+)(
+  'a follower that reloads without its peers shows the state known from its disk $idleMs ms after $name',
+  ({ write, idleMs, value }) =>
     Lab.run(1, async (lab) => {
       const [a, b, c] = await openThree(lab);
       await c.use(({ api }) => write(api));
-      await lab.time.sleep(1000);
+      await lab.time.sleep(idleMs);
       lab.close(a);
       lab.close(b);
       await c.loadAgain();
