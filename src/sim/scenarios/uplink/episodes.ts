@@ -98,7 +98,7 @@ async function playStuckCall(room: UplinkRoom): Promise<Rows> {
   return rows;
 }
 
-/** Only these writes count as an episode's acknowledged calls, so that an episode that writes nothing fails its test. */
+/** Counts the write as an acknowledged call. `checkSettles` does not, or a `close()` could hide that nothing was written. */
 async function writeRows(
   { referee }: UplinkRoom,
   { name, cluster }: UplinkMember,
