@@ -4,7 +4,7 @@ import { playwright } from '@vitest/browser-playwright';
 import { defineConfig, type TestProjectConfiguration } from 'vitest/config';
 import type { BrowserInstanceOption } from 'vitest/node';
 import { BROWSER_ARGS, findBrowser } from './scripts/browser.mjs';
-import { GROUPS, patternsOf, type TestGroup } from './scripts/testing/groups.mjs';
+import { GROUPS, isOnlyGate, patternsOf, type TestGroup } from './scripts/testing/groups.mjs';
 import { INDEXEDDB_TESTS, profileOf, usedBackEnds } from './tests/contracts/back-ends.ts';
 import { BACK_ENDS, featureOf, type BackEnd } from './tests/e2e/support/back-ends.ts';
 import { LEAN_LAUNCH } from './tests/e2e/support/lean-launch.ts';
@@ -20,6 +20,12 @@ const LARGE_HEAP = ['--min-semi-space-size=32', '--max-semi-space-size=32', '--i
 /** Each test file gets a new frame, which ends before V8's slowest compiler pays off. */
 const PAGE_JS_FLAGS = `--js-flags=${LARGE_HEAP.join(' ')} --no-turbofan`;
 
+/**
+ * In CI, a sweep gets about a tenth of a core until all other tests have ended. The full tier's other tests take up to two
+ * hours, and some of its sweeps need minutes of CPU time.
+ */
+const SWEEP_TIMEOUT_MS = isOnlyGate() ? 1_500_000 : 7_200_000;
+
 function filesOf(group: string): { include: string[]; exclude: string[] } {
   const { include, exclude } = patternsOf(group, 'test');
   return { include: include.map((pattern) => `tests/${pattern}`), exclude };
@@ -31,8 +37,8 @@ function projectOf([name, group]: [string, TestGroup]): TestProjectConfiguration
     test: {
       name,
       environment: 'node',
-      // Machines are slow and shared. The tests in browsers go first, and the sweeps last.
-      testTimeout: group.part === 'sweeps' ? 1_500_000 : 300_000,
+      // Machines are slow and shared.
+      testTimeout: group.part === 'sweeps' ? SWEEP_TIMEOUT_MS : 300_000,
       execArgv: group.hasLargeHeap === true ? LARGE_HEAP : [],
       isolate: group.sharesProcess !== true,
       ...filesOf(name),

@@ -75,7 +75,7 @@ export function patternsOf(group, ending) {
   };
 }
 
-function isOnlyGate() {
+export function isOnlyGate() {
   const tier = process.env.TEST_TIER || null;
   if (tier !== null && tier !== 'gate')
     throw new Error(`TEST_TIER: expected "gate", or no value for all tests, received "${tier}"`);
