@@ -53,7 +53,7 @@ export function primaryTests(folder = 'tests/', secondary = secondaryTests()) {
   });
 }
 
-/** The unit tests that the gate repeats on the oldest Node. */
+/** The unit tests that `.ci/run --all` repeats on the oldest Node. */
 export function testsOfNodeCode() {
   return NODE_CODE.map(filterOf);
 }
