@@ -32,6 +32,7 @@ import * as v0_5_0 from '../fixtures/0.5.0/node.js';
 import * as v0_6_0 from '../fixtures/0.6.0/node.js';
 import * as v0_7_0 from '../fixtures/0.7.0/node.js';
 import * as v0_8_0 from '../fixtures/0.8.0/node.js';
+import * as v0_9_0 from '../fixtures/0.9.0/node.js';
 import { FIXTURE_MEMBERS } from '../support/releases.ts';
 import { restoreDatabase, stateOf, WRITTEN } from '../support/stored-fixtures.ts';
 import { batch, command, entries, snapshotAt, storageContract } from './storage-suite.ts';
@@ -807,6 +808,7 @@ describe('a chunked snapshot', () => {
     ['0.6.0', 6, v0_6_0],
     ['0.7.0', 6, v0_7_0],
     ['0.8.0', 6, v0_8_0],
+    ['0.9.0', 6, v0_9_0],
   ] as const)(
     'a database written by release %s at cluster version %i opens and accepts new writes',
     async (_, clusterVersion, release) => {

@@ -11,6 +11,7 @@ export const RELEASE_COMMITS = {
   '0.6.0': 'b1931c3b',
   '0.7.0': '72e2b249',
   '0.8.0': 'e5183ee2',
+  '0.9.0': '6fbc178d',
 } as const;
 
 export type Version = keyof typeof RELEASE_COMMITS;

@@ -162,6 +162,8 @@ for (const [title, release, memberFolder, guestFolder] of [
   ['a guest of this release visits a member of 0.7.0', '0.7.0', '/0.7.0', '/lib'],
   ['a guest of release 0.8.0 visits a member of this one', '0.8.0', '/lib', '/0.8.0'],
   ['a guest of this release visits a member of 0.8.0', '0.8.0', '/0.8.0', '/lib'],
+  ['a guest of release 0.9.0 visits a member of this one', '0.9.0', '/lib', '/0.9.0'],
+  ['a guest of this release visits a member of 0.9.0', '0.9.0', '/0.9.0', '/lib'],
 ] as const) {
   test(title, async ({ otherBrowser, site }) => {
     test.skip(!hasReleases(), 'this copy of the repository has no history');

@@ -8,12 +8,12 @@ import { expectRollingUpgrade } from '../support/rolling-upgrade.ts';
 
 test.skip(!hasReleases(), 'this copy of the repository has no history');
 
-for (const release of ['0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0'] as const)
+for (const release of ['0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0'] as const)
   test(`the labs of ${release} and of this release share a cluster`, async ({ context, profile }) => {
     await expectLabsToCooperate(release, context, profile);
   });
 
-for (const release of ['0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0'] as const)
+for (const release of ['0.3.0', '0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0'] as const)
   appTest(
     `tabs of ${release} keep working while each is upgraded in turn`,
     async ({ otherBrowser, site }) => {

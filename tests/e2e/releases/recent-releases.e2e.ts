@@ -11,12 +11,12 @@ const OLD = '/old';
 
 test.skip(!hasReleases(), 'this copy of the repository has no history');
 
-appTest('tabs of 0.8.0 keep working while each is upgraded in turn', async ({ otherBrowser, site }) => {
-  await expectRollingUpgrade('0.8.0', { otherBrowser, site });
+appTest('tabs of 0.9.0 keep working while each is upgraded in turn', async ({ otherBrowser, site }) => {
+  await expectRollingUpgrade('0.9.0', { otherBrowser, site });
 });
 
-test('the labs of 0.8.0 and of this release share a cluster', async ({ context, profile }) => {
-  await expectLabsToCooperate('0.8.0', context, profile);
+test('the labs of 0.9.0 and of this release share a cluster', async ({ context, profile }) => {
+  await expectLabsToCooperate('0.9.0', context, profile);
 });
 
 for (const release of ['0.6.0', '0.7.0'] as const)

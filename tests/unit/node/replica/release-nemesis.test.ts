@@ -32,6 +32,8 @@ it.each<[Release, number]>([
   ['0.7.0', 2],
   ['0.8.0', 3],
   ['0.8.0', 4],
+  ['0.9.0', 3],
+  ['0.9.0', 4],
 ])('tabs of %s and of this release write in bursts under a nemesis, with seed %i', async (old, seed) => {
   const random = createRandom(seed);
   const draw = (max: number): number => nextInteger(random, 0, max);

@@ -21,6 +21,7 @@ import * as v0_5_0 from '../../../fixtures/0.5.0/node.js';
 import * as v0_6_0 from '../../../fixtures/0.6.0/node.js';
 import * as v0_7_0 from '../../../fixtures/0.7.0/node.js';
 import * as v0_8_0 from '../../../fixtures/0.8.0/node.js';
+import * as v0_9_0 from '../../../fixtures/0.9.0/node.js';
 import { id, options } from '../../../support/core-cluster.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
@@ -33,6 +34,7 @@ const RELEASES = {
   '0.6.0': v0_6_0,
   '0.7.0': v0_7_0,
   '0.8.0': v0_8_0,
+  '0.9.0': v0_9_0,
   current: { loadState, createReplica, openLogStorage },
 };
 const identity = { clusterId: 'cluster-of-releases', memberId: id('A') };
@@ -174,6 +176,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     ['0.6.0', 6],
     ['0.7.0', 6],
     ['0.8.0', 6],
+    ['0.9.0', 6],
   ] as const)(
     'from release %s on cluster version %i opens with its values and revisions',
     async (release, clusterVersion) => {
@@ -210,6 +213,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     [6, '0.6.0'],
     [6, '0.7.0'],
     [6, '0.8.0'],
+    [6, '0.9.0'],
   ] as const)('on cluster version %i opens in release %s', async (clusterVersion, release) => {
     const member = new Member(form);
     const node = await member.start('current', clusterVersion);
@@ -227,6 +231,7 @@ it.each([
   ['0.6.0', 6],
   ['0.7.0', 6],
   ['0.8.0', 6],
+  ['0.9.0', 6],
 ] as const)('a backup of release %s is restored', async (release, clusterVersion) => {
   const member = new Member('a log');
   const old = await member.start(release, clusterVersion);
