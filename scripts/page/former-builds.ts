@@ -20,7 +20,6 @@ export function keepFormerBuilds(): Plugin {
     config: ({ build }) => ({ build: { emptyOutDir: build?.emptyOutDir ?? false } }),
     writeBundle: {
       order: 'pre',
-      sequential: true,
       async handler({ dir }, bundle) {
         if (dir === undefined) throw new Error('The build has no folder');
         const assets = join(dir, 'assets');

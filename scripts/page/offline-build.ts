@@ -19,7 +19,6 @@ export function offlineBuild(): Plugin {
     apply: 'build',
     writeBundle: {
       order: 'post',
-      sequential: true,
       async handler({ dir }, bundle) {
         if (dir === undefined) throw new Error('The build has no folder');
         await writeList(dir, Object.keys(bundle));

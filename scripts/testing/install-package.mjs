@@ -41,7 +41,7 @@ export async function installPackage() {
       packed,
       packed.then((file) => install(file, join(folder, 'from-tarball'))),
       packed.then((file) => installTutorial(file, join(folder, 'potluck'))),
-      install(`git+${pathToFileURL(repository)}`, join(folder, 'from-git')),
+      install(`git+${pathToFileURL(repository).href}`, join(folder, 'from-git')),
       installOlderTools(join(folder, 'older-tools')),
     ];
     // A step that is still writing would make the cleanup fail, which would hide the first error.

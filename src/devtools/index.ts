@@ -20,7 +20,7 @@ async function loadPanel(): Promise<typeof Panel | null> {
   try {
     return (await import('./panel/panel.ts')).Panel;
   } catch (error) {
-    // eslint-disable-next-line no-console -- there is no panel to show the error
+    // oxlint-disable-next-line no-console -- there is no panel to show the error
     console.error(LOAD_ADVICE, error);
     return null;
   }

@@ -4,7 +4,7 @@ import '../../src/library/worker/worker.ts';
 
 const databases = new Set<IDBDatabase>();
 const factory = IDBFactory.prototype;
-// eslint-disable-next-line @typescript-eslint/unbound-method -- called with its factory below
+// oxlint-disable-next-line typescript/unbound-method -- called with its factory below
 const { open } = factory;
 factory.open = function (this: IDBFactory, ...asked) {
   const request = open.apply(this, asked);

@@ -37,7 +37,7 @@ beforeEach(async () => {
   globalThis.RTCPeerConnection = class extends Original {
     constructor(configuration?: RTCConfiguration) {
       super(configuration);
-      // eslint-disable-next-line @typescript-eslint/no-this-alias -- the test looks at it later
+      // oxlint-disable-next-line typescript/no-this-alias -- the test looks at it later
       newest = this;
     }
   };

@@ -196,7 +196,7 @@ const api = {
   /** Only records of up to `maxBytes` find space. */
   async withLittleSpace(number: number, batch: WriteBatch, maxBytes: number): Promise<Outcome<void>> {
     const { prototype } = FileSystemSyncAccessHandle;
-    // eslint-disable-next-line @typescript-eslint/unbound-method -- called with its file below
+    // oxlint-disable-next-line typescript/unbound-method -- called with its file below
     const { write } = prototype;
     prototype.write = function (this: FileSystemSyncAccessHandle, bytes, options) {
       if (bytes.byteLength > maxBytes) throw new DOMException('full', 'QuotaExceededError');

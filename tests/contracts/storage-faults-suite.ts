@@ -37,7 +37,7 @@ export function storageFaults(name: string, disk: FaultyDisk, numRuns: number): 
         fc.asyncProperty(fc.array(changes, { minLength: 3, maxLength: 5 }), async (sequence) => {
           for (let step = 0; await play(disk, sequence, fault, step); step += 1) injected += 1;
         }),
-        { seed: 1, numRuns, unbiased: true, endOnFailure: true },
+        { seed: 1, numRuns, plugins: [fc.unbiased()], endOnFailure: true },
       );
       expect(injected).toBeGreaterThan(5 * numRuns);
     },

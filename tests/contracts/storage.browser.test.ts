@@ -89,7 +89,7 @@ interface StoredSnapshot {
 function onPut(
   act: (store: IDBObjectStore, put: () => IDBRequest<IDBValidKey>) => IDBRequest<IDBValidKey>,
 ): void {
-  // eslint-disable-next-line @typescript-eslint/unbound-method -- called with its store below
+  // oxlint-disable-next-line typescript/unbound-method -- called with its store below
   const original = IDBObjectStore.prototype.put;
   vi.spyOn(IDBObjectStore.prototype, 'put').mockImplementation(function (this: IDBObjectStore, ...args) {
     return act(this, () => original.apply(this, args));

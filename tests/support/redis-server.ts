@@ -48,7 +48,7 @@ export class RedisServer {
   }
 
   async stop(): Promise<void> {
-    if (this.#child === null || this.#child.exitCode !== null) return;
+    if (this.#child?.exitCode !== null) return;
     this.#child.kill('SIGKILL');
     await once(this.#child, 'exit');
     this.#child = null;

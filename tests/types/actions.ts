@@ -34,7 +34,7 @@ export function acceptsSpreadActions(more: ActionMap, name: string, timer: Timer
         tx.schedule('t', { action: name, at: 1 });
         tx.schedule('t', timer);
       },
-      // eslint-disable-next-line @typescript-eslint/no-deprecated -- programs for 0.8.0 use it
+      // oxlint-disable-next-line typescript/no-deprecated -- programs for 0.8.0 use it
       round1: (tx: NamedActionScope<Json, NoSchemas, 'round1'>) =>
         tx.schedule('t', { action: 'round2', at: 1 }),
     },

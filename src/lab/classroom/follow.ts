@@ -67,7 +67,7 @@ export class FollowPage extends LitElement {
       ${this.isHeard ? nothing : html`<p role="status">${this.#lookingFor(scene)}</p>`}
       ${scene === null ? nothing : html`<tabraft-stage .isFixed=${true} .view=${pictureOf(scene)} .sentence=${scene.lesson?.text ?? ''} .shows=${detailsOf(scene.lesson)}></tabraft-stage>`}
       ${scene?.lesson ? this.#lesson(scene.lesson) : nothing}
-      ${scene !== null && scene.lesson === null ? html`<p class="text">${text.noLesson}</p>` : nothing}
+      ${scene?.lesson === null ? html`<p class="text">${text.noLesson}</p>` : nothing}
     </main>`;
   }
 

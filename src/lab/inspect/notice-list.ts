@@ -104,7 +104,7 @@ export class NoticeList extends LitElement {
           role="region"
           aria-labelledby="heading"
           tabindex="0"
-          @scroll=${this.#onScroll}
+          @scroll=${() => this.#onScroll()}
         >
           <ol>
             ${repeat(this.rows, ({ id }) => id, noticeRow)}

@@ -11,7 +11,7 @@ export function whyCannotStart({ phase, status, nodes, rules, test }: PageView):
   if (voters.length < LESSON_VOTERS) return running.length < LESSON_VOTERS ? text.threeTabs : text.votesCome;
   if (voters.length > LESSON_VOTERS) return text.tooMany(voters.length);
   if (!voters.includes(status.name ?? '')) return text.noVote(voters);
-  if (test !== null && test.report === null) return text.testRuns;
+  if (test?.report === null) return text.testRuns;
   if (rules.some(isOfLesson)) return text.lessonElsewhere;
   const away = nodes.filter(({ name, state }) => voters.includes(name) && state !== 'running');
   if (away.length > 0) return text.away(away);

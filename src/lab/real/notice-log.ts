@@ -10,7 +10,7 @@ const CONSOLE_LEVELS = { info: 'info', warning: 'warn', error: 'error' } as cons
 function logToConsole(threshold: ConfigLogLevel, level: keyof typeof CONSOLE_LEVELS, text: string): void {
   const method = CONSOLE_LEVELS[level];
   if (LOG_LEVELS.indexOf(method) < LOG_LEVELS.indexOf(threshold)) return;
-  console[method](text); // eslint-disable-line no-console -- the one place that writes to it
+  console[method](text);
 }
 
 const MAX_NOTICES = 200;

@@ -73,6 +73,6 @@ async function warnOfRepeatedKeys(text: string, json: unknown): Promise<void> {
   if (text.split(keyEnd).length === JSON.stringify(json).split(keyEnd).length) return;
   // The page starts even if the parser does not load.
   const parser = await import('../../shared/text/json.ts').catch(() => null);
-  // eslint-disable-next-line no-console -- it is for the host's operator, and the page has no log yet
+  // oxlint-disable-next-line no-console -- it is for the host's operator, and the page has no log yet
   for (const key of parser?.repeatedKeys(text) ?? []) console.warn(`config.json: ${key}`);
 }

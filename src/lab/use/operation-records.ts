@@ -57,7 +57,7 @@ export class OperationRecords {
   async explain(id: number, controller: PageController): Promise<void> {
     const { storyOfRecord } = await import('./explain.ts');
     const record = this.list.find((other) => other.id === id);
-    if (record === undefined || record.result === null) return;
+    if (!record?.result) return;
     const story = await storyOfRecord(record, record.result.durationMs, controller);
     this.#change(this.list.map((other) => (other.id === id ? { ...other, story } : other)));
   }

@@ -24,7 +24,7 @@ interface Installed {
 /** A cluster or a guest, as the add-on sees it. */
 type Opening = MemberContext['cluster'] & { readonly [SEAM]: Seam; [INSTALLED]?: Installed };
 
-/* eslint-disable @typescript-eslint/no-unused-vars, @typescript-eslint/no-unnecessary-type-parameters -- programs for 0.8.0 may pass the type argument `_N` */
+/* oxlint-disable no-unused-vars, typescript/no-unnecessary-type-parameters -- programs for 0.8.0 may pass the type argument `_N` */
 /**
  * Adds actions to a cluster or a guest. Call it in every tab, as soon as the cluster is open. A later call replaces the
  * options, and returns the same object. Throws a `TypeError` for invalid options.
@@ -43,7 +43,7 @@ export function withActions<V, S extends Schemas, A extends ActionMap<V, S>, con
   cluster: Cluster<V, S> | Guest<V, S>,
   options: ActionsOptions<A> & { readonly args?: G },
 ): Actions<A, V, S>;
-/* eslint-enable @typescript-eslint/no-unused-vars, @typescript-eslint/no-unnecessary-type-parameters */
+/* oxlint-enable no-unused-vars, typescript/no-unnecessary-type-parameters */
 export function withActions(cluster: unknown, options: AnyActionsOptions): unknown {
   if (!isOpening(cluster)) throw new TypeError('withActions: expected an open cluster of the same release');
   const problem = problemOf(options);

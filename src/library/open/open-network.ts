@@ -14,7 +14,7 @@ export function openNetwork<V>(parsed: ParsedOptions<V>, isSimulated: boolean): 
 
 /** Prints a warning or error for developers to the console. Messages for users belong in the cluster's status. */
 export function tell({ level, text }: NodeNotice): void {
-  // eslint-disable-next-line no-console
+  // oxlint-disable-next-line no-console
   if (level !== 'info') console.warn(`tabraft: ${text}`);
 }
 

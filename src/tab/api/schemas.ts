@@ -20,7 +20,7 @@ export type SchemaResult<T> =
 export type Schemas = Readonly<Record<string, Schema>>;
 
 /** The schemas of a cluster that has none. */
-// eslint-disable-next-line @typescript-eslint/no-generated-empty-object-type -- only its keys are used
+// oxlint-disable-next-line typescript/no-generated-empty-object-type -- only its keys are used
 export type NoSchemas = Readonly<Record<never, Schema>>;
 
 /** The union of the output types of the schemas that `S` defines for the prefixes in `P`. */

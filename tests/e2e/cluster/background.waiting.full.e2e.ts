@@ -28,7 +28,7 @@ async function closeDatabase(tab: Tab, before: () => Promise<void> = () => Promi
   if (worker === undefined) throw new Error('the tab runs no worker');
   await worker.evaluate(() => {
     const { prototype } = IDBDatabase;
-    // eslint-disable-next-line @typescript-eslint/unbound-method -- called with its database below
+    // oxlint-disable-next-line typescript/unbound-method -- called with its database below
     const original = prototype.transaction;
     prototype.transaction = function (this: IDBDatabase, ...asked) {
       // The worker also opens the database of the site's reserve from time to time.

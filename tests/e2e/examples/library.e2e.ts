@@ -67,8 +67,10 @@ async function openTabs(context: BrowserContext, url: string, count: number): Pr
   return pages;
 }
 
-const addressOf = (server: Pick<Server, 'address'> | null): string =>
-  `http://localhost:${(server?.address() as AddressInfo).port}/`;
+const addressOf = (server: Pick<Server, 'address'> | null): string => {
+  const address = server?.address() as AddressInfo;
+  return `http://localhost:${address.port}/`;
+};
 
 /** Runs in each page. It has the effect of the option `storage`, which the example does not set. */
 function secondTabInOpfs(hookName: string): void {

@@ -217,6 +217,7 @@ for (let from = FIRST; from <= LAST; from += SEEDS_IN_A_TEST) {
     ];
     for (let seed = from; seed <= to; seed += 1)
       await test.step(`seed ${seed}`, async () => {
+        // oxlint-disable-next-line typescript/no-deprecated -- `sample` runs no plugins
         const steps = fc.sample(STEP, { seed, numRuns: 4 * users.length, unbiased: true });
         await Promise.all(
           users.map(async (user, at) => {

@@ -18,7 +18,7 @@ test('a timer with an endless loop fails after it has blocked two pages of the o
     await page.evaluate(
       async ({ path, isFirst }) => {
         const { withActions } = (await import(path)) as typeof AddOn;
-        // eslint-disable-next-line no-console -- a blocked page has no other way to report
+        // oxlint-disable-next-line no-console -- a blocked page has no other way to report
         const say = console.log;
         const { run } = withActions(appCluster, {
           version: 1,

@@ -100,7 +100,7 @@ test('a tab that is reloaded after many writes recovers from its snapshot', asyn
   const afterMs = await caughtUpAfter(reloaded, commitIndex);
   const status = await reloaded.status();
   const held = await stored(reloaded);
-  // eslint-disable-next-line no-console -- measured for people; no test depends on the machine's speed
+  // oxlint-disable-next-line no-console -- measured for people; no test depends on the machine's speed
   console.log(
     `${ENTRIES} entries written in ${(writtenMs / 1000).toFixed(1)} s; caught up ${afterMs.toFixed(0)} ms after the reload;`,
     `snapshot at ${status.snapshotIndex} of ${status.lastIndex};`,

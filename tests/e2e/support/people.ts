@@ -16,11 +16,11 @@ const ONE_WAY_MS = 40;
 
 /** Runs in the page. It delays all that the page sends over WebRTC, and loses what the test asks it to. */
 function emulateNetwork(oneWayMs: number): void {
-  /* eslint-disable @typescript-eslint/unbound-method -- each is called with its own `this` */
+  /* oxlint-disable typescript/unbound-method -- each is called with its own `this` */
   const { postMessage } = MessagePort.prototype;
   const { send } = RTCDataChannel.prototype;
   const { createDataChannel } = RTCPeerConnection.prototype;
-  /* eslint-enable @typescript-eslint/unbound-method */
+  /* oxlint-enable typescript/unbound-method */
 
   // The channels stay in the page, as in a browser that cannot transfer them to a worker.
   MessagePort.prototype.postMessage = function (...given: [unknown, unknown?]) {

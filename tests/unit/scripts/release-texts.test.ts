@@ -71,7 +71,8 @@ beforeAll(async () => {
 }, 300_000);
 
 function call(texts: Texts, path: string, name: string, ...args: unknown[]): unknown {
-  return (texts[path]?.[name] as (...all: unknown[]) => unknown)(...args);
+  const text = texts[path]?.[name] as (...all: unknown[]) => unknown;
+  return text(...args);
 }
 
 describe.skipIf(!hasReleases()).each(RELEASES)('a translation copied from the strings of %s', (release) => {

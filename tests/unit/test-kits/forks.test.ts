@@ -107,7 +107,7 @@ test.each(['stageFork(', 'backUp('])('the manual’s example of %s) runs', async
   const blocks = await codeBlocksOf('docs/testing/your-app.md');
   const code = blocks.find((block) => block.code.includes(call))?.code.replace(/^import .*/gm, '');
   assert(code !== undefined);
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- the code is the manual's
+  // oxlint-disable-next-line typescript/no-implied-eval -- the code is the manual's
   const run = new Function('assert', 'createTestNetwork', `return (async () => {${code}})()`);
   await (run as (...given: unknown[]) => Promise<void>)(assert, start);
 });

@@ -49,7 +49,7 @@ test('ready waits for a guest, whose reads are in the history', async () => {
 });
 
 test('a stale read by a guest is not linearizable', async () => {
-  // eslint-disable-next-line @typescript-eslint/unbound-method
+  // oxlint-disable-next-line typescript/unbound-method
   const { handle } = GuestSession.prototype;
   vi.spyOn(GuestSession.prototype, 'handle').mockImplementation(function (
     this: GuestSession<unknown>,

@@ -34,7 +34,7 @@ const WRITES: Record<string, (cluster: Cluster) => Promise<unknown>> = {
 for (const [read, doRead] of Object.entries(READS))
   for (const [write, doWrite] of Object.entries(WRITES))
     test(`a read of ${read} that misses ${write} is not linearizable`, async () => {
-      // eslint-disable-next-line @typescript-eslint/unbound-method
+      // oxlint-disable-next-line typescript/unbound-method
       const { items } = SharedData.prototype;
       vi.spyOn(SharedData.prototype, 'items').mockImplementation(function (this: SharedData<unknown>, of) {
         return items.call(this, of, { consistency: 'local' });
@@ -64,7 +64,7 @@ test.each<[string, Partial<KeyRange>, (items: Items) => Items, string]>([
     'the key "c" twice or out of order',
   ],
 ])('a range that %s is rejected', async (_, request, change, problem) => {
-  // eslint-disable-next-line @typescript-eslint/unbound-method
+  // oxlint-disable-next-line typescript/unbound-method
   const { items } = SharedData.prototype;
   vi.spyOn(SharedData.prototype, 'items').mockImplementation(async function (
     this: SharedData<unknown>,
@@ -87,7 +87,7 @@ test.each<[string, (item: ItemView) => number, string]>([
   ],
   ['a revision that is too high', (item) => item.revision + 1, 'no write had stored its value'],
 ])('a read that returns a key with %s is rejected', async (_, revisionOf, problem) => {
-  // eslint-disable-next-line @typescript-eslint/unbound-method
+  // oxlint-disable-next-line typescript/unbound-method
   const { items } = SharedData.prototype;
   vi.spyOn(SharedData.prototype, 'items').mockImplementation(async function (
     this: SharedData<unknown>,
@@ -101,7 +101,7 @@ test.each<[string, (item: ItemView) => number, string]>([
 });
 
 function dropInstructions(dropped: string): void {
-  // eslint-disable-next-line @typescript-eslint/unbound-method
+  // oxlint-disable-next-line typescript/unbound-method
   const { write } = DataCalls.prototype;
   const harmless = { op: 'ASSERT', key: 'missing', val: null } as const;
   vi.spyOn(DataCalls.prototype, 'write').mockImplementation(function (
@@ -138,7 +138,7 @@ test('a transaction that ignores a change to its range is rejected', async () =>
 test.each(['still hold it', 'have released it', 'precede a steal', 'follow a steal'])(
   'two holders of one lock that %s are not linearizable',
   async (situation) => {
-    // eslint-disable-next-line @typescript-eslint/unbound-method
+    // oxlint-disable-next-line typescript/unbound-method
     const { request } = ClusterLocks.prototype;
     let requests = 0;
     vi.spyOn(ClusterLocks.prototype, 'request').mockImplementation(function (this: ClusterLocks, _, ...rest) {

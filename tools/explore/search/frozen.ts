@@ -121,7 +121,7 @@ function recordShape(fields: readonly string[]): Shape {
     split: (record) => [${names.map((name) => `record[${name}]`).join()}],
     thaw: (parts) => ({ ${names.map((name, at) => `${name}: thawPart(parts[${at}])`).join()} }),
   }`;
-  // eslint-disable-next-line @typescript-eslint/no-implied-eval -- The code contains only quoted field names.
+  // oxlint-disable-next-line typescript/no-implied-eval -- The code contains only quoted field names.
   const compile = new Function('thawPart', code) as (thaw: typeof thawPart) => Pick<Shape, 'split' | 'thaw'>;
   const { split, thaw } = compile(thawPart);
   return { fields, isImmutable: IMMUTABLE_FIELDS.some((field) => fields.includes(field)), split, thaw };

@@ -107,7 +107,7 @@ class Sequence {
 function fibonacci(place: number): string {
   let one = 0n;
   let next = 1n;
-  // eslint-disable-next-line no-restricted-syntax -- each new value needs the other old one
+  // oxlint-disable-next-line tabraft/one-statement-a-line -- each new value needs the other old one
   for (let at = 0; at < place; at += 1) [one, next] = [next, one + next];
   return String(one);
 }

@@ -281,7 +281,7 @@ export class LogGrid extends LitElement {
 
   #open(place: Place): void {
     const row = this.rows[place.row];
-    if (row === undefined || row.log === null) return;
+    if (!row?.log) return;
     this.active = place;
     this.#setFollowing(false);
     if (this.#folds.some(({ from }) => from === place.index)) void this.#unfold(place);

@@ -42,7 +42,7 @@ export function isUnexpected(thrown: unknown): boolean {
 
 /** Logs the original error, because the copy that the caller receives has neither its stack nor its cause. */
 export function logUnexpected(thrown: unknown, action: string): void {
-  // eslint-disable-next-line no-console -- the library's log must not contain an app's texts
+  // oxlint-disable-next-line no-console -- the library's log must not contain an app's texts
   console.error(`tabraft: the action "${action}" has thrown an exception.`, thrown);
 }
 

@@ -8,7 +8,7 @@ import type { SchemaInput } from './types.ts';
  * undecided, the compiler intersects both properties. That gives `any`, so the call is accepted.
  */
 export type Unless<Problem> = {
-  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- `unknown` would reject generic code
+  // oxlint-disable-next-line typescript/no-explicit-any -- `unknown` would reject generic code
   accepted: any;
   rejected: { problem: Problem };
 }[[Problem] extends [never] ? 'accepted' : 'rejected'];

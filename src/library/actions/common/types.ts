@@ -48,12 +48,12 @@ export interface ActionScope<V = Json, S extends Schemas = NoSchemas> extends Om
 }
 
 /** @deprecated Use `ActionScope`. */
-// eslint-disable-next-line @typescript-eslint/no-unused-vars -- programs for 0.8.0 pass this argument
+// oxlint-disable-next-line no-unused-vars -- programs for 0.8.0 pass this argument
 export type NamedActionScope<V, S extends Schemas, _N extends string> = ActionScope<V, S>;
 
 /** An app's actions by name. */
 export type ActionMap<V = Json, S extends Schemas = NoSchemas, Scope = ActionScope<V, S>> = Readonly<
-  // eslint-disable-next-line @typescript-eslint/no-explicit-any -- with `never`, a parameter with a default value would have no values
+  // oxlint-disable-next-line typescript/no-explicit-any -- with `never`, a parameter with a default value would have no values
   Record<string, (tx: Scope, ...args: any[]) => unknown>
 >;
 

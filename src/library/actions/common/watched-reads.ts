@@ -55,7 +55,9 @@ function watchedEntry<V>(entry: Entry<V>, watcher: NumberWatcher): Entry<V> {
         watcher.onNumber(key);
         return entry[name];
       },
-      set: (number: number) => Reflect.set(entry, name, number),
+      set(number: number) {
+        Reflect.set(entry, name, number);
+      },
     });
   }
   return watched as Entry<V>;

@@ -25,6 +25,6 @@ export class TimerFailureReporter {
 }
 
 function logFailure(error: Error, { timer }: TimerFailure): void {
-  // eslint-disable-next-line no-console -- the library's log must not contain an app's texts
+  // oxlint-disable-next-line no-console -- the library's log must not contain an app's texts
   console.error(`tabraft: the action of the timer "${timer}" has failed.`, error);
 }

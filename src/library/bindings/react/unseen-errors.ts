@@ -4,6 +4,6 @@
  */
 export function logIfUnseen(problem: string, error: unknown, isMounted: boolean): void {
   const isClosed = (Object(error) as { readonly code?: unknown }).code === 'closed';
-  // eslint-disable-next-line no-console -- the error may quote the app's data, which the library's log must not contain
+  // oxlint-disable-next-line no-console -- the error may quote the app's data, which the library's log must not contain
   if (!isMounted || isClosed) console.error(`tabraft: ${problem}`, error);
 }

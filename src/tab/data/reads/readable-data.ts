@@ -122,7 +122,7 @@ export abstract class ReadableData<V> {
     const text = details === undefined ? problem : `${problem} ${details}`;
     if (this.deps.log) this.deps.log('warn', problem, { type: 'notice' });
     else if (this.deps.onNotice) this.deps.onNotice({ level: 'warning', text });
-    // eslint-disable-next-line no-console -- the default destination of warnings
+    // oxlint-disable-next-line no-console -- the default destination of warnings
     else console.warn(`tabraft: ${text}`);
   }
 

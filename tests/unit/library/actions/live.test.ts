@@ -75,7 +75,11 @@ it(
   'an action that awaits external work is not predicted, and does not block views',
   inTabs(async (tabs) => {
     let runs = 0;
-    const slow = async (tx: Tx) => ((runs += 1), await tabs.sleep(1000), add(tx, 'n', 10));
+    const slow = async (tx: Tx) => {
+      runs += 1;
+      await tabs.sleep(1000);
+      return add(tx, 'n', 10);
+    };
     const [a, b] = await threeWith(tabs, () => ({ version: 1, actions: { add, slow } }));
     const frames = await framesOf(tabs, b.live({ prefix: '' }));
     const calls = [b.run('slow'), b.run('add', 'm'), a.cluster.put('k', 'v')];

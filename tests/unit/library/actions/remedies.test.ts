@@ -145,7 +145,7 @@ it(
   'a guest whose protocol the hosts reject is advised to reload only once',
   inTabs(async (tabs) => {
     const { link } = await deployed(tabs);
-    // eslint-disable-next-line @typescript-eslint/unbound-method -- it is called with its object
+    // oxlint-disable-next-line typescript/unbound-method -- it is called with its object
     const { send } = MessageStream.prototype;
     vi.spyOn(MessageStream.prototype, 'send').mockImplementation(function (this: unknown, message) {
       const isHello = (message as { type: string }).type === 'hello';

@@ -214,6 +214,7 @@ test.each(SEEDS)('every edit is stored or reported, and changes nothing else (se
   const deletions = new Map<string, Promise<string>>();
   const background: Promise<unknown>[] = [];
 
+  // oxlint-disable-next-line typescript/no-deprecated -- `sample` runs no plugins
   for (const [number, step] of fc.sample(STEP, { seed, numRuns: STEPS, unbiased: true }).entries()) {
     const { kind, place, deletion } = step;
     const user = present[step.user] ?? expect.unreachable();

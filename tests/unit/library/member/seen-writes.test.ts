@@ -37,7 +37,7 @@ const has = async (cluster: Cluster, key: string) =>
 
 /** The next disk that is opened finishes no write while the condition holds. */
 function hangAtWrite(isHit: () => boolean): void {
-  // eslint-disable-next-line @typescript-eslint/unbound-method -- it is called with its object
+  // oxlint-disable-next-line typescript/unbound-method -- it is called with its object
   const { open } = SimDisk.prototype;
   const spy = vi.spyOn(SimDisk.prototype, 'open').mockImplementationOnce(function (this: SimDisk, ...given) {
     const storage = open.apply(this, given);

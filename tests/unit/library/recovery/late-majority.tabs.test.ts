@@ -27,7 +27,7 @@ it(
     ada.tab.closeWithGoodbye();
     await tabs.until(() => bob.cluster.status.advice === 'start-anew');
 
-    // eslint-disable-next-line @typescript-eslint/unbound-method -- called with its sweep below
+    // oxlint-disable-next-line typescript/unbound-method -- called with its sweep below
     const { examine } = ReplicaSweep.prototype;
     const spy = vi.spyOn(ReplicaSweep.prototype, 'examine');
     onTestFinished(() => spy.mockRestore());
@@ -97,7 +97,7 @@ it.each([
     const { cluster } = await tabs.open(bob.tab);
     await tabs.until(() => cluster.status.advice === 'join-other-side');
 
-    // eslint-disable-next-line @typescript-eslint/unbound-method -- called with its object below
+    // oxlint-disable-next-line typescript/unbound-method -- called with its object below
     const { intercept } = RoomHooks.prototype;
     onTestFinished(() => void vi.restoreAllMocks());
     vi.spyOn(RoomHooks.prototype, 'intercept').mockImplementation(function (this: RoomHooks, message) {

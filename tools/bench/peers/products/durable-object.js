@@ -1,4 +1,3 @@
-/* global Response, URL, WebSocketPair */
 // Runs in workerd. Each path is a room. A message is a JSON object of keys and their values.
 
 export default {

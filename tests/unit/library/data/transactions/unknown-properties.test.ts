@@ -563,7 +563,7 @@ it('a write warns if it copies part of a lossy value to another key', async () =
   const schema = z.object({ inner: z.object({ n: z.number().catch(0) }) });
   const { room, warnings } = await setUp<unknown>(schema, { inner: { n: 'new' } });
   await room.runTransaction(async (tx) =>
-    tx.put('copy', ((await tx.get('k'))?.value as { inner: object }).inner),
+    tx.put('copy', ((await tx.get('k'))?.value as { inner: object } | undefined)?.inner),
   );
   expect(warnings).toEqual([expect.stringContaining('without a fallback')]);
 });

@@ -10,7 +10,7 @@ const WORD = /\b(?!tabraft\b)\w*[a-z]{2}/;
 const SENTENCE = /^[A-Z][^ ]* [a-z]/;
 
 /**
- * An ESLint rule: a component's texts belong in the `texts` folder of its feature, so that they can be translated. It
+ * A component's texts belong in the `texts` folder of its feature, so that they can be translated. It
  * finds every text in a template, and whole sentences elsewhere, except those of errors.
  */
 export const textsApart = {
