@@ -49,7 +49,9 @@ type AskedTask = Exclude<RoomTask, { kind: 'add' }> | { readonly kind: 'add' };
 /** The parsed command line of `tabraft keep`. All paths are absolute. */
 export interface KeepCommand {
   readonly task:
-    AskedTask | { readonly kind: 'keep' } | { readonly kind: 'health'; readonly room: string | null };
+    | AskedTask
+    | { readonly kind: 'keep' }
+    | { readonly kind: 'health'; readonly room: string | null };
   readonly profile: string;
   readonly json: boolean;
   /** The path given with `--links`, or null if that flag is absent. */

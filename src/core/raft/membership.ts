@@ -27,7 +27,8 @@ import { dueChanges, longestAway } from './server-placement.ts';
 const REJECTION_EXPIRY_REQUESTS = 4;
 
 export type ChangeResult =
-  { readonly ok: true; readonly index: number } | { readonly ok: false; readonly reason: string };
+  | { readonly ok: true; readonly index: number }
+  | { readonly ok: false; readonly reason: string };
 
 /** Appends the configuration that results from `changes`, if the leader may change it now. */
 export function changeConfiguration(raft: Raft, changes: readonly ConfigurationChange[]): ChangeResult {

@@ -9,7 +9,9 @@ import { nextFraction, nextInteger, type Random } from '../../core/common/random
 
 /** The result of applying the fault rules to one message. `rule` is the id of the rule that dropped or held it. */
 export type FaultVerdict =
-  { readonly action: 'pass' } | { readonly action: BlockingKind; readonly rule: string } | Disturbance;
+  | { readonly action: 'pass' }
+  | { readonly action: BlockingKind; readonly rule: string }
+  | Disturbance;
 
 /** A verdict that delays, reorders or duplicates a message. */
 export interface Disturbance {

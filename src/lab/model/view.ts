@@ -32,7 +32,14 @@ import type { NodeDetail } from '../node/contract.ts';
  * - `ready`: a leader is known.
  */
 export type PagePhase =
-  'starting' | 'joining' | 'alone' | 'ready' | 'no-quorum' | 'stopped' | 'crashed' | 'removed';
+  | 'starting'
+  | 'joining'
+  | 'alone'
+  | 'ready'
+  | 'no-quorum'
+  | 'stopped'
+  | 'crashed'
+  | 'removed';
 
 /** Whether this tab cannot reach a quorum, and may therefore force recovery from its own data. */
 export function canStartAnew({ phase, status }: PageView): boolean {

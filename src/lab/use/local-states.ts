@@ -16,7 +16,9 @@ const PAUSE_FACTOR = 20;
 const MAX_PAUSE_MS = 5000;
 
 export type StatesView =
-  { kind: 'empty' } | ({ kind: 'read' } & StatesExcerpt) | { kind: 'failed'; reason: string };
+  | { kind: 'empty' }
+  | ({ kind: 'read' } & StatesExcerpt)
+  | { kind: 'failed'; reason: string };
 
 /** Holds an excerpt of this tab's replica for display, and refreshes it after entries are applied. */
 export class LocalStates implements ReactiveController {

@@ -48,7 +48,8 @@ export interface DriverDeps {
    * returns a function that removes it from the queue. The option `driverAdmitsWrites` requires this hook.
    */
   readonly offerWrite?:
-    ((origin: MemberId, operation: CommandOperation, admit: () => void) => (() => void) | null) | undefined;
+    | ((origin: MemberId, operation: CommandOperation, admit: () => void) => (() => void) | null)
+    | undefined;
   onEvent(event: DriverEvent): void;
   /** Called after each step of the core, before any of its effects is carried out. */
   onStep?(inputs: readonly Input[], effects: readonly Effect[]): void;

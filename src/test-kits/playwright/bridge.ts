@@ -16,7 +16,9 @@ export const WORKER_PATH = '/__tabraft__/worker.js';
  * has `member` with a `Registration`.
  */
 export type PageMessage = { readonly document: string } & (
-  { readonly reports: readonly Report[] } | { readonly member: string } | { readonly page: string }
+  | { readonly reports: readonly Report[] }
+  | { readonly member: string }
+  | { readonly page: string }
 );
 
 export interface Bridge {

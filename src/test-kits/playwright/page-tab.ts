@@ -70,7 +70,8 @@ async function ask<N extends keyof AgentCalls>(
 ): Promise<Awaited<ReturnType<AgentCalls[N]>> | undefined> {
   const inPage = ([agent, method, values]: [typeof AGENT, keyof AgentCalls, unknown[]]): unknown => {
     const calls = (globalThis as unknown as Bridge)[agent] as
-      Record<string, (...all: unknown[]) => unknown> | undefined;
+      | Record<string, (...all: unknown[]) => unknown>
+      | undefined;
     return calls?.[method]?.(...values);
   };
   try {

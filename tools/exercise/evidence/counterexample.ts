@@ -22,7 +22,8 @@ const TIME_LIMIT_MS = 60_000;
 const WALKS: Walks = { protocol: 'lab', members: '3', count: 40, steps: 60, seed: 1 };
 
 export type Finding =
-  { readonly verdict: 'passed' } | { readonly verdict: 'violated' | 'unfinished'; readonly report: string };
+  | { readonly verdict: 'passed' }
+  | { readonly verdict: 'violated' | 'unfinished'; readonly report: string };
 
 type Result =
   | { readonly verdict: 'passed' }

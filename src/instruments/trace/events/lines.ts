@@ -50,7 +50,8 @@ const DETAILS = Object.fromEntries(
 const KINDS: ReadonlySet<unknown> = new Set(EVENT_KINDS);
 
 export type ParsedEvent =
-  { readonly ok: true; readonly event: TraceEvent } | { readonly ok: false; readonly reason: string };
+  | { readonly ok: true; readonly event: TraceEvent }
+  | { readonly ok: false; readonly reason: string };
 
 export function parseEvent(line: string): ParsedEvent {
   let value: unknown;

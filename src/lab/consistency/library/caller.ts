@@ -8,7 +8,8 @@ import type { LibraryAgentCalls } from './agent.ts';
 type Arguments<N extends keyof LibraryAgentCalls> =
   Parameters<LibraryAgentCalls[N]> extends [number, ...infer A] ? A : never;
 export type LibraryAnswer<V> =
-  { readonly outcome: 'ok'; readonly value: V } | { readonly outcome: 'failed' | 'unknown' };
+  | { readonly outcome: 'ok'; readonly value: V }
+  | { readonly outcome: 'failed' | 'unknown' };
 
 const TIMEOUT_MS = 2000;
 

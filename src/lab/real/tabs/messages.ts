@@ -73,7 +73,11 @@ export const CALL_METHODS = [
   'node.campaign',
   'node.wipe',
 ] as const satisfies readonly (
-  `${'raft' | 'abd'}.${string}` | 'ping' | 'trace.page' | 'tests.agent' | `node.${NodeAction}`
+  | `${'raft' | 'abd'}.${string}`
+  | 'ping'
+  | 'trace.page'
+  | 'tests.agent'
+  | `node.${NodeAction}`
 )[];
 export type CallMethod = (typeof CALL_METHODS)[number];
 const MAX_ARGUMENTS = 4;

@@ -2,7 +2,8 @@ import type { SimConnection } from './connection.ts';
 import type { SimDataChannel } from './data-channel.ts';
 
 type Signal =
-  RTCSessionDescriptionInit | { readonly type: 'candidate'; readonly candidate: RTCIceCandidateInit };
+  | RTCSessionDescriptionInit
+  | { readonly type: 'candidate'; readonly candidate: RTCIceCandidateInit };
 
 /** The part of simple-peer that the mesh uses. The real one sets real timers, which virtual time cannot move. */
 export class SimPeer {

@@ -136,7 +136,13 @@ const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) =>
  * 0.2.0 added in `library/common/departure-messages.ts`, and `updates` for the updated invitations of 0.8.0.
  */
 export type Readable =
-  ControlMessage['type'] | 'departures' | 'fork' | 'lineage' | 'last-words' | 'fingerprint' | 'updates';
+  | ControlMessage['type']
+  | 'departures'
+  | 'fork'
+  | 'lineage'
+  | 'last-words'
+  | 'fingerprint'
+  | 'updates';
 /** The message types added since release 0.0.1. A page lists them in its greeting to announce that it supports them. */
 export const CAPABILITIES: readonly Readable[] = [
   'part',
