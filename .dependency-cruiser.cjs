@@ -249,7 +249,7 @@ module.exports = {
       '^src/(library/actions|sim|test-kits|devtools)/',
       'The simulator, the test kits and the devtools also know the keys of actions.',
     ),
-    seam('platform', '^src/(sim|test-kits)/', 'Only they replace the browser.'),
+    seam('platform', '^(src/(sim|test-kits)|tools/compare)/', 'Only they replace the browser.'),
     seam('inspect', '^src/devtools/', 'Only the devtools reach into a room that is already open.'),
     seam('keep', '^src/cli/keeper/', 'Only the command makes a keeper of a page that has not asked for it.'),
     ...Object.entries(LAYERS).flatMap(([folder, children]) => layered(folder, children.split(' '))),

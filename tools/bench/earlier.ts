@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { ROOT } from '../../scripts/setup/setup.mjs';
 import { UsageError } from '../../src/cli/common/usage-error.mjs';
 
@@ -27,19 +27,19 @@ export const SERVER_ENTRY = 'signaling/http.ts';
 const LAB_FILES = ['config.json', 'vite.config.ts', SERVER_ENTRY];
 
 /** Throws a `UsageError` if git has no such commit, or if the commit has nothing to measure. */
-export function findCommit(name: string): Commit {
-  if (tryGit('--version') === null) throw new UsageError('--against needs git, which is not installed');
+export function findCommit(name: string, option = '--against'): Commit {
+  if (tryGit('--version') === null) throw new UsageError(`${option} needs git, which is not installed`);
   if (tryGit('rev-parse', '--show-prefix') !== '')
-    throw new UsageError(`--against needs the history, but ${ROOT} is not the root of a git repository`);
+    throw new UsageError(`${option} needs the history, but ${ROOT} is not the root of a git repository`);
   const hash = tryGit('rev-parse', '--verify', '--quiet', '--end-of-options', `${name}^{commit}`);
   if (hash === null)
     throw new UsageError(
-      `--against: there is no commit "${name}". A shallow clone needs git fetch --unshallow`,
+      `${option}: there is no commit "${name}". A shallow clone needs git fetch --unshallow`,
     );
   const has = (path: string): boolean => tryGit('cat-file', '-e', `${hash}:${path}`) !== null;
   const missing = LAB_FILES.find((path) => !has(path));
   if (missing !== undefined)
-    throw new UsageError(`--against: ${name} is too old, because it has no ${missing}`);
+    throw new UsageError(`${option}: ${name} is too old, because it has no ${missing}`);
   return { name, hash, hasLibrary: ENTRY_PATHS.library.some(has) };
 }
 
@@ -51,6 +51,11 @@ export function extract({ hash }: Commit, directory: string): void {
   git(['read-tree', hash], env);
   git(['checkout-index', '--all', `--prefix=${directory}/`], env);
   symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'), 'junction');
+}
+
+/** The folder in which git keeps the history. All worktrees of a repository share it. */
+export function gitFolder(): string {
+  return resolve(ROOT, git(['rev-parse', '--git-common-dir']));
 }
 
 function git(args: readonly string[], env = process.env): string {

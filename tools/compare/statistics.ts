@@ -1,0 +1,82 @@
+import { spreadOf } from '../bench/statistics.ts';
+import { idOf, type Measure, type Reading } from './play/measures.ts';
+
+/** A wait or a count must grow by this factor, and by its margin, before users notice. */
+const RATIO = 1.5;
+const MARGIN_MS = 300;
+const MARGIN_COUNT = 2;
+/** The highest p-value that confirms a difference. Five seeds reach it only if all are worse than all before. */
+const SIGNIFICANCE = 0.005;
+
+/** The readings of a cell, one list per seed. */
+export type Runs = readonly (readonly Reading[])[];
+
+/** A measure's median over the seeds, with each release. */
+export interface Change extends Measure {
+  readonly before: number;
+  readonly after: number;
+}
+
+/** A change for the worse that users would notice. */
+export interface Difference extends Change {
+  /** Whether chance is an unlikely explanation. */
+  readonly isConfirmed: boolean;
+}
+
+export function mediansOf(before: Runs, after: Runs): Change[] {
+  const measures = new Map([...before, ...after].flat().map((reading) => [idOf(reading), reading]));
+  return [...measures.values()].flatMap(({ party, who, name, kind }) => {
+    const measure = { party, who, name, kind };
+    const olds = valuesOf(measure, before);
+    const news = valuesOf(measure, after);
+    if (olds.length === 0 || news.length === 0) return [];
+    return { ...measure, before: spreadOf(olds).value, after: spreadOf(news).value };
+  });
+}
+
+export function increasesBetween(before: Runs, after: Runs): Difference[] {
+  return mediansOf(before, after)
+    .filter(isNoticeable)
+    .map((change) => ({
+      ...change,
+      isConfirmed: rankTest(valuesOf(change, before), valuesOf(change, after)) <= SIGNIFICANCE,
+    }));
+}
+
+/** A run without an anomaly has a count of zero. A run without a wait says nothing about its length. */
+function valuesOf(measure: Measure, runs: Runs): number[] {
+  const { who, name, kind } = measure;
+  return runs.flatMap((readings) => {
+    const reading = readings.find((each) => each.who === who && each.name === name && each.kind === kind);
+    return reading?.value ?? (kind === 'count' ? 0 : []);
+  });
+}
+
+function isNoticeable({ kind, before, after }: Change): boolean {
+  if (kind === 'count' && before === 0) return after > 0;
+  return after > before * RATIO && after - before > (kind === 'count' ? MARGIN_COUNT : MARGIN_MS);
+}
+
+/**
+ * The exact one-sided Mann-Whitney test, with ties. Returns the probability that `after` would rank at least this
+ * high if the values were dealt to the two lists at random.
+ */
+export function rankTest(before: readonly number[], after: readonly number[]): number {
+  const all = [...before, ...after];
+  const rankOf = (value: number): number => sum(all.map((other) => Math.sign(value - other)));
+  const observed = sum(after.map(rankOf));
+  const sums = subsetSums(all.map(rankOf), after.length);
+  return sums.filter((each) => each >= observed).length / sums.length;
+}
+
+/** The sum of each subset of `size` values. */
+function subsetSums(values: readonly number[], size: number): number[] {
+  const [first, ...rest] = values;
+  if (size === 0) return [0];
+  if (first === undefined || size > values.length) return [];
+  return [...subsetSums(rest, size - 1).map((each) => each + first), ...subsetSums(rest, size)];
+}
+
+function sum(values: readonly number[]): number {
+  return values.reduce((total, value) => total + value, 0);
+}
