@@ -86,7 +86,7 @@ function locks(page: Page): void {
       };
       member.locks.request(page.role, edit).catch((error: unknown) => {
         if ((error as Error).name === 'AbortError') page.count('lock is lost');
-        reject(error);
+        reject(error as Error);
       });
     });
   page.every(5000, () => page.call('lock request', acquire()));
