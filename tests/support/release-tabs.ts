@@ -1,4 +1,4 @@
-import { build, type Plugin } from 'esbuild';
+import { build } from 'esbuild';
 import type { withActions } from '../../src/library/actions/index.ts';
 import type { openGuest } from '../../src/library/guest.ts';
 import type { openCluster } from '../../src/library/index.ts';
@@ -7,6 +7,7 @@ import type { AppKind, createRoomWorker } from '../../src/library/worker/app-nod
 import type { RoomWorkerPlatform } from '../../src/library/worker/platform/platform.ts';
 import { SimBrowser } from '../../src/sim/platform/device/browser.ts';
 import { SimTab } from '../../src/sim/platform/tab.ts';
+import { WITHOUT_WEBRTC } from '../../tools/compare/without-webrtc.ts';
 import { withSources } from './release-sources.ts';
 import type { SimTabs } from './sim-tabs.ts';
 
@@ -25,12 +26,6 @@ const ENTRY_UP_TO_0_7_0 = `
   export { APP_NODE } from './src/node/app-node.ts';
   import { WorkerMain } from './src/node/worker-main.ts';
   export const createRoomWorker = (platform, kind) => new WorkerMain(platform, kind, false).api;`;
-
-/** Simulated tabs do not use simple-peer. It touches `localStorage` as it loads, and Node warns about that. */
-const WITHOUT_WEBRTC: Plugin = {
-  name: 'without-webrtc',
-  setup: (bundler) => bundler.onLoad({ filter: /simplepeer/ }, () => ({ contents: 'export default null' })),
-};
 
 export interface ReleaseCode {
   readonly openCluster: typeof openCluster;

@@ -7,6 +7,8 @@ import type { Outcome, PlayReply, PlayRequest } from './play/process.ts';
 
 /** A run takes seconds. This limit only ends one that is stuck in a loop. */
 const RUN_LIMIT_MS = 300_000;
+/** The simulator allocates a lot, and a large young generation needs fewer garbage collections. */
+const LARGE_HEAP = ['--min-semi-space-size=32', '--max-semi-space-size=32'];
 
 export interface PlayerBundles {
   readonly player: Bundle;
@@ -56,7 +58,9 @@ export class Player {
 
   #ask(request: PlayRequest): Promise<PlayReply> {
     const { player, release, baseline } = this.bundles;
-    const child = (this.#child ??= fork(player.file, [release.file, baseline.file], { execArgv: [] }));
+    const child = (this.#child ??= fork(player.file, [release.file, baseline.file], {
+      execArgv: LARGE_HEAP,
+    }));
     return new Promise((resolve) => {
       const finish = (reply: PlayReply): void => {
         clearTimeout(timer);

@@ -78,18 +78,18 @@ function channel(page: Page): void {
 function locks(page: Page): void {
   const { member } = page;
   if (member === null) return;
-  const acquire = (): Promise<void> =>
-    new Promise((resolve, reject) => {
-      const edit = (): Promise<void> => {
-        resolve();
-        return page.sleep(4000);
-      };
-      member.locks.request(page.role, edit).catch((error: unknown) => {
-        if ((error as Error).name === 'AbortError') page.count('lock is lost');
-        reject(error as Error);
-      });
+  page.every(5000, () => {
+    let onGranted = (): void => undefined;
+    const granted = new Promise<void>((resolve) => (onGranted = resolve));
+    const released = member.locks.request(page.role, () => {
+      onGranted();
+      return page.sleep(4000);
     });
-  page.every(5000, () => page.call('lock request', acquire()));
+    page.call('lock request', Promise.race([granted, released]));
+    released.catch((error: unknown) => {
+      if ((error as Error).name === 'AbortError') page.count('lock is lost');
+    });
+  });
 }
 
 function actions(page: Page): void {
