@@ -1,4 +1,8 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { ROOT } from '../../scripts/setup/setup.mjs';
 import type { withActions } from '../../src/library/actions/index.ts';
 import type { openGuest } from '../../src/library/guest.ts';
 import type { openCluster } from '../../src/library/index.ts';
@@ -8,7 +12,7 @@ import type { RoomWorkerPlatform } from '../../src/library/worker/platform/platf
 import { SimBrowser } from '../../src/sim/platform/device/browser.ts';
 import { SimTab } from '../../src/sim/platform/tab.ts';
 import { WITHOUT_WEBRTC } from '../../tools/compare/without-webrtc.ts';
-import { withSources } from './release-sources.ts';
+import { cachedBuild, type Builder } from './release-cache.ts';
 import type { SimTabs } from './sim-tabs.ts';
 
 const ENTRY = `
@@ -40,17 +44,17 @@ export interface ReleaseCode {
 export async function loadRelease(
   version: '0.4.0' | '0.5.0' | '0.6.0' | '0.7.0' | '0.8.0' | '0.9.0',
 ): Promise<ReleaseCode> {
-  let code = '';
-  await withSources(version, async (resolveDir) => {
-    const { outputFiles } = await build({
+  const builder: Builder = (resolveDir, outDir) =>
+    build({
       stdin: { contents: version < '0.8.0' ? ENTRY_UP_TO_0_7_0 : ENTRY, resolveDir },
       plugins: [WITHOUT_WEBRTC],
       bundle: true,
       format: 'esm',
-      write: false,
+      outfile: join(outDir, 'code.js'),
     });
-    code = Buffer.from(outputFiles[0]?.text ?? '').toString('base64');
-  });
+  const recipeFiles = [fileURLToPath(import.meta.url), join(ROOT, 'tools/compare/without-webrtc.ts')];
+  const folder = await cachedBuild(version, { part: 'simulated', recipeFiles, builder });
+  const code = await readFile(join(folder, 'code.js'), 'base64');
   return (await import(`data:text/javascript;base64,${code}`)) as ReleaseCode;
 }
 

@@ -1,43 +1,17 @@
-import { createHash } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { cp, mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
+import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'vite';
 import type { buildLibrary } from '../../../scripts/package/build-library.mjs';
-import { withSources } from '../../support/release-sources.ts';
-import { RELEASE_COMMITS, type Version } from '../../support/releases.ts';
-import { ROOT } from './fixtures.ts';
+import { cachedBuild, type Builder } from '../../support/release-cache.ts';
+import type { Version } from '../../support/releases.ts';
 
 export { hasReleases } from '../../support/release-sources.ts';
 
-const CACHE = join(ROOT, 'node_modules/.cache/tabraft/releases');
-
-type Builder = (root: string, outDir: string) => Promise<unknown>;
-
-/** A build depends on its commit, on today's packages and on this file. */
-async function cacheFolderOf(version: Version, part: string): Promise<string> {
-  const hash = createHash('sha256');
-  hash.update(await readFile(join(ROOT, 'package-lock.json')));
-  hash.update(await readFile(import.meta.filename));
-  return join(CACHE, `${RELEASE_COMMITS[version]}-${part}-${hash.digest('hex').slice(0, 12)}`);
-}
-
-/** Copies a build of a release into `outDir`. Only the first caller builds it. */
+/** Copies a build of a release into `outDir`. */
 async function copyBuild(version: Version, part: string, outDir: string, builder: Builder): Promise<void> {
-  const cached = await cacheFolderOf(version, part);
-  if (!existsSync(cached)) {
-    await mkdir(CACHE, { recursive: true });
-    const unfinished = await mkdtemp(`${cached}.`);
-    try {
-      await withSources(version, (root) => builder(root, unfinished));
-      await rename(unfinished, cached);
-    } catch (error) {
-      await rm(unfinished, { recursive: true, force: true });
-      // Another worker may have finished the same build first.
-      if (!existsSync(cached)) throw error;
-    }
-  }
+  const cached = await cachedBuild(version, { part, recipeFiles: [import.meta.filename], builder });
   await cp(cached, outDir, { recursive: true });
 }
 
