@@ -14,7 +14,8 @@ jobs:
   gate:
     name: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '.ci/run --all' || '.ci/run' }}
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    # About twice what each tier takes on two cores.
+    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 300 || 80 }}
     container:
       # The gate installs Debian's browsers and servers. Its tests make network namespaces, which need these rights.
       image: debian:12
