@@ -7,6 +7,7 @@ import { reportCpuTimes } from './testing/cpu-times.mjs';
 import { describeFailure, playwrightFailures, vitestFailures } from './testing/failures.mjs';
 import { ROOT, setUp } from './setup/setup.mjs';
 import { GROUPS, groupsIn, QUICK_GROUPS } from './testing/groups.mjs';
+import { narrowToShard, parseShard } from './testing/shards.mjs';
 import { primaryTests, secondaryTests, testsOfNodeCode } from './testing/subjects.mjs';
 
 const HELP = `Usage: npm test [-- --all | --rest | --sweeps | --node | --unit | --e2e | --nemesis] [ARGUMENT...]
@@ -24,6 +25,8 @@ some seeds of the simulator, and the main tests in real tabs. This takes about f
   --unit      all tests that need no built page (vitest, in Node and in a browser)
   --e2e       all tests of the built page in a browser (playwright)
   --nemesis   only the nemesis test, for 90 seconds with each algorithm instead of 20
+
+  --shard=K/N   runs the Kth of N parts of npm test, --all, --rest or --sweeps, where N is at most 9
 
   test:quick    runs the unit tests of the cluster and the library, and the simulator's mutants, without a browser
   test:watch    runs the same tests, then the affected tests after each change, also slow ones, until Ctrl-C
@@ -92,13 +95,22 @@ const SUITES = {
   },
 };
 
-const [option, ...rest] = process.argv.slice(2);
+/** After any other option, `--shard` goes to the test runner like every further argument. */
+const DIVISIBLE = /^--(all$|rest$|sweeps$|shard=)/;
+
+const argv = process.argv.slice(2);
+const shardArgument = DIVISIBLE.test(argv[0]) ? argv.find((arg) => arg.startsWith('--shard=')) : undefined;
+const shard = shardArgument === undefined ? null : parseShard(shardArgument.slice('--shard='.length));
+const [option, ...rest] = argv.filter((arg) => arg !== shardArgument);
 const isOwnCommand = ['--quick', '--watch', '--mutants', '--all'].includes(option);
 const run = option === undefined ? RUNS.main : option.startsWith('--') ? RUNS[option] : undefined;
 if (option === '--help' || option === '-h' || (isOwnCommand && rest[0] === '--help')) console.log(HELP);
 else if (option === '--watch') await watch(rest);
 else if (run === undefined || (run.length === 0 && rest.length > 0)) {
   console.error(`Unknown argument ${run === undefined ? option : rest[0]}: see npm test -- --help`);
+  process.exitCode = 2;
+} else if (shardArgument !== undefined && shard === null) {
+  console.error(`Expected --shard=K/N with 1 ≤ K ≤ N ≤ 9, received ${shardArgument}`);
   process.exitCode = 2;
 } else {
   if (option === '--nemesis') process.env.NEMESIS_SECONDS ??= '90';
@@ -132,7 +144,8 @@ async function main(suites, needsBrowser) {
     }
     // The suites run in turn. In parallel they take longer, because the clusters of waiting tests also use the CPU.
     for (const [name, args] of Object.entries(suites)) {
-      const counts = await runSuite(name, args);
+      const runner = name === 'e2e' ? 'playwright' : 'vitest';
+      const counts = await runSuite(name, shard === null ? args : narrowToShard(args, shard, runner));
       for (const key of Object.keys(total)) total[key] += counts[key];
     }
     if (ownRecords !== null) reportCpuTimes(ownRecords);
