@@ -85,6 +85,8 @@ export async function issueFor(
 
 /** Loads the library on demand, because the server usually has a certificate already. */
 async function load(): Promise<typeof X509> {
+  // The library throws on import without this polyfill.
+  await import('reflect-metadata');
   const x509 = await import('@peculiar/x509');
   x509.cryptoProvider.set(webcrypto as Crypto);
   return x509;
