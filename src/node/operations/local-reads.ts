@@ -13,6 +13,11 @@ export interface Fallback {
   /** The index of the last entry that `values` has applied. */
   readonly index: number;
   readonly markAt: MarkAt;
+  /**
+   * True if the node had yet to join when it started. The room has then probably removed the other replica's member, so
+   * this state may be hours old even though a majority is online.
+   */
+  readonly isForRejoin: boolean;
 }
 
 /** What the browser's other replicas held when the node started, if that may be more than its own. */

@@ -16,6 +16,8 @@ export interface SiblingSources {
   readonly seenWrites: Readonly<Record<string, SeenWrite>>;
 }
 
+type SiblingState = Omit<Fallback, 'isForRejoin'>;
+
 export interface SiblingData {
   readonly newer: NewerData | null;
   /** The members whose replicas were needed, but are corrupt. */
@@ -44,7 +46,7 @@ export async function findNewerData(
     const found = await load(copies, other, seen);
     if (found === 'corrupt') unreadable.push(other.memberId);
     if (typeof found !== 'string') {
-      if (found.index > index) fallback = found;
+      if (found.index > index) fallback = { ...found, isForRejoin: !hasJoined };
       index = Math.max(index, found.index);
     } else if (seen === undefined) isUnbounded = true;
     // Do not wait for a member that another tab is running. Both tabs would show it, and it may be one write ahead.
@@ -74,13 +76,13 @@ async function load(
   copies: StoredCopies,
   { memberId, runBy }: OtherMember,
   seen: SeenWrite | undefined,
-): Promise<Fallback | 'corrupt' | 'unavailable'> {
+): Promise<SiblingState | 'corrupt' | 'unavailable'> {
   if (runBy === 'tab') return 'unavailable';
   // A stand-in releases its member on request. It may also belong to the page that this tab has just unloaded.
   const timeoutMs = runBy === 'stand-in' ? PREDECESSOR_TIMEOUT_MS : 0;
   try {
     const loaded = await copies.ifClosed(memberId, () => copies.load(memberId), timeoutMs);
-    return loaded === null ? 'unavailable' : fallbackOf(loaded, seen);
+    return loaded === null ? 'unavailable' : committedStateOf(loaded, seen);
   } catch (error) {
     // The node must start even if another replica cannot be loaded. Local reads then wait for a leader.
     return error instanceof StorageError && error.kind === 'corrupt' ? 'corrupt' : 'unavailable';
@@ -88,7 +90,7 @@ async function load(
 }
 
 /** Applies only the committed entries, because a local read never shows a write that may be undone. */
-function fallbackOf({ stored, state, ahead }: Loaded, seen: SeenWrite | undefined): Fallback {
+function committedStateOf({ stored, state, ahead }: Loaded, seen: SeenWrite | undefined): SiblingState {
   const { snapshot, entries } = stored;
   const { machine, values } = state;
   if (snapshot?.data) machine.restore(snapshot.data);

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../../../../src/library/index.ts';
 import { inTabs, SimTabs, type OpenTab } from '../../../support/sim-tabs.ts';
+import { DSL, noise, ROW_BYTES } from '../../../support/slow-room.ts';
 
 const LOCAL = { consistency: 'local' } as const;
 const COMPLETE = { get: 'taken', entries: ['taken'], view: ['taken'], isExported: true };
@@ -87,6 +88,42 @@ describe('after an interrupted rejoin', () => {
     }));
 });
 
+it.each(['slow', 'interrupted'])('only views show a removed member’s replica while a rejoin is %s', (kind) =>
+  forHours(async (tabs) => {
+    const [ada, first] = await tabs.gather('ab');
+    await ada.cluster.put('job/1', 'old');
+    const link = await ada.cluster.invite({ read: ['job/'] });
+    await ada.cluster.presence('people').set('Ada');
+    await tabs.sleep(5000);
+    first.tab.closeWithGoodbye();
+    while (ada.cluster.status.members.length > 1) await tabs.sleep(60_000);
+    for (let photo = 0; photo < 25; photo += 1)
+      await ada.cluster.put(`photo/${photo}`, noise(String(photo), ROW_BYTES));
+    await ada.cluster.transact({ then: [{ delete: 'job/1' }, { put: 'job/2', value: 'new' }] });
+    await ada.cluster.revoke(link);
+    await ada.cluster.presence('people').set(null);
+    ada.tab.browser.uplink.limit = DSL;
+
+    const { cluster } = await tabs.open(tabs.openTab(first.tab.browser));
+    const view = cluster.live({ prefix: 'job/' });
+    const firstChange = cluster.watch({ prefix: 'job/' }).next();
+    const firstBatch = cluster.watch({ prefix: 'job/' }, { batch: true }).next();
+    const seen: unknown[] = [];
+    cluster.presence('people').subscribe(({ entries }) => seen.push(...entries));
+    cluster.liveInvitations().subscribe(({ invitations }) => seen.push(...invitations));
+    await tabs.until(() => cluster.status.phase === 'joining');
+    if (kind === 'interrupted') ada.tab.closeWithGoodbye();
+    await tabs.sleep(kind === 'slow' ? 2500 : 60_000);
+    expect(cluster.status.phase).toBe('joining');
+    expect(view.getSnapshot()).toMatchObject({ stale: true, entries: [{ value: 'old' }] });
+
+    if (kind === 'interrupted') await tabs.open(ada.tab);
+    expect((await firstChange).value).toMatchObject({ key: 'job/2' });
+    expect((await firstBatch).value).toMatchObject({ type: 'state', changes: [{ key: 'job/2' }] });
+    expect(seen).toEqual([]);
+  }),
+);
+
 it(
   'local reads omit the writes that the newest replica has not seen committed',
   inTabs(async (tabs) => {
@@ -115,6 +152,7 @@ it(
     ada.tab.closeWithGoodbye();
     const { cluster } = await tabs.open(older.tab);
     expect(await localData(tabs, cluster)).toEqual(COMPLETE);
+    expect((await cluster.watch({ key: 'seat' }).next()).value).toMatchObject({ value: 'taken' });
   }),
 );
 

@@ -3,7 +3,7 @@ import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { LocalReads, type Fallback, type NewerData } from '../../../../src/node/operations/local-reads.ts';
 import type { Replica } from '../../../../src/node/replica/replica.ts';
 
-const FALLBACK: Fallback = { values: new KeyValueMachine(), index: 10, markAt: () => 7 };
+const FALLBACK: Fallback = { values: new KeyValueMachine(), index: 10, markAt: () => 7, isForRejoin: false };
 
 function rig(newer: Partial<NewerData> = {}, shownIndex = 0) {
   const raft = { appliedIndex: 5, leader: null as string | null };
