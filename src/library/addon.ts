@@ -44,6 +44,7 @@ export {
 export { HIDES_KEYS, RESERVED } from '../core/kv/reserved.ts';
 export { byKey, inRangeOrder, unchangedIn, type ItemView } from '../node/contract/item-view.ts';
 export { scopeId, type KeyScope } from '../node/contract/key-scope.ts';
+export { extentOf } from '../node/contract/windows.ts';
 export type { ScopeIndex } from '../node/contract/scope-index.ts';
 export type { Claim } from '../tab/data/calls/claims.ts';
 export type { Mirror, MirrorTable } from './data/views/mirror.ts';

@@ -36,7 +36,7 @@ export const SEAM: unique symbol = Symbol.for('tabraft/seam/2');
  * Increment this when you add a property or method to the interfaces below. An add-on rejects a library whose value is
  * lower than its own, because that library may lack something that it needs.
  */
-export const SEAM_ADDITIONS = 8;
+export const SEAM_ADDITIONS = 9;
 
 export type Seam = MemberSeam | GuestSeam;
 

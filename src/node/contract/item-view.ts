@@ -36,7 +36,10 @@ export function byKey(items: readonly ItemView[]): Map<string, ItemView> {
 }
 
 /** Sorts the items of a range, and applies its limit. */
-export function inRangeOrder(items: ItemView[], { isReversed, limit }: KeyRange): ItemView[] {
+export function inRangeOrder<T extends Pick<ItemView, 'key'>>(
+  items: T[],
+  { isReversed, limit }: KeyRange,
+): T[] {
   return items.sort((a, b) => (a.key < b.key === isReversed ? 1 : -1)).slice(0, limit);
 }
 

@@ -43,7 +43,7 @@ export function boundsThrough(range: KeyRange, lastKey: string | undefined): Bou
 }
 
 /** The part of a range that a read has covered, given the items that it found. */
-export function extentOf(range: KeyRange, found: readonly ItemView[]): Bounds {
+export function extentOf(range: KeyRange, found: readonly Pick<ItemView, 'key'>[]): Bounds {
   return boundsThrough(range, found[range.limit - 1]?.key);
 }
 

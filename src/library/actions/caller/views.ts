@@ -1,7 +1,10 @@
 import {
+  extentOf,
+  isWithin,
   scopeId,
   type ClusterError,
   type GuestSeam,
+  type ItemView,
   type KeyScope,
   type MemberSeam,
   type ScopeIndex,
@@ -19,7 +22,7 @@ const MAX_GUEST_VIEWS = 64;
 /** The views that close within this time share one update of the mirror's scopes. */
 const CLOSING_MS = 50;
 
-type ShownRange = Pick<ViewParts, 'scope' | 'items' | 'entries'>;
+type ShownRange = Pick<ViewParts, 'scope' | 'items' | 'entries' | 'keepsNewerThan'>;
 
 interface OpenView extends ViewParts {
   /** This tab's uncommitted puts and updates, or null if the view shows only the predictions of actions. */
@@ -103,7 +106,7 @@ export class ActionViews {
     };
     this.#replaceable.set(view.getSnapshot, view);
     view.publish({ error: this.#error });
-    if (view.former === null) this.#showCached(view);
+    this.#showCached(view);
     for (const key of mirror.keysIn(scope)) view.items.touch({ key });
     this.#open.add(view);
     this.#index.add(scope, view);
@@ -276,30 +279,49 @@ export class ActionViews {
     this.#refreshing = null;
   }
 
+  /** Shows a guest's cached entries for the view's range, unless they would undo a change or hide a prediction. */
   #showCached(view: OpenView): void {
-    const { seam } = this.context;
-    const cached = seam.kind === 'guest' && seam.failure() === null ? seam.cache?.load(view.scope) : null;
-    if (!cached || cached.revision < view.getSnapshot().revision) return;
+    const { seam, mirror } = this.context;
+    const { scope } = view;
+    if (seam.kind !== 'guest' || seam.failure() !== null) return;
+    if (view.former !== null && mirror.has(scope)) return;
+    const cached = seam.cache?.load(scope);
+    if (!cached || view.keepsNewerThan(cached.revision, () => cached.items)) return;
+    if (view.former !== null && this.#hasPredictionIn(view, cached.items)) return;
+    view.former = null;
     const { shown } = view.items;
     view.items.startWith(cached.items);
     const { entries, error } = view.entries.update(shown, shown.keys());
-    view.publish({ stale: true, revision: cached.revision, entries, error: this.#error ?? error });
+    const { revision } = cached;
+    view.publish({ stale: true, revision, pending: false, entries, error: this.#error ?? error });
+  }
+
+  /** Whether the view shows a prediction that belongs among these items of its range. */
+  #hasPredictionIn({ scope, getSnapshot }: OpenView, items: readonly ItemView[]): boolean {
+    if (!getSnapshot().pending) return false;
+    if (scope.window === undefined) return true;
+    const bounds = extentOf(scope.window, items);
+    return [...this.#predicted.keys()].some((key) => isWithin(bounds, key));
+  }
+
+  #isNewerThanMirror({ keepsNewerThan, scope }: ShownRange): boolean {
+    const { mirror } = this.context;
+    return keepsNewerThan(mirror.revision, () => mirror.stateOf(scope).items);
   }
 
   #show(view: OpenView): void {
     const { seam, mirror } = this.context;
     if (!mirror.has(view.scope)) {
+      const wasPending = view.getSnapshot().pending;
       this.#showFormer(view);
+      if (wasPending && view.former !== null && this.#error === null) this.#showCached(view);
       return;
     }
     view.former = null;
     const last = view.getSnapshot();
     const wasConfirmed = last.loaded && !last.stale;
     const stale = !wasConfirmed && !this.confirmation.isConfirmed(view.round);
-    // Keep showing cached entries while they are newer than an unconfirmed mirror. A confirmed mirror always replaces
-    // them, because the room may have been restored from a backup.
-    if (seam.kind === 'guest' && stale && !last.loaded && mirror.revision < last.revision) return;
-    if (stale && view.keepsNewerThan(mirror.revision)) return;
+    if (stale && this.#isNewerThanMirror(view)) return;
     if (seam.kind === 'guest' && (!last.loaded || view.items.isTouched))
       seam.cache?.save(view.scope, mirror.stateOf(view.scope));
     const changed = view.items.update(mirror.items, (key, stored) => this.#predict(view, key, stored));
@@ -317,7 +339,7 @@ export class ActionViews {
     const last = view.getSnapshot();
     if (view.former === null || !mirror.has(view.former.scope)) return;
     // A failed view may have been emptied, and entries from the cache may be newer than the mirror.
-    if (this.#error !== null || mirror.revision < last.revision) return;
+    if (this.#error !== null || this.#isNewerThanMirror(view.former)) return;
     const { items, entries } = view.former;
     const changed = items.update(mirror.items, (key, stored) => this.#predict(view, key, stored));
     if (changed.length === 0 && last.pending === items.isPending) return;

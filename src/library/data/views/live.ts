@@ -63,19 +63,15 @@ function createView<V>(
       onMessage: (hasChanged) => {
         if (!hasChanged) return;
         for (const key of mirror.changed.keys()) changedKeys.add(key);
-        const last = getSnapshot();
         const stale = mirror.standing !== 'confirmed';
-        // Keep showing cached entries while they are newer than the member's unconfirmed state. A confirmed state
-        // always replaces them, because the room may have been restored from a backup.
-        if (cache !== null && stale && !last.loaded && mirror.revision < last.revision) return;
-        if (stale && keepsNewerThan(mirror.revision)) return;
+        if (stale && keepsNewerThan(mirror.revision, () => mirror.stateOf(scope).items)) return;
         const loaded = mirror.standing !== 'early';
         if (loaded) cache?.save(scope, mirror.stateOf(scope));
         publish({
           loaded,
           stale,
           revision: mirror.revision,
-          ...('pending' in last && { pending: false }),
+          ...('pending' in getSnapshot() && { pending: false }),
           ...decodeChanges(),
         });
         changedKeys.clear();

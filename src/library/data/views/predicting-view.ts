@@ -21,7 +21,9 @@ export function createPredictingView<V>(
   let hasMessage = false;
 
   function show(): void {
-    if (mirror.standing !== 'confirmed' && keepsNewerThan(mirror.revision)) return;
+    // Before its first message, the mirror is empty because it knows nothing, so only its revision counts.
+    const getItems = hasMessage ? () => mirror.stateOf(scope).items : undefined;
+    if (mirror.standing !== 'confirmed' && keepsNewerThan(mirror.revision, getItems)) return;
     const last = store.getSnapshot();
     const changed = items.update(mirror.items, (key, stored) =>
       pendingWrites.predict(key, stored, mirror.revision),

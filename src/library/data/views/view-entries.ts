@@ -2,6 +2,7 @@ import { byKey, type ItemView } from '../../../node/contract/item-view.ts';
 import type { ClusterError } from '../../../tab/api/cluster-error.ts';
 import type { Entry, Snapshot } from '../../../tab/api/types.ts';
 import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
+import type { KeyRevision } from './shown-range.ts';
 import { SortedList } from './sorted-list.ts';
 
 const HIDDEN =
@@ -9,6 +10,7 @@ const HIDDEN =
 
 interface Undecodable {
   readonly key: string;
+  readonly revision: number;
   readonly error: ClusterError;
 }
 
@@ -26,6 +28,16 @@ export class ViewEntries<V> {
     private getInherited: (() => readonly Entry<V>[]) | null = null,
   ) {}
 
+  /** False until the first update. */
+  get isParsed(): boolean {
+    return this.getInherited === null;
+  }
+
+  /** The keys of the last update, in no particular order. They include the undecodable ones. */
+  get keys(): KeyRevision[] {
+    return [...this.#entries.elements, ...this.#undecodable.elements];
+  }
+
   /** Decodes the `changed` keys, and returns all entries. The rest of `items` must be unchanged since the last call. */
   update(
     items: ReadonlyMap<string, ItemView>,
@@ -42,7 +54,7 @@ export class ViewEntries<V> {
         undecodable.set(key, undefined);
       } catch (error) {
         entries.set(key, undefined);
-        undecodable.set(key, { key, error: error as ClusterError });
+        undecodable.set(key, { key, revision: item?.revision ?? 0, error: error as ClusterError });
         this.data.warnOnce(key, HIDDEN, (error as ClusterError).message);
       }
     }
@@ -56,7 +68,7 @@ export class ViewEntries<V> {
   }
 
   replace(items: readonly ItemView[]): Pick<Snapshot<V>, 'entries' | 'error'> {
-    const all = [...this.#entries.elements, ...this.#undecodable.elements, ...items];
+    const all = [...this.keys, ...items];
     return this.update(
       byKey(items),
       all.map(({ key }) => key),
@@ -68,7 +80,7 @@ export class ViewEntries<V> {
    * which are replaced on every render, do not cause another render.
    */
   reparse(items: ReadonlyMap<string, ItemView>): Pick<Snapshot<V>, 'entries' | 'error'> | null {
-    if (this.getInherited !== null) return null; // Nothing has been parsed yet.
+    if (!this.isParsed) return null;
     const former = this.#known;
     const changed: string[] = [];
     this.#known = new WeakMap();

@@ -1,13 +1,32 @@
+import { isWithin, type KeyRange } from '../../../core/kv/range.ts';
+import { inRangeOrder } from '../../../node/contract/item-view.ts';
 import type { LiveOptions, PredictedSnapshot, Range, Snapshot } from '../../../tab/api/types.ts';
+import { keyRangeOf } from '../../../tab/data/reads/key-range.ts';
 import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
+import {
+  agreeOnOverlap,
+  boundsOf,
+  containsRange,
+  selectRange,
+  type KeyRevision,
+  type ShownRange,
+} from './shown-range.ts';
 import { ViewEntries } from './view-entries.ts';
 import { createViewStore, type ViewStore } from './view-store.ts';
+
+/** Where the entries of a snapshot come from. */
+interface Origin {
+  readonly range: KeyRange;
+  readonly entries: { readonly keys: readonly KeyRevision[] };
+}
 
 /** Views of the same subject differ only in their ranges and predictions. */
 interface Subject {
   readonly data: object;
   readonly key: string | undefined;
   readonly prefix: string | undefined;
+  /** Returns null if the view has had no entries yet. */
+  readonly getOrigin: () => Origin | null;
 }
 
 /** Each view's subject, by its `getSnapshot`. Frameworks wrap a view in a proxy, but not its functions. */
@@ -16,10 +35,12 @@ const subjects = new WeakMap<object, Subject>();
 export interface StartedView<V> extends ViewStore<V, PredictedSnapshot<V>> {
   readonly entries: ViewEntries<V>;
   /**
-   * Whether the view still shows the entries of the view that it replaced, and they are newer than `revision`. Only a
-   * confirmed state may then replace them.
+   * Whether a loading view must keep its entries, because an unconfirmed state at `revision` would undo a change that
+   * they show (docs/decisions/views.md). `getItems` returns that state's items. The add-on of 0.9.0 omits it.
+   *
+   * Do not call this for a confirmed state. That always wins, because the room may have been restored from a backup.
    */
-  readonly keepsNewerThan: (revision: number) => boolean;
+  readonly keepsNewerThan: (revision: number, getItems?: () => readonly KeyRevision[]) => boolean;
 }
 
 /**
@@ -27,33 +48,65 @@ export interface StartedView<V> extends ViewStore<V, PredictedSnapshot<V>> {
  * the same subject. Closing it first ensures that the new view's confirmed state is at least as new.
  */
 export function startView<V>(data: ReadableData<V>, options: LiveOptions): StartedView<V> {
-  const { key, prefix, reverse }: Range & { readonly key?: string } = options;
-  const { predict, replaces } = options;
+  const { key, predict, replaces, ...rangeOptions }: LiveOptions & Range & { readonly key?: string } =
+    options;
+  const { prefix, reverse } = rangeOptions;
+  const range = keyRangeOf(rangeOptions);
   const store = createViewStore<V, PredictedSnapshot<V>>(data.deps.platform.clock);
-  subjects.set(store.getSnapshot, { data, key, prefix });
+  const entries = new ViewEntries(data, reverse, () => store.getSnapshot().entries);
+  let inherited: Origin | null = null;
+  const getOrigin = (): Origin | null => (entries.isParsed ? { range, entries } : inherited);
+  subjects.set(store.getSnapshot, { data, key, prefix, getOrigin });
   if (predict === true) store.publish({ pending: false });
   replaces?.close();
   const former = replaces && subjects.get(replaces.getSnapshot);
-  let keptEntries: Snapshot<V>['entries'] | null = null;
   if (replaces && former?.data === data && former.key === key && former.prefix === prefix) {
-    const {
-      loaded,
-      stale,
-      revision,
-      entries,
-      pending = false,
-    } = replaces.getSnapshot() as Snapshot<V> & {
-      readonly pending?: boolean;
-    };
-    keptEntries = entries;
-    store.publish({ stale: loaded || stale, revision, entries, ...(predict === true && { pending }) });
+    const last = replaces.getSnapshot() as Snapshot<V> & { readonly pending?: boolean };
+    const kept = keptOf(last.entries, former.getOrigin(), range);
+    inherited = kept.origin;
+    store.publish({
+      stale: last.loaded || last.stale,
+      revision: last.revision,
+      entries: kept.entries,
+      ...(predict === true && { pending: last.pending ?? false }),
+    });
   }
   return {
     ...store,
-    entries: new ViewEntries(data, reverse, () => store.getSnapshot().entries),
-    keepsNewerThan: (revision) => {
+    entries,
+    keepsNewerThan: (revision, getItems) => {
       const shown = store.getSnapshot();
-      return shown.entries === keptEntries && revision < shown.revision;
+      if (shown.loaded || revision >= shown.revision) return false;
+      const origin = getOrigin();
+      if (origin === null || getItems === undefined || isSameRange(origin.range, range)) return true;
+      return !agreeOnOverlap(shownBy(origin), selectRange(getItems(), range));
     },
   };
+}
+
+/** If a replaced view's entries contain the new range, as after reversing a short list, keeps just that range. */
+function keptOf<V>(
+  entries: Snapshot<V>['entries'],
+  origin: Origin | null,
+  range: KeyRange,
+): { readonly entries: Snapshot<V>['entries']; readonly origin: Origin | null } {
+  const shown = origin && shownBy(origin);
+  if (shown === null || !containsRange(shown, range)) return { entries, origin };
+  const selected = selectRange(shown.keys, range);
+  const bounds = boundsOf(selected);
+  const within = entries.filter(({ key }) => isWithin(bounds, key));
+  return { entries: Object.freeze(inRangeOrder(within, range)), origin: { range, entries: selected } };
+}
+
+function shownBy({ entries, range }: Origin): ShownRange {
+  return selectRange(entries.keys, range);
+}
+
+function isSameRange(one: KeyRange, other: KeyRange): boolean {
+  return (
+    one.from === other.from &&
+    one.to === other.to &&
+    one.limit === other.limit &&
+    one.isReversed === other.isReversed
+  );
 }
