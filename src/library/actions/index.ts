@@ -78,3 +78,4 @@ function install(cluster: Opening, options: AnyActionsOptions): Installed {
 
 export type * from './common/types.ts';
 export type * from './common/type-checks.ts';
+export type * from './common/deprecated-types.ts';
