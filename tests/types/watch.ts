@@ -1,5 +1,5 @@
 import type { Guest } from '../../src/library/guest.ts';
-import type { Cluster, Json, LiveOptions, Schema } from '../../src/library/index.ts';
+import type { Cluster, Json, LiveOptions, Schema, Watched } from '../../src/library/index.ts';
 
 declare const room: Cluster<Json, { 'n/': Schema<number> }>;
 declare const guest: Guest;
@@ -19,4 +19,17 @@ export function rejectsRanges(): void {
   room.watch({ prefix: 'n/', from: '12' });
   // @ts-expect-error -- a watch needs a key or a prefix
   room.watch({ from: 12 });
+}
+
+export function wrappersKnowTheScope(...given: Parameters<Cluster['watch']>): string {
+  const [scope] = given;
+  const watched: Watched = scope;
+  const ofGuest: Parameters<Guest['watch']> = given;
+  guest.watch(...ofGuest);
+  room.watch(watched);
+  return 'key' in scope ? scope.key : scope.prefix;
+}
+
+export function mocksNeedNotAcceptLiveOptions(watch: (scope: Watched) => never): Pick<Cluster, 'watch'> {
+  return { watch };
 }

@@ -76,7 +76,10 @@ export type ValueAt<V, S extends Schemas, K extends string> = [keyof S] extends 
         : SchemaValue<S, LongestPrefix<PrefixesOf<K, keyof S>> & keyof S>
       : never;
 
-/** The types of the values of all keys that start with `P`. */
+/**
+ * The types of the values of all keys that start with `P`. In a function's result, pass `NoInfer<P>` here and to
+ * `EntryKey`. Otherwise, assigning the result to a typed variable widens `{ prefix: 'a/' }` to any string.
+ */
 export type ValueUnder<V, S extends Schemas, P extends string> = [keyof S] extends [never]
   ? V
   : ValueAt<V, S, P> | SchemaValue<S, Extract<keyof S, `${P}${string}`>>;

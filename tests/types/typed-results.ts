@@ -1,0 +1,60 @@
+// The type checker runs these tests. A result's declared type must not change the prefix that a call infers.
+
+import { withActions } from '../../src/library/actions/index.ts';
+import type { Hooks } from '../../src/library/bindings/react.ts';
+import type { Guest } from '../../src/library/guest.ts';
+import type {
+  Cluster,
+  Entry,
+  EntryKey,
+  Json,
+  KeyChange,
+  LiveView,
+  NoSchemas,
+  PredictingView,
+  Presence,
+  Schema,
+  Schemas,
+  Snapshot,
+  ValueUnder,
+  WatchBatch,
+} from '../../src/library/index.ts';
+
+type AppSchemas = Record<'n/', Schema<number>> & Record<'text/', Schema<string>>;
+
+declare const room: Cluster<Json, AppSchemas>;
+declare const guest: Guest<Json, AppSchemas>;
+declare const hooks: Hooks<Json, AppSchemas, unknown, NoSchemas>;
+declare const isFirst: boolean;
+
+export const views: LiveView<number>[] = [
+  room.live({ prefix: 'n/' }),
+  room.live({ key: 'n/1' }),
+  room.live({ prefix: isFirst ? 'n/a' : 'n/b', limit: 1 }),
+  guest.live({ prefix: 'n/' }),
+  withActions(room, { version: 1, actions: {} }).live({ prefix: 'n/' }),
+];
+export const predicting: PredictingView<number> = room.live({ prefix: 'n/', predict: true });
+export const presence: Presence<number> = room.presence('n');
+export const entry: Promise<Entry<number> | null> = room.get('n/1');
+export const lists: Promise<Entry<number>[]>[] = [
+  room.entries({ prefix: 'n/' }),
+  room.runTransaction((tx): Promise<Entry<number>[]> => tx.entries({ prefix: 'n/' })),
+];
+export const changes: AsyncIterable<KeyChange<number>> = room.watch({ prefix: 'n/' });
+export const batches: AsyncIterable<WatchBatch<number>> = room.watch({ prefix: 'n/' }, { batch: true });
+export const snapshots: Snapshot<number>[] = [
+  hooks.useEntries({ prefix: 'n/' }),
+  hooks.usePredictedEntries({ prefix: 'n/' }),
+];
+
+export const wider: LiveView<Json> = room.live({ prefix: 'n/' });
+// @ts-expect-error -- the other prefix has strings
+export const wrong: LiveView<number> = room.live({ prefix: 'text/' });
+
+export function genericCodeNamesTheResult<V, S extends Schemas, P extends string>(
+  cluster: Cluster<V, S>,
+  prefix: P,
+): LiveView<ValueUnder<V, S, P>, EntryKey<S, P>> {
+  return cluster.live({ prefix });
+}
