@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
 import { installPackage, type InstalledPackage } from '../../../scripts/testing/install-package.mjs';
 import { brokenLinks } from '../../support/links.ts';
+import { appWithSchemas } from '../support/app-with-schemas.ts';
 import { placeExample } from '../support/example-builds.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { PLAIN, STRICT, typeErrorsOf } from '../support/type-errors.ts';
@@ -27,12 +28,16 @@ test.beforeAll(async () => {
   );
 });
 
-/** Checks each code block of these pages as a module. `given` declares the names that the blocks do not. */
+/**
+ * Checks each code block of these pages as a module, along with the files of `app`. `given` declares the names that the
+ * blocks do not.
+ */
 async function errorsInBlocks(
   checked: string[],
   extension: string,
   given: string,
   options: object,
+  app: ReadonlyMap<string, string> = new Map(),
 ): Promise<string> {
   const project = await placeExample(installed.fromTarball, 'game');
   const files = [];
@@ -49,7 +54,8 @@ async function errorsInBlocks(
   }
   expect(files).not.toEqual([]);
   await writeFile(join(project, 'given.d.ts'), given);
-  return typeErrorsOf(project, [...files, 'given.d.ts'], options);
+  for (const [file, code] of app) await writeFile(join(project, file), code);
+  return typeErrorsOf(project, [...files, ...app.keys(), 'given.d.ts'], options);
 }
 
 test('the package includes the user manual, whose links all resolve to packaged files and headings', () => {
@@ -60,14 +66,14 @@ test('the package includes the user manual, whose links all resolve to packaged 
   expect(brokenLinks(root, pages)).toEqual([]);
 });
 
-test('the code blocks for apps have the right types', async () => {
+test('the code blocks for apps have the right types, also when an app with schemas combines them', async () => {
   const typed = pages.filter((page) => ![...PLAIN_PAGES, LAB_PAGE, TUTORIAL].includes(page));
   const given = `declare const room: import('tabraft').Cluster, banner: HTMLElement, text: string;
     interface ImportMeta { env: { DEV: boolean } }
     declare function render(what: unknown): void;
     declare function showLink(link: string): void;
     declare function cleanUp(): Promise<void>;`;
-  expect(await errorsInBlocks(typed, 'tsx', given, STRICT)).toBe('');
+  expect(await errorsInBlocks(typed, 'tsx', given, STRICT, await appWithSchemas(root))).toBe('');
 });
 
 test('the code blocks in plain JavaScript call the package correctly', async () => {

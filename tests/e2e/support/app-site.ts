@@ -35,7 +35,8 @@ type Options = Partial<ClusterOptions> & { readonly library?: string };
 const PATIENCE_MS = 60_000;
 
 /** The add-ons import the library by its name. */
-export const IMPORT_MAP = '<script type="importmap">{ "imports": { "tabraft": "/lib/index.js" } }</script>';
+export const IMPORT_MAP =
+  '<script type="importmap">{ "imports": { "tabraft": "/lib/index.js", "tabraft/guest": "/lib/guest.js" } }</script>';
 
 /** A tab of an app that has nothing but the library. */
 export class AppTab<D extends Driven = Driven> {
