@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { createRandom, nextInteger, type Random } from '../../src/core/common/random.ts';
 
 const Row = z.object({ id: z.number().optional(), text: z.string(), n: z.number() });
-const Doc = z.object({
+export const Doc = z.object({
   title: z.string(),
   note: z.string().optional(),
   owner: z.object({ name: z.string() }),
@@ -23,7 +23,7 @@ export const SOURCE = 'private/doc';
 export const TARGETS = ['private/copy', 'public/copy', 'plain'] as const;
 export const SCHEMAS = { 'private/': Part, 'public/': Part, undo: z.record(z.string(), z.string()) };
 
-const STEPS = {
+export const STEPS = {
   mutate(doc: Doc, at: number): Doc {
     doc.title += '!';
     doc.owner.name += at % 2 === 0 ? '!' : '';
@@ -137,9 +137,9 @@ function withoutNote(doc: Doc): Doc {
 }
 
 /** Contents repeat, and some objects have no secret. */
-function documentOf(random: Random): Doc {
+export function documentOf(random: Random, firstSecret = 0): Doc {
   const below = (limit: number): number => nextInteger(random, 0, limit - 1);
-  let secrets = 0;
+  let secrets = firstSecret;
   const secret = (): object => (below(5) === 0 ? {} : { secret: (secrets += 1) });
   const hasIds = below(3) === 0;
   const rows = Array.from({ length: 1 + below(4) }, (_, id) => ({

@@ -1,4 +1,3 @@
-import { isWithin } from '../../../core/kv/range.ts';
 import { checkNames } from '../../../shared/config/option-names.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
 import { checkKey } from '../../../shared/base/text-checks.ts';
@@ -39,8 +38,8 @@ type Reads = Pick<TransactionScope<unknown>, 'get' | 'entries'>;
 
 export interface ScopeOptions {
   /**
-   * If true, properties that a schema stripped are restored in `finish`. Otherwise each `put` restores them
-   * immediately, because the actions add-on of 0.7.0 never calls `finish`.
+   * If true, properties that a schema stripped are restored in `finish`. Otherwise `writes.values()` restores them,
+   * because the actions add-on of 0.7.0 calls that instead, once the action has returned.
    */
   readonly callsFinish?: boolean;
   /** Names the callback at the start of a message. */
@@ -73,18 +72,21 @@ export function openScope<V>(
   };
   const checkReadCount = (): string | null =>
     reads.count < MAX_READS ? null : `expected at most ${MAX_READS} reads`;
-  const entryOf = (item: ItemView): Entry<V> => ({ ...item, value: edit.read(item.key, item.value) });
+  const entryOf = (item: ItemView, own: Write | undefined): Entry<V> => ({
+    ...item,
+    value: edit.read(item.key, item.value, own),
+  });
   const get = async (key: string): Promise<Entry<V> | null> => {
     check(checkKey(key, keyBytes) ?? checkReadCount());
-    if (layer.writes.has(key)) edit.restore((written) => written === key);
+    const own = layer.writes.get(key);
     const item = await layer.item(key);
-    return item === undefined ? null : entryOf(item);
+    return item === undefined ? null : entryOf(item, own);
   };
   const entries = async (range: Range = {}): Promise<Entry<V>[]> => {
     check(checkReadCount());
     const keys = keyRangeOf(range);
-    edit.restore((written) => isWithin(keys, written));
-    return (await layer.range(keys)).map(entryOf);
+    const own = new Map(layer.within(keys).map((write) => [write.key, write]));
+    return (await layer.range(keys)).map((item) => entryOf(item, own.get(item.key)));
   };
   const plain = { get, entries };
   const wrapped = (wrapReads?.(plain, layer.writes) ?? plain) as typeof plain;
@@ -94,12 +96,10 @@ export function openScope<V>(
     put(key: string, value: unknown, options: { readonly ephemeral?: boolean } = {}): void {
       beginWrite(checkNames(options, ['ephemeral']) ?? checkKey(key, keyBytes));
       edit.put(key, value, options);
-      if (!callsFinish) edit.restore();
     },
     delete(key: string): void {
       beginWrite(checkKey(key, keyBytes));
       edit.delete(key);
-      if (!callsFinish) edit.restore();
     },
   };
   const write = (each: Write): void => {
@@ -117,10 +117,21 @@ export function openScope<V>(
   };
   return {
     tx,
-    writes: layer.writes,
+    writes: callsFinish ? layer.writes : beforeValues(layer.writes, () => edit.finish(undefined)),
     write,
     finish,
     isYielding: () => reads.isYielding,
     end: () => void (isOver = true),
   };
+}
+
+/** Returns a view of `writes` that calls `prepare` before it lists its values. */
+function beforeValues(writes: Map<string, Write>, prepare: () => void): Map<string, Write> {
+  return new Proxy(writes, {
+    get(_, name): unknown {
+      if (name === 'values') prepare();
+      const member: unknown = Reflect.get(writes, name);
+      return typeof member === 'function' ? member.bind(writes) : member;
+    },
+  });
 }

@@ -23,8 +23,12 @@ export class WriteOverlay implements Source {
     return write === undefined ? this.below.item(key) : Promise.resolve(itemsOf(write)[0]);
   }
 
+  within(range: KeyRange): Write[] {
+    return [...this.writes.values()].filter(({ key }) => isWithin(range, key));
+  }
+
   async range(range: KeyRange): Promise<readonly ItemView[]> {
-    const own = [...this.writes.values()].filter(({ key }) => isWithin(range, key));
+    const own = this.within(range);
     if (own.length === 0) return this.below.range(range);
     const limit = Math.min(
       Number.MAX_SAFE_INTEGER,

@@ -1,68 +1,68 @@
 import type { Instruction } from '../../../core/kv/instruction.ts';
-import { checkWrite } from '../../../shared/base/text-checks.ts';
+import { checkValue, checkWrite } from '../../../shared/base/text-checks.ts';
 import { prefixOf, validate } from '../../../tab/api/schemas.ts';
 import type { Change } from '../../../tab/api/types.ts';
 import { check } from '../../../tab/data/calls/call-options.ts';
 import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
 import { instanceWarner, instructionsOfChange } from '../../../tab/data/writes/instructions.ts';
-import { isMissing, judgeRewrite, mayStandFor, WARNINGS } from './inheritance.ts';
+import { bundleOf } from './bundles.ts';
+import { additionsIn } from './carry.ts';
+import type { Bundle, ReadObject, ReadValue, WrittenValue } from './history.ts';
 import { Marks } from './marks.ts';
-import { hasLeftSchema, linkReadBack, movesIn } from './moves.ts';
 import { partsOf } from './parts.ts';
-import { encodeWith, type Addition } from './restore.ts';
+import { readValueOf } from './read-value.ts';
+import { encodeWith } from './restore.ts';
 import { inputsOf } from './schema-inputs.ts';
-import { storedValueOf, type StoredObject, type StoredValue } from './stored-value.ts';
-import { writtenObjectsOf, type WrittenObject } from './written-value.ts';
+import { WARNINGS, type Warn } from './warnings.ts';
+import { writtenObjectsOf } from './written-value.ts';
 
+type Write = Instruction & { readonly val: string | null };
 type Put = Instruction & { readonly val: string };
-
-interface WrittenValue<V> {
-  readonly write: Put;
-  readonly root: V;
-  readonly objects: readonly WrittenObject[];
-}
 
 /**
  * Tracks the values that one transaction or update reads and writes. A schema strips properties that it does not know,
- * such as those added by a newer version of the app, and this class restores them in the writes. Restoring happens as
- * late as possible, because a later write may show that an object has moved to another key.
+ * such as those added by a newer version of the app, and this class restores them in the writes. It only records a
+ * history while the callback runs, because any later change can turn a copy into a move, or a move into a copy.
  */
 export class Edit<V> {
-  readonly #marks = new Marks();
-  readonly #reads: StoredValue[] = [];
-  readonly #lastReads = new Map<string, StoredValue>();
-  readonly #readById = new Map<string | undefined, StoredObject[]>();
-  /** The objects read that have an id but no mark. A spread copy of one looks like a new object. */
-  readonly #unmarked: StoredObject[] = [];
-  /**
-   * Each key's last write, kept so that `#count` can be reversed if the key is written again. An entry is removed when
-   * the callback reads the written value back.
-   */
-  readonly #lastWrites = new Map<string, WrittenValue<V>>();
-  readonly #unrestored = new Map<string, WrittenValue<V>>();
-  readonly #newObjects = new Set<WrittenObject>();
+  readonly #marks = new Marks((members) => this.#bundle(members));
+  readonly #reads: ReadValue[] = [];
+  /** The writes that are final or were read back, and the bundles' writes. */
+  readonly #writes = new Set<WrittenValue>();
+  readonly #bundles: Bundle[] = [];
+  readonly #changedAt = new Map<string, number>();
+  /** The record of each instruction. It is missing if nothing needed tracking at the time. */
+  readonly #records = new WeakMap<Write, WrittenValue>();
+  /** The values read so far, by the key if they are stored, or else by the callback's own write. */
+  readonly #values = new Map<string | Write, { readonly text: string; readonly value: ReadValue }>();
+  readonly #lastReads = new Map<string, ReadValue>();
   #hasLossyRead = false;
+  #time = 0;
 
-  /** `writes` receives the instruction for each changed key. */
+  /** `instructions` receives the instruction for each changed key. */
   constructor(
     private readonly data: ReadableData<V>,
-    private readonly writes: Map<string, Instruction & { readonly val: string | null }>,
+    private readonly instructions: Map<string, Write>,
   ) {}
 
-  /** Returns a new copy of the value for the callback. */
-  read(key: string, text: string): V {
+  /** Returns a new copy of the value for the callback. `own` is the key's instruction at the start of the read. */
+  read(key: string, text: string, own?: Write): V {
     const parsed = this.data.decode(key, text);
-    // A write of a key without a schema needs tracking only if it may still become a move.
-    const written = this.writes.get(key)?.val === text ? this.#lastWrites.get(key) : undefined;
-    const isTracked = this.#lastReads.has(key) || (written !== undefined && hasExports(written.objects));
-    if (prefixOf(this.data.schemas, key) === undefined && !isTracked) return parsed;
-    const last = this.#lastReads.get(key);
-    const stored = last?.text === text && written === undefined ? last : this.#addRead(key, text, parsed);
-    if (written !== undefined) {
-      linkReadBack(written.objects, stored);
-      this.#lastWrites.delete(key);
+    const write = own && this.#records.get(own);
+    if (write === undefined && prefixOf(this.data.schemas, key) === undefined) return parsed;
+    let read = this.#values.get(own ?? key);
+    if (read?.text !== text) {
+      read = { text, value: readValueOf(this.data, key, text, parsed, write) };
+      this.#values.set(own ?? key, read);
+      this.#reads.push(read.value);
+      this.#hasLossyRead ||= read.value.isLossy;
+      if (write !== undefined) {
+        write.readAt = this.#time + 1;
+        this.#writes.add(write);
+      }
     }
-    return this.#marks.attach(parsed, stored) as V;
+    if (read.value.fate !== 'deleted') this.#lastReads.set(key, read.value);
+    return this.#marks.attach(parsed, read.value) as V;
   }
 
   put(key: string, given: unknown, options?: { readonly ephemeral?: boolean }): void {
@@ -72,27 +72,32 @@ export class Edit<V> {
       return;
     }
     const { value, origins } = this.#marks.detach(given);
-    const write = this.#change(key, { put: key, value: value as V, ...options }, 'overwritten') as Put;
-    const root = data.deps.codec.decode(write.val);
+    const instruction = this.#change(key, { put: key, value: value as V, ...options }, 'overwritten') as Put;
+    const root = data.deps.codec.decode(instruction.val);
     const parts = partsOf(root);
     const inputs = inputsOf(parts, value, () => validate(data.schemas ?? {}, key, value));
-    // Finds the stored objects that a written object came from. If the callback deleted this key first, objects from
-    // its old value are ignored, because deleting and rewriting is how apps drop unknown properties.
-    const originsOf = (input: unknown): StoredObject[] =>
-      (origins.get(input) ?? [])
-        .filter(({ owner }) => owner.key !== key || owner.fate !== 'deleted')
-        .flatMap((origin) => [origin, ...origin.sources]);
+    // If the callback deleted this key first, objects from its old value count as new, because deleting and rewriting
+    // is how apps drop unknown properties.
+    const originsOf = (input: unknown): ReadObject[] =>
+      (origins.get(input) ?? []).filter(({ owner }) => owner.key !== key || owner.fate !== 'deleted');
     const traced = new Set<unknown>(inputs.values());
     for (const input of origins.keys())
       if (!traced.has(input) && originsOf(input).some(({ mark }) => mark !== null))
         this.#warn(key, 'dropped');
-    const isForeign = ({ owner }: StoredObject): boolean =>
-      prefixOf(data.schemas, owner.key) !== prefixOf(data.schemas, key);
-    const objects = writtenObjectsOf(key, parts, inputs, originsOf, isForeign, this.#lastReads.get(key));
-    const written = { write, root, objects };
-    this.#count(objects, 1);
-    this.#lastWrites.set(key, written);
-    this.#unrestored.set(key, written);
+    const prefix = prefixOf(data.schemas, key);
+    const write: WrittenValue = {
+      key,
+      prefix,
+      time: this.#time,
+      root,
+      objects: [],
+      state: 'final',
+      readAt: Infinity,
+    };
+    for (const object of writtenObjectsOf(write, parts, inputs, originsOf, this.#lastReads.get(key)))
+      write.objects.push(object);
+    this.#records.set(instruction, write);
+    this.#writes.add(write);
   }
 
   delete(key: string): void {
@@ -101,129 +106,53 @@ export class Edit<V> {
   }
 
   /**
-   * Restores unknown properties in the writes whose keys match `isIncluded`. Throws `invalid` if a value then exceeds
-   * the size limit.
-   */
-  restore(isIncluded: (key: string) => boolean = () => true): void {
-    const included = [...this.#unrestored].filter(([key]) => isIncluded(key));
-    // A replacement inherits nothing if the old object has moved, which another write decides.
-    const needsAll = included.some(([, { objects }]) => objects.some(({ replaced }) => replaced?.exports));
-    const considered = needsAll ? [...this.#unrestored] : included;
-    const moves = new Map(considered.flatMap(([, { objects }]) => movesIn(objects)));
-    for (const [{ key }, origins] of moves)
-      for (const { movedTo } of origins) if (!movedTo.includes(key)) movedTo.push(key);
-    for (const [key, { write, root, objects }] of included) {
-      const additions = objects.flatMap((object) => this.#additionsTo(object, moves.get(object)));
-      this.writes.set(key, write);
-      if (additions.length > 0) {
-        const { text, isComplete } = encodeWith(this.data, key, root, additions);
-        const restored = { ...write, val: text };
-        check(checkWrite([restored], this.data.deps.config.limits));
-        if (!isComplete) this.#warn(key, 'dropped');
-        this.writes.set(key, restored);
-      }
-      // A later write can turn a copy into a move, or a move into a copy.
-      if (!hasExports(objects)) this.#unrestored.delete(key);
-    }
-  }
-
-  /**
-   * Finalizes the writes after the callback has returned `result`, and warns if they would lose stored data. Returns
-   * `result` without tracking symbols.
+   * Restores the unknown properties after the callback has returned `result`, and warns of those that it cannot keep.
+   * Returns `result` without tracking symbols. Throws `invalid` if a value then exceeds the size limit.
    */
   finish<T>(result: T): T {
     if (this.#marks.isEmpty && !this.#hasLossyRead) return result;
-    this.restore();
-    const newObjects = [...this.#newObjects];
-    const mayBeRebuilt = (stored: StoredObject): boolean => {
-      const { key, fate } = stored.owner;
-      const isCandidate = (object: WrittenObject): boolean => fate !== 'deleted' || object.key !== key;
-      return (
-        isMissing(stored) && newObjects.some((object) => isCandidate(object) && mayStandFor(object, stored))
-      );
-    };
-    const isDropped = (stored: StoredObject): boolean =>
-      stored.exports > 0
-        ? hasLeftSchema(stored) && stored.movedTo.length + stored.rewrites === 0
-        : mayBeRebuilt(stored);
-    // The app may have meant a copy if the object has two destinations, or if its key has a new version of it.
-    const mayBePublished = (stored: StoredObject): boolean =>
-      stored.movedTo.length > 1 ||
-      (stored.movedTo.length > 0 &&
-        newObjects.some((object) => object.key === stored.owner.key && mayStandFor(object, stored)));
-    for (const { key, objects, isLossy, fate } of this.#reads) {
-      const all = [...objects.values()];
-      const withUnknown = all.filter(({ unknown }) => unknown.length > 0);
-      if (withUnknown.some(isDropped)) this.#warn(key, 'dropped');
-      if (withUnknown.some(mayBePublished)) this.#warn(key, 'moved');
-      const isWritten = (stored: StoredObject): boolean => stored.uses > 0 || mayBeRebuilt(stored);
-      if (isLossy && (fate === 'overwritten' || all.some(isWritten))) this.#warn(key, 'lossy');
+    const { limits } = this.data.deps.config;
+    const writes = [...this.#writes].sort((a, b) => a.time - b.time);
+    const history = { reads: this.#reads, writes, bundles: this.#bundles, changedAt: this.#changedAt };
+    const checkNames = (names: readonly string[]): void =>
+      check(checkValue(names.length === 0 ? '' : JSON.stringify(names), limits.valueBytes));
+    for (const [{ key, root }, additions] of additionsIn(history, this.#warn, checkNames)) {
+      if (additions.length === 0) continue;
+      const { text, isComplete } = encodeWith(this.data, key, root as V, additions);
+      const restored = { ...(this.instructions.get(key) as Put), val: text };
+      check(checkWrite([restored], limits));
+      if (!isComplete) this.#warn(key, 'dropped');
+      this.instructions.set(key, restored);
     }
     return this.#marks.clear(result);
   }
 
-  #addRead(key: string, text: string, parsed: V): StoredValue {
-    const stored = storedValueOf(this.data, key, text, parsed);
-    this.#reads.push(stored);
-    this.#lastReads.set(key, stored);
-    this.#hasLossyRead ||= stored.isLossy;
-    for (const [{ id, isArray }, object] of stored.objects) {
-      if (isArray) continue;
-      if (id !== undefined && object.mark === null) this.#unmarked.push(object);
-      const sameId = this.#readById.get(id) ?? [];
-      sameId.push(object);
-      this.#readById.set(id, sameId);
-    }
-    return stored;
-  }
-
-  #change(key: string, change: Change<V>, fate: StoredValue['fate']): Instruction {
+  #change(key: string, change: Change<V>, fate: ReadValue['fate']): Write {
     const { data } = this;
     const { codec, config } = data.deps;
     const warn = instanceWarner(data);
-    const [write] = instructionsOfChange(change, codec, config.limits, data.schemas, warn) as [Put];
-    this.writes.set(key, write);
-    this.#count(this.#lastWrites.get(key)?.objects ?? [], -1);
-    this.#lastWrites.delete(key);
-    this.#unrestored.delete(key);
+    const [instruction] = instructionsOfChange(change, codec, config.limits, data.schemas, warn) as [Write];
+    const last = this.instructions.get(key);
+    const overwritten = last && this.#records.get(last);
+    if (overwritten !== undefined) {
+      overwritten.state = 'overwritten';
+      if (overwritten.readAt === Infinity) this.#writes.delete(overwritten);
+    }
+    this.instructions.set(key, instruction);
+    this.#time += 1;
+    if (!this.#changedAt.has(key)) this.#changedAt.set(key, this.#time);
     const former = this.#lastReads.get(key);
     if (former !== undefined) former.fate = fate;
-    return write;
+    return instruction;
   }
 
-  /** Adds a write's objects to the usage counts (`step` 1), or removes them (`step` -1). */
-  #count(objects: readonly WrittenObject[], step: 1 | -1): void {
-    for (const object of objects) {
-      for (const origin of object.origins) origin.uses += step;
-      for (const origin of object.exports) origin.exports += step;
-      if (object.isRewrite && object.replaced !== undefined) object.replaced.rewrites += step;
-      if (object.isClone && object.replaced !== undefined) object.replaced.clones += step;
-      if (step === 1 && object.origins.length === 0) this.#newObjects.add(object);
-      else this.#newObjects.delete(object);
-    }
+  #bundle(members: readonly ReadObject[]): Bundle {
+    this.#time += 1;
+    const bundle = bundleOf(members, this.#time);
+    this.#bundles.push(bundle);
+    this.#writes.add(bundle.written.owner);
+    return bundle;
   }
 
-  #additionsTo(object: WrittenObject, moved: readonly StoredObject[] = []): Addition[] {
-    const { key, part, removed, origins, exports, replaced, isRewrite } = object;
-    const additionsFrom = ({ unknown, part: source }: StoredObject): Addition[] =>
-      unknown
-        .filter(([name]) => !removed.includes(name) && !Object.hasOwn(part.value, name))
-        .map(([name, value]) => ({ source, target: part, name, value }));
-    if (!isRewrite || replaced === undefined)
-      return origins.filter((each) => !exports.includes(each) || moved.includes(each)).flatMap(additionsFrom);
-    const additions = additionsFrom(replaced);
-    if (additions.length === 0) return [];
-    const sameId = this.#readById.get(part.id) ?? [];
-    const { inherits, warning } = judgeRewrite(object, replaced, sameId, this.#unmarked);
-    if (warning !== null) this.#warn(key, warning);
-    return inherits ? additions : [];
-  }
-
-  #warn(key: string, warning: keyof typeof WARNINGS): void {
-    this.data.warnOnce(key, WARNINGS[warning], `The key is "${key}".`);
-  }
-}
-
-function hasExports(objects: readonly WrittenObject[]): boolean {
-  return objects.some(({ exports }) => exports.length > 0);
+  readonly #warn: Warn = (key, warning) => this.data.warnOnce(key, WARNINGS[warning], `The key is "${key}".`);
 }

@@ -1,100 +1,158 @@
 /**
- * Decides whether a new object inherits the unknown properties of the one that it replaces, and when to warn the app
- * (docs/decisions/views.md).
+ * Decides whether a new object inherits the unknown properties of the one that it replaces, and warns if that is a guess
+ * or if properties may have been lost (docs/decisions/views.md).
  */
 
-import { isEqual, type Part } from './parts.ts';
-import type { StoredObject } from './stored-value.ts';
-import { hasPropertiesOf, type WrittenObject } from './written-value.ts';
+import { isGone, type History, type ReadObject, type ReadValue, type WrittenObject } from './history.ts';
+import { isClone, type Moves } from './moves.ts';
+import { contentOf, groupBy, isEqual, type Part } from './parts.ts';
+import { NameIndex, ShapeIndex } from './similar.ts';
+import type { Warn } from './warnings.ts';
 
-export const WARNINGS = {
-  assumed:
-    'A write replaced an object with a new one, which inherited the stored properties that the schema does not know. ' +
-    'If it is the same object, spread the old one: `{ ...old, name }`. ' +
-    'Otherwise replace the value with `room.put`, or call `tx.delete` before `tx.put`.',
-  dropped:
-    'A write dropped stored properties that its schema does not return. That is expected if it replaced their object, ' +
-    'or if a transform migrates them. To keep them, change the old object or spread it: `{ ...old, name }`.',
-  moved:
-    'A write moved stored properties that the schema does not know to a key with another schema, because their object ' +
-    'has left its own key. If guests must not read them, write a `structuredClone` there. ' +
-    'To keep them in the source, spread the old object instead of rebuilding it.',
-  lossy:
-    'A write replaced stored data that its schema had changed or omitted while reading it. That is expected if a ' +
-    'transform migrates the data. If a newer deploy wrote it, make the schema accept it without a fallback.',
-} as const;
+export class Inheritance {
+  /** The new objects that inherit from the objects that they replace. */
+  readonly heirs = new Set<WrittenObject>();
+  /** When each read object was first written under its own prefix, or Infinity if it was only written under others. */
+  readonly #usedAt = new Map<ReadObject, number>();
+  /** The objects that have moved to another prefix. */
+  readonly #moved = new Set<ReadObject>();
+  readonly #rewritten = new Set<ReadObject>();
+  /** The objects in whose place there is another one. */
+  readonly #replaced = new Set<ReadObject>();
+  readonly #newObjects: WrittenObject[] = [];
 
-interface Verdict {
-  readonly inherits: boolean;
-  readonly warning: keyof typeof WARNINGS | null;
+  constructor(
+    private readonly history: History,
+    moves: Moves,
+    private readonly warn: Warn,
+  ) {
+    const rewrites = new Map<WrittenObject, ReadObject>();
+    const objects = history.writes.flatMap((write) => write.objects);
+    const importers = new Set(objects.filter(importsMark).map(({ owner }) => owner));
+    const movers = new Set(
+      [...moves].filter(([, origins]) => [...origins].some(isMarked)).map(([{ owner }]) => owner),
+    );
+    // A value from another prefix that has unknown properties of its own is usually unrelated to the one that it
+    // replaces. Only a copy, which cannot bring them along, inherits if something identifies it.
+    const isUnrelated = (object: WrittenObject): boolean =>
+      object.isImported && importers.has(object.owner) && (movers.has(object.owner) || !isIdentified(object));
+    for (const object of objects) {
+      const { owner, origins, replaced } = object;
+      for (const origin of origins) {
+        const time = origin.owner.prefix === owner.prefix ? owner.time : Infinity;
+        this.#usedAt.set(origin, Math.min(time, this.#usedAt.get(origin) ?? Infinity));
+      }
+      for (const origin of moves.get(object) ?? []) this.#moved.add(origin);
+      if (origins.length === 0) this.#newObjects.push(object);
+      if (replaced === undefined) continue;
+      this.#replaced.add(replaced);
+      if (!object.isRewrite || isUnrelated(object)) continue;
+      this.#rewritten.add(replaced);
+      if (replaced.mark !== null) rewrites.set(object, replaced);
+    }
+    if (rewrites.size > 0) this.#judge(rewrites);
+  }
+
+  /** Warns of objects that may have lost their data, or whose move may have been meant as a copy. */
+  checkReads(): void {
+    const all = new NameIndex(this.#newObjects);
+    const byKey = groupBy(this.#newObjects, ({ owner }) => owner.key);
+    const indexes = new Map([...byKey].map(([key, objects]) => [key, new NameIndex(objects)]));
+    // If no new object resembles a missing one, the app removed it deliberately. Objects in a key that it deleted
+    // first do not count.
+    const mayBeRebuilt = (object: ReadObject): boolean => {
+      const { key, fate } = object.owner;
+      if (!this.#isMissing(object)) return false;
+      return this.#replaced.has(object) || all.resembles(object.part, fate === 'deleted' ? key : null);
+    };
+    // The app may have meant a copy if the object's key has a new version of it.
+    const mayBePublished = (object: ReadObject): boolean =>
+      this.#moved.has(object) && indexes.get(object.owner.key)?.resembles(object.part, null) === true;
+    for (const { key, objects, isLossy, fate } of this.history.reads) {
+      const marked = [...objects.values()].filter(isMarked);
+      if (marked.some(mayBeRebuilt)) this.warn(key, 'dropped');
+      if (marked.some(mayBePublished)) this.warn(key, 'moved');
+      const isWritten = (object: ReadObject): boolean => this.#usedAt.has(object) || mayBeRebuilt(object);
+      if (isLossy && (fate === 'overwritten' || [...objects.values()].some(isWritten)))
+        this.warn(key, 'lossy');
+    }
+  }
+
+  #judge(rewrites: ReadonlyMap<WrittenObject, ReadObject>): void {
+    const read = this.history.reads.flatMap(({ objects }) => [...objects.values()]);
+    const released = read.filter((object) => !object.part.isArray && this.#isReleased(object));
+    // A spread copy of an object without a mark looks like a new object.
+    const unmarked = new ShapeIndex(released.filter(({ mark }) => mark === null).map(({ part }) => part));
+    const mayBeOther = this.#doubtsAbout(released.filter(({ part }) => part.id !== undefined));
+    for (const [object, former] of rewrites) {
+      const { owner, part, origins } = object;
+      const hasMoved =
+        (this.#usedAt.get(former) ?? Infinity) < owner.readAt ||
+        (this.#moved.has(former) && !isClone(object));
+      // Two objects appear to have been swapped: `former` was written elsewhere, and another one has left its place.
+      if (hasMoved && (unmarked.fits(object, part.id) || (origins.length > 0 && part.id === undefined)))
+        continue;
+      const inherits = part.id !== undefined || !hasMoved;
+      if (inherits) this.heirs.add(object);
+      if (part.id === undefined || hasMoved || mayBeOther(object, former))
+        this.warn(owner.key, inherits ? 'assumed' : 'dropped');
+    }
+  }
+
+  /** Returns a test of whether a rewrite with an id may come from one of `released` instead of from `former`. */
+  #doubtsAbout(released: readonly ReadObject[]): (object: WrittenObject, former: ReadObject) => boolean {
+    const missing = released.filter((object) => this.#isMissing(object));
+    const withSameId = new ShapeIndex(missing.map(({ part }) => part));
+    // An object without a mark may have been spread and given another id. It is then missing, unless its id was reused.
+    const withAnyId = new ShapeIndex(missing.filter(({ mark }) => mark === null).map(({ part }) => part));
+    const siblings = groupBy(
+      released.filter(({ mark }) => mark === null),
+      ({ part }) => part.parent,
+    );
+    const renumbered = new Map(
+      [...siblings].map(([parent, objects]) => [parent, new Set(objects.map(({ part }) => withoutId(part)))]),
+    );
+    const contents = new Map<string, ReadValue>(released.map(({ part, owner }) => [contentOf(part), owner]));
+    return (object, former) => {
+      const { part } = object;
+      if (withSameId.fits(object, part.id) || withAnyId.fits(object, null)) return true;
+      if (isEqual(part.value, former.part.value)) return false;
+      const twin = contents.get(contentOf(part));
+      const isOwnPast = twin !== former.owner && twin?.key === former.owner.key;
+      if (twin !== undefined && !isOwnPast) return true;
+      return (
+        former.part.parent !== undefined && renumbered.get(former.part.parent)?.has(withoutId(part)) === true
+      );
+    };
+  }
+
+  /** Whether the object's key was overwritten or deleted, and no write is known to contain the object. */
+  #isReleased(object: ReadObject): boolean {
+    return isGone(object.owner, this.history) && !this.#usedAt.has(object);
+  }
+
+  #isMissing(object: ReadObject): boolean {
+    return this.#isReleased(object) && !this.#rewritten.has(object);
+  }
 }
 
-/**
- * Decides whether `object` inherits the unknown properties of `former`. `sameId` lists the objects that were read with
- * the same id or, if `object` has no id, those without one. `unmarked` lists those with any id and no mark.
- */
-export function judgeRewrite(
-  object: WrittenObject,
-  former: StoredObject,
-  sameId: readonly StoredObject[],
-  unmarked: readonly StoredObject[],
-): Verdict {
-  const { id, value, parent } = object.part;
-  // A rival is another stored object of which the new one could be a copy.
-  const isRival = (other: StoredObject): boolean =>
-    other !== former &&
-    (other.owner === former.owner || other.owner.key !== former.owner.key) &&
-    hasPropertiesOf(object, other.part);
-  const hasMoved = former.uses > former.exports || (former.movedTo.length > 0 && !object.isClone);
-  // Inherit nothing if two objects appear to have been swapped: `former` was written elsewhere, and a rival has left
-  // its old place. The new object may be a copy of that rival. This cannot be verified, because only objects with
-  // unknown properties carry a tracking symbol (`mark`).
-  if (hasMoved && sameId.some((other) => other.mark === null && isReleased(other) && isRival(other)))
-    return { inherits: false, warning: null };
-  if (id === undefined) return { inherits: !hasMoved, warning: hasMoved ? 'dropped' : 'assumed' };
-  const isChanged = !isEqual(value, former.part.value);
-  const isLikely = (other: StoredObject): boolean =>
-    isMissing(other) ||
-    (parent?.isArray === true && other.part.parent === former.part.parent) ||
-    (isChanged && isEqual(value, other.part.value));
-  // An object without a mark may have been spread and given this id. It is then missing, unless its own id was reused.
-  const mayBeRenumbered = (other: StoredObject): boolean =>
-    isMissing(other) ||
-    (isChanged && other.part.parent === former.part.parent && isEqualExceptId(object.part, other.part));
-  const isDoubtful =
-    hasMoved ||
-    sameId.some((other) => isRival(other) && isLikely(other)) ||
-    unmarked.some((other) => isReleased(other) && mayBeRenumbered(other) && isRival(other));
-  return { inherits: true, warning: isDoubtful ? 'assumed' : null };
+function isMarked({ mark }: ReadObject): boolean {
+  return mark !== null;
 }
 
-function isEqualExceptId(one: Part, other: Part): boolean {
-  return Object.keys(one.value).every((name) => name === 'id' || isEqual(one.value[name], other.value[name]));
+function importsMark({ owner, origins }: WrittenObject): boolean {
+  return origins.some((origin) => isMarked(origin) && origin.owner.prefix !== owner.prefix);
 }
 
-/** Whether the object's key was overwritten or deleted, and no write is known to contain the object. */
-function isReleased({ owner, uses }: StoredObject): boolean {
-  return owner.fate !== 'kept' && uses === 0;
+/** Whether a rewrite has the id of the object that it replaces, or comes from one with an equal unknown property. */
+function isIdentified({ part, origins, replaced }: WrittenObject): boolean {
+  if (part.id !== undefined) return true;
+  const stored = new Map(replaced?.unknown);
+  return origins.some(({ unknown }) =>
+    unknown.some(([name, value]) => stored.has(name) && isEqual(stored.get(name), value)),
+  );
 }
 
-export function isMissing(stored: StoredObject): boolean {
-  return isReleased(stored) && stored.rewrites === 0;
-}
-
-/**
- * Whether the new `object` might be a rebuilt copy of `missing`, a stored object that appears in no write. If no new
- * object matches, the app removed `missing` deliberately, and no warning is needed.
- */
-export function mayStandFor(object: WrittenObject, missing: StoredObject): boolean {
-  const { part, replaced, isRewrite } = object;
-  if (replaced === missing) return true;
-  if (part.isArray !== missing.part.isArray || part.id !== missing.part.id) return false;
-  if (isRewrite) return hasPropertiesOf(object, missing.part) && !isBelow(missing.part, replaced?.part);
-  const names = Object.keys(missing.part.value);
-  return names.length === 0 || names.some((name) => Object.hasOwn(part.value, name));
-}
-
-function isBelow(part: Part, ancestor: Part | undefined): boolean {
-  for (let step = part.parent; step !== undefined; step = step.parent) if (step === ancestor) return true;
-  return false;
+function withoutId(part: Part): string {
+  return contentOf({ ...part, value: { ...part.value, id: null } });
 }

@@ -4,14 +4,17 @@ import {
   shallowCopy,
   withoutMarks,
 } from '../../../tab/data/writes/tracking-symbols.ts';
-import { childOf, isContainer, type Container, type Part } from './parts.ts';
-import type { StoredObject, StoredValue } from './stored-value.ts';
+import type { Bundle, ReadObject, ReadValue } from './history.ts';
+import { childOf, groupBy, isContainer, type Container, type Part } from './parts.ts';
+
+/** A write replaces an object's marks with those of bundles if it has more than this many. */
+const MAX_MARKS = 32;
 
 /** A written value with its tracking symbols (marks) removed, because a schema or a codec might reject them. */
 interface Unmarked {
   readonly value: unknown;
   /** The stored objects from which each object of `value` was made. */
-  readonly origins: ReadonlyMap<unknown, readonly StoredObject[]>;
+  readonly origins: ReadonlyMap<unknown, readonly ReadObject[]>;
 }
 
 /**
@@ -20,9 +23,11 @@ interface Unmarked {
  * symbol, so `{ ...a, ...b }` can be traced to both `a` and `b`.
  */
 export class Marks {
-  readonly #byIdentity = new Map<object, StoredObject>();
-  readonly #bySymbol = new Map<symbol, StoredObject>();
+  readonly #byIdentity = new Map<object, ReadObject>();
+  readonly #bySymbol = new Map<symbol, ReadObject>();
   readonly #marked = new Set<object>();
+
+  constructor(private readonly bundle: (members: readonly ReadObject[]) => Bundle) {}
 
   get isEmpty(): boolean {
     return this.#bySymbol.size === 0;
@@ -32,7 +37,7 @@ export class Marks {
    * Returns `parsed` with a mark on each object that has unknown properties. The objects are copied first, because a
    * schema may return frozen or shared objects.
    */
-  attach(parsed: unknown, { objects }: StoredValue): unknown {
+  attach(parsed: unknown, { objects }: ReadValue): unknown {
     const needsCopy = [...objects.values()].some(({ mark }) => mark !== null);
     const top = { '': parsed };
     const given = new Map<Part | undefined, Container>([[undefined, top]]);
@@ -59,7 +64,7 @@ export class Marks {
   detach(value: unknown): Unmarked {
     const top = { value };
     const copies = new Map<Container, Container>([[top, top]]);
-    const origins = new Map<unknown, StoredObject[]>();
+    const origins = new Map<unknown, ReadObject[]>();
     for (const [original, copy] of copies) {
       const marks = marksOf(original);
       if (marks.length > 0) this.#marked.add(original);
@@ -72,6 +77,7 @@ export class Marks {
         [...found].filter((stored) => stored !== undefined),
       );
       if (copy !== original) for (const mark of marks) Reflect.deleteProperty(copy, mark);
+      if (marks.length > MAX_MARKS && Object.isExtensible(original)) this.#compact(original, marks);
       const isOwn = copy !== original || copy === top;
       for (const [name, child] of Object.entries(copy)) {
         if (!isContainer(child)) continue;
@@ -91,5 +97,15 @@ export class Marks {
     for (const object of [...this.#marked, ...referencesIn({ result }).keys()])
       for (const mark of marksOf(object)) if (this.#bySymbol.has(mark)) Reflect.deleteProperty(object, mark);
     return withoutMarks(result);
+  }
+
+  #compact(object: Container, marks: readonly symbol[]): void {
+    const members = marks.flatMap((mark) => this.#bySymbol.get(mark) ?? []);
+    for (const mark of marks) if (this.#bySymbol.has(mark)) Reflect.deleteProperty(object, mark);
+    for (const group of groupBy(members, ({ owner }) => owner.prefix).values()) {
+      const bundle = this.bundle(group);
+      this.#bySymbol.set(bundle.mark, bundle);
+      object[bundle.mark] = true;
+    }
   }
 }

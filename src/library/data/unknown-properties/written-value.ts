@@ -1,63 +1,47 @@
-import { contentOf, groupBy, isEqual, onlyOne, type Container, type Part } from './parts.ts';
-import type { StoredObject, StoredValue } from './stored-value.ts';
+import {
+  hasPropertiesOf,
+  type ReadObject,
+  type ReadValue,
+  type WrittenObject,
+  type WrittenValue,
+} from './history.ts';
+import { contentOf, groupBy, onlyOne, type Container, type Part } from './parts.ts';
 
-/** An object or an array of a written value, as it was at the time of the write. */
-export interface WrittenObject {
-  readonly key: string;
-  readonly part: Part;
-  /** The properties that the callback set to `undefined`. */
-  readonly removed: readonly string[];
-  /** The stored objects that this object is identical to, or was spread from. Empty for a new object. */
-  readonly origins: readonly StoredObject[];
-  /** The `origins` that were read under another schema. */
-  readonly exports: readonly StoredObject[];
-  /** The stored object that was previously at this position. Set only if this object is new (has no `origins`). */
-  readonly replaced: StoredObject | undefined;
-  /** True if this object's id or property names identify it as a new version of `replaced`. */
-  readonly isRewrite: boolean;
-  /** True if it is a rewrite with an id, or with the same content. */
-  readonly isClone: boolean;
-}
-
-/**
- * Relates the parts of a written value to the objects that were read. `former` is the key's value before the write.
- * `isForeign` tells whether an object was read under another schema.
- */
+/** Relates the parts of a written value to the objects that were read. `former` is the key's value before the write. */
 export function writtenObjectsOf(
-  key: string,
+  owner: WrittenValue,
   parts: readonly Part[],
   inputs: ReadonlyMap<Part, Container>,
-  originsOf: (input: unknown) => readonly StoredObject[],
-  isForeign: (origin: StoredObject) => boolean,
-  former: StoredValue | undefined,
+  originsOf: (input: unknown) => readonly ReadObject[],
+  former: ReadValue | undefined,
 ): WrittenObject[] {
   const [root] = former?.objects.values() ?? [];
   const places = new Map([[parts[0], root]]);
+  const imported = new Set<Part | undefined>();
+  // An object from another prefix counts as a new one, because it may be a copy that is written back.
+  const localOriginOf = (part: Part): ReadObject | undefined =>
+    originsOf(inputs.get(part)).find((origin) => origin.owner.prefix === owner.prefix);
   return parts.map((part) => {
     const input = inputs.get(part) ?? {};
-    const removed = Object.keys(input).filter((name) => input[name] === undefined);
+    const given = Object.keys(input);
+    const removed = given.filter((name) => input[name] === undefined);
     const origins = originsOf(input);
-    const replaced = origins.length === 0 ? places.get(part) : undefined;
+    const local = localOriginOf(part);
+    const isImported = local === undefined && (origins.length > 0 || imported.has(part.parent));
+    if (isImported) imported.add(part);
+    const replaced = local === undefined ? places.get(part) : undefined;
     const isSameKind = replaced?.part.isArray === part.isArray && replaced.part.id === part.id;
-    // New objects inherit nothing from another schema, because rebuilding an object is a way to redact it.
-    const parent = isSameKind ? replaced : origins.find((origin) => !isForeign(origin));
-    const isNew = (child: Part): boolean => originsOf(inputs.get(child)).length === 0;
-    if (parent !== undefined && [...part.children.values()].some(isNew))
+    // New objects inherit nothing from another prefix, because rebuilding an object is a way to redact it.
+    const parent = isSameKind ? replaced : local;
+    if (
+      parent !== undefined &&
+      [...part.children.values()].some((child) => localOriginOf(child) === undefined)
+    )
       for (const [child, place] of placesIn(parent.part, part))
         places.set(child, place && parent.owner.objects.get(place));
-    const isRewrite =
-      isSameKind && (part.id !== undefined || hasPropertiesOf({ part, removed }, replaced.part));
-    const isClone = isRewrite && (part.id !== undefined || isEqual(part.value, replaced.part.value));
-    const exports = origins.filter(isForeign);
-    return { key, part, removed, origins, exports, replaced, isRewrite, isClone };
+    const isRewrite = isSameKind && (part.id !== undefined || hasPropertiesOf(part, replaced.part, removed));
+    return { owner, part, given, removed, origins, replaced, isRewrite, isImported };
   });
-}
-
-export function hasPropertiesOf(
-  { part, removed }: Pick<WrittenObject, 'part' | 'removed'>,
-  stored: Part,
-): boolean {
-  return Object.keys(stored.value).every((name) => Object.hasOwn(part.value, name) || removed.includes(name));
 }
 
 /** Maps the children of a written object to those of its stored version, by id, content or property name. */
@@ -68,8 +52,7 @@ function placesIn(stored: Part, written: Part): Map<Part, Part | undefined> {
     const sameId = id !== undefined && children.length === 1 ? onlyOne(storedById.get(id)) : undefined;
     for (const part of children) {
       // Outside arrays, require matching properties too, because different types can share an id (user 1 and team 1).
-      const isSame =
-        sameId !== undefined && (written.isArray || hasPropertiesOf({ part, removed: [] }, sameId));
+      const isSame = sameId !== undefined && (written.isArray || hasPropertiesOf(part, sameId));
       const sameName = written.isArray ? undefined : stored.children.get(part.name);
       const place = isSame ? sameId : sameName;
       if (place !== undefined) places.set(part, place);
