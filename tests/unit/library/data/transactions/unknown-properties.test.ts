@@ -32,6 +32,9 @@ async function setUp<T>(schema: Schema<T>, stored: Json, otherSchemas: Record<st
   return { network, room, update, raw, warnings };
 }
 
+/** The warning of a copy to another schema prefix. */
+const WITHHELD: unknown = expect.stringContaining('A copy to a key with another schema prefix');
+
 interface Card {
   title: string;
   note?: string | undefined;
@@ -266,7 +269,7 @@ describe('a stored seat object', () => {
     await room.runTransaction(async (tx) => {
       for (const { value } of await tx.entries()) tx.put('public', { ...value, ...redaction });
     });
-    expect([await raw('public'), warnings]).toEqual([{ state: 'sold' }, []]);
+    expect([await raw('public'), warnings]).toEqual([{ state: 'sold' }, [WITHHELD]]);
   });
 
   it('keeps its properties when a field edits it', async () => {
@@ -338,7 +341,7 @@ describe('a write under another schema', () => {
     const result = await run((tx, read) =>
       tx.put('public', { ...read, address: { city: read.address.city }, pets: structuredClone(read.pets) }),
     );
-    expect(result).toEqual({ published: known, source: stored, warnings: [] });
+    expect(result).toEqual({ published: known, source: stored, warnings: [WITHHELD] });
   });
 
   it('keeps unknown properties on the source’s edited clone if it publishes a redacted original', async () => {
@@ -349,7 +352,7 @@ describe('a write under another schema', () => {
     expect(result).toEqual({
       published: { address: known.address, pets: known.pets },
       source: { ...stored, name: 'A' },
-      warnings: [expect.stringContaining('inherited')],
+      warnings: [expect.stringContaining('inherited'), WITHHELD],
     });
   });
 
@@ -400,7 +403,7 @@ describe('a write under another schema', () => {
       next(tx, (await tx.get('k'))?.value as Person);
       tx.put('public', read);
     });
-    expect(result).toEqual({ published: known, source: stored, warnings: [] });
+    expect(result).toEqual({ published: known, source: stored, warnings: [WITHHELD] });
   });
 
   it.each<[string, (tx: Tx, read: Person) => void]>([
@@ -458,7 +461,10 @@ describe('a write under another schema', () => {
       tx.put('public', { address: read.address, pets: read.pets.slice(0, 1) });
       tx.put('k', { ...read, pets: read.pets.slice(1) });
     });
-    expect([result.published, result.warnings]).toEqual([{ address: known.address, pets: [pets[0]] }, []]);
+    expect([result.published, result.warnings]).toEqual([
+      { address: known.address, pets: [pets[0]] },
+      [WITHHELD],
+    ]);
   });
 
   it('drops a redacted object’s unknown properties with a warning if the source is deleted', async () => {
@@ -466,10 +472,7 @@ describe('a write under another schema', () => {
       tx.put('public', { ...read, name: undefined });
       tx.delete('k');
     });
-    expect([result.published, result.warnings]).toEqual([
-      { address: stored.address, pets },
-      [expect.stringContaining('dropped')],
-    ]);
+    expect([result.published, result.warnings]).toEqual([{ address: stored.address, pets }, [WITHHELD]]);
   });
 
   it('does not move unknown properties with a clone', async () => {
