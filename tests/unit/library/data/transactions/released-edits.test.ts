@@ -123,7 +123,7 @@ function isUnrecognizable(regression: Regression): boolean {
 
 /**
  * The library sees only what a callback has read and written. In each of these cases, another edit looks the same and
- * needs the opposite result. The reference lists them under "Unknown properties".
+ * needs the opposite result. docs/decisions/views.md lists them.
  */
 const EXCEPTIONS: Record<string, (regression: Regression) => boolean> = {
   // It may be a new row, or the clone of another one.
@@ -165,11 +165,13 @@ const EXCEPTIONS: Record<string, (regression: Regression) => boolean> = {
 describe.runIf(hasReleases())('ordinary edits', () => {
   let v0_7_0: Result[];
   let v0_8_0: Result[];
+  let v0_9_0: Result[];
   let current: Result[];
 
   beforeAll(async () => {
     v0_7_0 = await resultsOf(await loadRelease('0.7.0'));
     v0_8_0 = await resultsOf(await loadRelease('0.8.0'));
+    v0_9_0 = await resultsOf(await loadRelease('0.9.0'));
     current = await resultsOf();
   }, 600_000);
 
@@ -179,6 +181,10 @@ describe.runIf(hasReleases())('ordinary edits', () => {
   it('never leak properties, lose them or throw in cases that 0.7.0 or 0.8.0 handled correctly', () => {
     const regressions = regressionsOf(current, v0_7_0, v0_8_0).filter((each) => !isInherent(each));
     expect(regressions.map((each) => JSON.stringify(each))).toEqual([]);
+  });
+
+  it('never leak properties, lose them or throw in any case that 0.9.0 handled correctly', () => {
+    expect(regressionsOf(current, v0_9_0).map((each) => JSON.stringify(each))).toEqual([]);
   });
 
   it('reproduce the leak, data loss and exception that 0.8.0 introduced', () => {
