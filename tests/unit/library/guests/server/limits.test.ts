@@ -171,7 +171,7 @@ describe('a modified guest', () => {
       for (let id = 1; id <= 1000; id += 1) {
         reader.stream.send({ type: 'read', id, of: range('public/', 'public0'), isLocal: true });
         caller.stream.send(calls(id, [id, 'add']));
-        talker.stream.send({ type: 'channel', body: ['chat', '', '1'] });
+        talker.stream.send({ type: 'channel', body: ['chat', '', '1', '', id] });
       }
       const start = tabs.time.now;
       await honest.run('add', 'own');
