@@ -51,3 +51,6 @@ function isNameOf(right: Right, name: unknown): boolean {
   const isEverything = hasPrefixes(right) && name === '';
   return isEverything || checkKey(name, MAX_BYTES[right]) === null;
 }
+
+/** Matches a guest's `self.id`, and no member's. */
+export const GUEST_ID = /^guest-[\w-]{22}$/;

@@ -22,6 +22,9 @@ export const NAMES_PREFIX = `${GUESTS}names/`;
  */
 export const ORIGIN_KEY = `${GUESTS}origin`;
 
+/** The prefix of the markers of guests' connections (`src/library/guests/server/session/connection-fence.ts`). */
+export const CONNECTIONS_PREFIX = `${TRANSIENT}connections/`;
+
 /** The prefix of the keys that hold the marks of recent leaders (`src/library/worker/copies/marks.ts`). */
 export const MARKS = `${TRANSIENT}marks/`;
 /** Lists the members that run in keeper browsers (`src/library/worker/voters/keepers.ts`). */

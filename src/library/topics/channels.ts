@@ -14,6 +14,7 @@ import {
   type ChannelPacket,
   type EncodedPacket,
 } from './channel-packet.ts';
+import { SenderOrder } from './sender-order.ts';
 import type { PeerTopics } from '../../tab/supervisor/topics.ts';
 
 export const MAX_VALUE_BYTES = 4096;
@@ -50,8 +51,10 @@ export class Channels {
     private readonly check: (name: string) => void = () => undefined,
   ) {
     this.#budget = new Budget(clock, RATE);
+    const order = new SenderOrder(selfId);
     topics.on(CHANNEL_TOPIC, (body: EncodedPacket) => {
       const packet = decodePacket(body);
+      if (!order.accepts(packet)) return;
       const { channel, from, json, tab } = packet;
       const value = JSON.parse(json) as never;
       this.onPacket(packet);

@@ -100,6 +100,11 @@ export class Dialer {
    * and, unless the previous member was overdue, all queued messages have been sent.
    */
   #formerStream: MessageStream | null = null;
+  /**
+   * Numbers the connections. Accepting a `welcome` drops all other attempts, so the number of the serving connection
+   * only increases.
+   */
+  #dials = 0;
   #cancelTick: () => void;
   #isClosed = false;
   /** The wall-clock time minus the monotonic time at the last tick. Used to detect that the device has slept. */
@@ -290,7 +295,8 @@ export class Dialer {
     });
     candidate.stream = this.streams.add(stream);
     candidate.changedAt = clock.now();
-    stream.send(this.deps.hello());
+    this.#dials += 1;
+    stream.send({ ...this.deps.hello(), connection: this.#dials } satisfies Hello);
   }
 
   #onMessage(candidate: Candidate, message: MemberMessage, early: readonly EarlyRequest[]): void {

@@ -1,32 +1,7 @@
-import {
-  CHANNEL_TOPIC,
-  decodePacket,
-  type EncodedPacket,
-  type ChannelPacket,
-} from '../../topics/channel-packet.ts';
 import type { PeerTopics } from '../../../tab/supervisor/topics.ts';
 import { REQUEST_TOPIC } from '../../seam/action-protocol.ts';
 import type { MessageStream } from '../protocol/message-stream.ts';
 import type { TopicDelivery } from '../protocol/messages.ts';
-
-/** Beyond this limit, the least recently active sender is evicted. */
-const MAX_SENDERS = 1024;
-
-/** Detects duplicate channel messages. A guest that switches members may receive a message from both. */
-class DuplicateFilter {
-  /** The `count` of each tab's last message, least recently active tab first. */
-  readonly #lastCounts = new Map<string, number>();
-
-  isNew({ tab, count }: ChannelPacket): boolean {
-    const lastCount = this.#lastCounts.get(tab) ?? -1;
-    if (count <= lastCount) return false;
-    this.#lastCounts.delete(tab);
-    this.#lastCounts.set(tab, count);
-    const [oldest] = this.#lastCounts.keys();
-    if (oldest !== undefined && this.#lastCounts.size > MAX_SENDERS) this.#lastCounts.delete(oldest);
-    return true;
-  }
-}
 
 /** The placeholder page id of a guest's only peer, the member that serves it. */
 export const MEMBER = 'member';
@@ -39,7 +14,6 @@ const MAX_QUEUED_CHARS = 256 * 1024;
  */
 export class GuestTopics implements PeerTopics {
   readonly #listeners = new Map<string, (body: never, page: string) => void>();
-  readonly #duplicates = new DuplicateFilter();
 
   constructor(
     private readonly tab: string,
@@ -76,7 +50,6 @@ export class GuestTopics implements PeerTopics {
   }
 
   receive({ topic, body }: TopicDelivery): void {
-    if (topic === CHANNEL_TOPIC && !this.#duplicates.isNew(decodePacket(body as EncodedPacket))) return;
     this.#listeners.get(topic)?.(body as never, MEMBER);
   }
 }

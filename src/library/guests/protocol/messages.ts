@@ -40,6 +40,11 @@ export interface Hello {
   readonly tab: string;
   /** The token of the last `Sighting` that the guest's browser has received. Members up to 0.8.0 ignore it. */
   readonly sighting?: string | undefined;
+  /**
+   * How many connections this tab has dialled, including this one. It fences the earlier ones
+   * (docs/decisions/guests.md). Guests up to 0.9.0 omit it, and members up to 0.9.0 ignore it.
+   */
+  readonly connection?: number | undefined;
 }
 
 export interface ReadRequest {

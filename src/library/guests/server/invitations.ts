@@ -3,6 +3,7 @@ import { checkValue } from '../../../shared/base/text-checks.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { rangeOfPrefix } from '../../../core/kv/range.ts';
 import { GUESTS, HIDES_KEYS } from '../../../core/kv/reserved.ts';
+import { GUEST_ID } from '../../contract/invitation-terms.ts';
 import { GUEST_KEYS_KEY, NAMES_PREFIX } from '../../contract/room-keys.ts';
 import { byKey, unchangedIn, type ItemView } from '../../../node/contract/item-view.ts';
 import { badInvitation, ClusterError, invalid } from '../../../tab/api/cluster-error.ts';
@@ -27,7 +28,6 @@ import { UpdateOrder } from './update-order.ts';
 /** The maximum number of expired invitations that are deleted when a new one is created. */
 const MAX_EXPIRED = 50;
 const INVITATION_ID = /^[\w-]{22}$/;
-const GUEST_ID = /^guest-[\w-]{22}$/;
 const OLDER_MEMBER =
   'An invitation cannot be updated while a member runs tabraft 0.7.0 or older. Reload that tab.';
 

@@ -6,22 +6,18 @@ import { ClusterError } from '../../../../tab/api/cluster-error.ts';
 import type { TransactionResult } from '../../../../tab/api/types.ts';
 import { writeOfEntry } from '../../../data/presence/own-entry.ts';
 import { conditionsOfGrant } from '../../protocol/grants.ts';
-import {
-  MAX_PRESENCE_BYTES,
-  PRESENCE_INTERVAL_MS,
-  type DataMessage,
-  type PresenceRequest,
-} from '../../protocol/messages.ts';
+import { MAX_PRESENCE_BYTES, PRESENCE_INTERVAL_MS, type PresenceRequest } from '../../protocol/messages.ts';
+import type { ConnectionFence } from './connection-fence.ts';
 import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
 const RETRY_MS = 1000;
 /** The number of writes allowed at once, because the network may deliver evenly spaced values together. */
 const BURST = 3;
-/** How long a guest's entries are kept after its socket was cut, so that it can reconnect and rewrite them. */
+/** How long a guest's entries are kept for its next connection to rewrite them. */
 const RETURN_MS = 3000;
 
-/** Resolves with the revision of a write, or with null if the write failed or its outcome is unknown. */
-type LastWrite = Promise<number | null>;
+/** Resolves when a write has ended, with the revision of the session's last successful write of that key, or 0. */
+type LastWrite = Promise<number>;
 
 /** For each member, the last write of each presence key by any of its sessions. */
 const MEMBER_WRITES = new WeakMap<object, Map<string, LastWrite>>();
@@ -33,7 +29,10 @@ export class PresenceHandler<V> {
   /** The rate limit of each presence key. */
   readonly #rates = new Map<string, Budget>();
 
-  constructor(private readonly session: SessionContext<V>) {}
+  constructor(
+    private readonly session: SessionContext<V>,
+    private readonly fence: ConnectionFence,
+  ) {}
 
   get #memberWrites(): Map<string, LastWrite> {
     const { member } = this.session;
@@ -51,16 +50,12 @@ export class PresenceHandler<V> {
     session.enqueue(() => this.#write(id, `${name}/${session.tab}`, text));
   }
 
-  /**
-   * Deletes the guest's entries. If `wasCut` is true, the session ended because a socket to the server closed, so the
-   * deletion is delayed to let the guest reconnect.
-   */
-  close(wasCut: boolean): void {
-    const removeAll = (): void => {
-      for (const [key, lastWrite] of this.#lastWrites) void this.#remove(key, lastWrite);
-    };
-    if (wasCut) this.session.member.data.deps.platform.clock.after(RETURN_MS, removeAll);
-    else removeAll();
+  /** Deletes the guest's entries. If `mayReturn` is true, the deletion is delayed to let the guest rewrite them. */
+  close(mayReturn: boolean): void {
+    if (this.#lastWrites.size === 0) return;
+    if (mayReturn)
+      this.session.member.data.deps.platform.clock.after(RETURN_MS, () => void this.#removeAll());
+    else void this.#removeAll();
   }
 
   async #write(id: number, key: string, text: string | null): Promise<void> {
@@ -70,15 +65,39 @@ export class PresenceHandler<V> {
       await session.send({ type: 'failed', id, code: 'invalid', message });
       return;
     }
-    const instructions: Instruction[] = [...conditionsOfGrant(session.grant), writeOfEntry(key, text)];
-    const commit = this.#commit(key, instructions);
+    const commit = this.#commit(key, [
+      ...conditionsOfGrant(session.grant),
+      ...this.fence.beforeWrite(),
+      writeOfEntry(key, text),
+    ]);
+    const former = this.#lastWrites.get(key) ?? 0;
     const lastWrite = commit.then(
-      ({ applied, revision }) => (applied ? revision : null),
-      () => null,
+      ({ applied, revision }) => (applied ? revision : former),
+      () => former,
     );
     this.#lastWrites.set(key, lastWrite);
     this.#memberWrites.set(key, lastWrite);
-    await session.send(await responseTo(id, commit));
+    await this.#respond(id, commit);
+  }
+
+  /** Reports a full cluster to the guest, since switching members would not help. Other failures end the session. */
+  async #respond(id: number, commit: Promise<TransactionResult>): Promise<void> {
+    const { session } = this;
+    const result = await commit.catch((error: unknown) => {
+      if (error instanceof ClusterError && error.code === 'too-large') return null;
+      throw error;
+    });
+    if (result === null) {
+      const message = 'The cluster’s data has reached its limit.';
+      await session.send({ type: 'failed', id, code: 'too-large', message });
+    } else if (result.applied) {
+      this.fence.onWritten();
+      await session.send({ type: 'result', id, items: [], revision: result.revision });
+    } else {
+      // The grant has ended, or the connection is fenced. A guest that still uses it reconnects and repeats the write.
+      await session.confirmGrant();
+      session.end();
+    }
   }
 
   /**
@@ -106,38 +125,55 @@ export class PresenceHandler<V> {
     }
   }
 
+  async #removeAll(): Promise<void> {
+    const { fence } = this;
+    const { data } = this.session.member;
+    await Promise.all([...this.#lastWrites].map(([key, lastWrite]) => this.#remove(key, lastWrite)));
+    if (fence.marker === null) return;
+    const { key, lingerMs } = fence.marker;
+    await sleep(data.deps.platform.clock, lingerMs);
+    await this.#untilDone(async () => {
+      await this.#commit(key, [writeOfEntry(key, null)]);
+      return true;
+    });
+  }
+
   /**
-   * Deletes an entry, unless the guest has since rewritten it in another session. If the last write's revision is
-   * unknown, the entry is deleted unconditionally, and a connected guest writes it again.
+   * Deletes an entry, unless the guest has since rewritten it in another session. The first attempt is ordered after a
+   * write whose outcome is unknown, so the read that follows it sees that write.
    */
   async #remove(key: string, lastWrite: LastWrite): Promise<void> {
     const { data } = this.session.member;
     const isLatest = (): boolean => this.#memberWrites.get(key) === lastWrite;
     let revision = await lastWrite;
+    let notReplaced = this.fence.notReplaced();
+    await this.#untilDone(async () => {
+      const unchanged: Instruction = { op: 'ASSERT_REVISION', key, revision };
+      const { applied } = await this.#commit(key, [...notReplaced, unchanged, writeOfEntry(key, null)]);
+      if (applied) return true;
+      // An `update` changes the revision but keeps the owner, whereas a write through another member changes both.
+      const [item] = await data.items([key], { withOwners: true }, 'apart');
+      if (item?.isOwn !== true || !isLatest()) return true;
+      if (item.revision === revision) {
+        // A later connection has written another entry. If it never rewrites this one, no other member would delete it.
+        await sleep(data.deps.platform.clock, RETURN_MS);
+        notReplaced = [];
+      }
+      revision = item.revision;
+      return false;
+    });
+    if (isLatest()) this.#memberWrites.delete(key);
+  }
+
+  /** Repeats `attempt` until it returns true. If this member stops first, its lease deletes the keys. */
+  async #untilDone(attempt: () => Promise<boolean>): Promise<void> {
+    const { data } = this.session.member;
     while (data.failure === null) {
-      const conditions: Instruction[] = revision === null ? [] : [{ op: 'ASSERT_REVISION', key, revision }];
       try {
-        const { applied } = await this.#commit(key, [...conditions, { op: 'SET', key, val: null }]);
-        if (applied) break;
-        // An `update` changes the revision but keeps the owner, whereas a write through another member changes both.
-        const [item] = await data.items([key], { withOwners: true }, 'apart');
-        if (item?.isOwn !== true || !isLatest()) break;
-        revision = item.revision;
+        if (await attempt()) return;
       } catch {
         await sleep(data.deps.platform.clock, RETRY_MS);
       }
     }
-    if (isLatest()) this.#memberWrites.delete(key);
-  }
-}
-
-/** Reports a full cluster to the guest, since switching members would not help. Other failures end the session. */
-async function responseTo(id: number, commit: Promise<TransactionResult>): Promise<DataMessage> {
-  try {
-    const { revision } = await commit;
-    return { type: 'result', id, items: [], revision };
-  } catch (error) {
-    if (!(error instanceof ClusterError) || error.code !== 'too-large') throw error;
-    return { type: 'failed', id, code: 'too-large', message: 'The cluster’s data has reached its limit.' };
   }
 }

@@ -62,6 +62,7 @@ const HelloSchema = v.object({
   secret: Id,
   tab: Id,
   sighting: v.optional(v.string()),
+  connection: v.optional(Count),
 });
 
 const OriginSchema = v.object({ type: v.literal('origin'), origin: Id, proof: Id });

@@ -54,5 +54,7 @@ export interface SessionContext<V> {
    * can consume. A failed task ends the session.
    */
   enqueue(task: () => Promise<void>): void;
+  /** Ends the session unless the grant is valid in this member's replica. */
+  confirmGrant(): Promise<void>;
   end(): void;
 }

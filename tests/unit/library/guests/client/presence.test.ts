@@ -146,13 +146,10 @@ it(
     const { link, stored } = await room(tabs);
     const ids = { secret: tabs.time.createId(), tab: tabs.time.createId() };
     for (const value of [1, 2]) {
-      // Delay the first session's removal until the second session has written.
-      const commit = vi.spyOn(SharedData.prototype, 'commit');
-      if (value === 2) commit.mockRejectedValueOnce(new Error('lost'));
       const { stream } = await rawGuest(tabs, link, ids);
       stream.send({ type: 'presence', id: 1, name: 'people', text: String(value) });
-      await tabs.sleep(1500);
-      commit.mockRestore();
+      // A replaced session removes its entries after three seconds.
+      await tabs.sleep(4000);
       expect(await stored()).toEqual([value]);
     }
   }),

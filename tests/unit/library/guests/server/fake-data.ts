@@ -149,6 +149,7 @@ export class FakeData {
 
   #passes(each: Instruction): boolean {
     const { revision = 0, version = 0 } = this.stored.get(each.key) ?? {};
+    if (each.op === 'ASSERT') return each.val === (this.stored.get(each.key)?.value ?? null);
     if (each.op === 'ASSERT_REVISION') return each.revision === revision;
     if (each.op === 'ASSERT_VERSION') return each.version === version;
     return each.op !== 'ASSERT_RANGE' || this.read(rangeOfBounds(each)).length === each.count;
@@ -172,4 +173,11 @@ export function hold(fake: Mock, count = 1): () => Promise<void> {
     release();
     return settle();
   };
+}
+
+/** Makes the next read report that the member's session owns the keys. */
+export function ownNextRead(data: FakeData): void {
+  data.items.mockImplementationOnce((of) =>
+    Promise.resolve(data.read(of).map((item) => ({ ...item, isOwn: true }))),
+  );
 }

@@ -209,8 +209,8 @@ export function fakeMember(setup: Partial<GuestServerSetup> = {}) {
   }
 
   /** Connects a tab of the named guest, and sends its hello. */
-  async function join(link: string, name = 'ada', tabName = 'first') {
-    const hello = helloOf(link, name, tabName);
+  async function join(link: string, name = 'ada', tabName = 'first', connection?: number) {
+    const hello = { ...helloOf(link, name, tabName), connection };
     const grant = { invitation: idOf(link), guest: guestIdOf(digestOf(hello.secret)) };
     const wire = Object.assign(dial(), { grant, id: grant.guest, tab: tabOf(grant, hello.tab) });
     await wire.say(hello);

@@ -13,6 +13,12 @@ test('a guest’s value reaches all members with its true sender and the revisio
   expect(guest.isClosed).toBe(false);
 });
 
+test('a guest’s count is attributed to its own tab, whichever tab it names', async () => {
+  const { topics, guest } = await withGuest();
+  await guest.say({ type: 'channel', body: ['chat', 'victim', '1', 'victim’s tab', 1e15] });
+  expect(topics.broadcastsOn('channel')).toEqual([['chat', guest.id, '1', guest.tab, 1e15, 1]]);
+});
+
 test.each([
   ['on a forbidden channel', value('1', 'other')],
   ['that is too long', value('1'.repeat(4097))],

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { ClusterError } from '../../../../../../src/tab/api/cluster-error.ts';
-import { hold, OWN_TIMEOUT_MS, type FakeData } from '../fake-data.ts';
+import { hold, OWN_TIMEOUT_MS, ownNextRead } from '../fake-data.ts';
 import { keyOf, refusal, times, withGuest } from '../fake-member.ts';
 
 const write = (text: string | null, name = 'people') => ({ type: 'presence', id: 1, name, text });
@@ -11,13 +11,6 @@ async function open() {
   const key = `people/${member.guest.tab}`;
   await member.guest.say(write('1'));
   return { ...member, key, entry: () => member.data.stored.get(key)?.value };
-}
-
-/** Makes the next read report that the member's session owns the keys. */
-function ownNextRead(data: FakeData): void {
-  data.items.mockImplementationOnce((of) =>
-    Promise.resolve(data.read(of).map((item) => ({ ...item, isOwn: true }))),
-  );
 }
 
 describe('a guest’s presence write', () => {
@@ -150,6 +143,26 @@ describe('the entry of a guest that has left', () => {
     data.commit.mockRejectedValueOnce(new Error('Timed out.'));
     await guest.say(write('2'));
     expect(entry()).toBeUndefined();
+  });
+
+  test('is deleted if the last write took effect although its outcome is unknown', async () => {
+    const { data, guest, entry } = await open();
+    data.commit.mockImplementationOnce((instructions) => {
+      data.apply(instructions);
+      return Promise.reject(new Error('Timed out.'));
+    });
+    ownNextRead(data);
+    await guest.say(write('2'));
+    await data.pass(100);
+    expect(entry()).toBeUndefined();
+  });
+
+  test('stays if the outcome of the last write is unknown, and another member has rewritten it', async () => {
+    const { data, guest, key, entry } = await open();
+    await data.set(key, '3');
+    data.commit.mockRejectedValueOnce(new Error('Timed out.'));
+    await guest.say(write('2'));
+    expect([guest.isClosed, entry()]).toEqual([true, '3']);
   });
 
   test('is deleted a second after a failed attempt', async () => {

@@ -1,0 +1,58 @@
+import type { Instruction } from '../../../../core/kv/instruction.ts';
+import { boundsOfPrefix, keyAfter } from '../../../../core/kv/range.ts';
+import { CONNECTIONS_PREFIX } from '../../../contract/room-keys.ts';
+import { writeOfEntry } from '../../../data/presence/own-entry.ts';
+
+/** How long a marker outlives its connection, to fence the first write of an earlier connection. */
+const LINGER_MS = 15_000;
+/** Numbers are padded to this length, so that markers sort in numeric order. */
+const DIGITS = String(Number.MAX_SAFE_INTEGER).length;
+
+/** An ephemeral key that identifies the latest connection through which a tab has written a presence entry. */
+interface Marker {
+  readonly key: string;
+  /** How long to keep the key after the connection's entries have been removed. */
+  readonly lingerMs: number;
+}
+
+/**
+ * Builds the conditions that stop a connection's presence changes once a later connection of the same tab has made one
+ * (docs/decisions/guests.md).
+ */
+export class ConnectionFence {
+  /** Null if the guest does not number its connections, which are then not fenced. */
+  readonly marker: Marker | null = null;
+  /** The prefix of the tab's markers. A tab id contains no slash, so it covers no other tab. */
+  readonly #prefix: string;
+  #hasWritten = false;
+
+  constructor(tab: string, connectionNumber: number | null) {
+    this.#prefix = `${CONNECTIONS_PREFIX}${tab}/`;
+    if (connectionNumber === null) return;
+    const key = this.#prefix + String(connectionNumber).padStart(DIGITS, '0');
+    this.marker = { key, lingerMs: connectionNumber > 1 ? LINGER_MS : 0 };
+  }
+
+  /** Returns the condition that the tab has no marker of a later connection. */
+  notReplaced(): Instruction[] {
+    if (this.marker === null) return [];
+    const { to } = boundsOfPrefix(this.#prefix);
+    return [{ op: 'ASSERT_RANGE', key: '', from: keyAfter(this.marker.key), to, count: 0, revision: 0 }];
+  }
+
+  /**
+   * Returns the instructions that must precede a write in its transaction. The first write replaces the markers of
+   * earlier connections. Later writes require this connection's marker, so they fail even after its successor has left.
+   */
+  beforeWrite(): Instruction[] {
+    if (this.marker === null) return [];
+    const { key } = this.marker;
+    if (this.#hasWritten) return [{ op: 'ASSERT', key, val: '' }];
+    return [...this.notReplaced(), { op: 'DELETE_PREFIX', key: this.#prefix }, writeOfEntry(key, '')];
+  }
+
+  /** Call this when a write has been applied, before the guest is told. */
+  onWritten(): void {
+    this.#hasWritten = true;
+  }
+}

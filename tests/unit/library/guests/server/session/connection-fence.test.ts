@@ -1,0 +1,133 @@
+import { describe, expect, test } from 'vitest';
+import { CONNECTIONS_PREFIX } from '../../../../../../src/library/contract/room-keys.ts';
+import { writeOfEntry } from '../../../../../../src/library/data/presence/own-entry.ts';
+import { ConnectionFence } from '../../../../../../src/library/guests/server/session/connection-fence.ts';
+import { ownNextRead } from '../fake-data.ts';
+import { withInvitation } from '../fake-member.ts';
+
+const write = (text: string | null, name = 'people') => ({ type: 'presence', id: 1, name, text });
+
+/** A member that serves the connection with this number. */
+async function open(number = 9) {
+  const member = await withInvitation({ presence: ['people', 'cursors'] });
+  const { data } = member;
+  const guest = await member.join(member.link, 'ada', 'first', number);
+  /** Commits what another member would for the first write of the tab's next connection. */
+  const writeElsewhere = (text: string | null, name = 'people') => {
+    const fence = new ConnectionFence(guest.tab, number + 1);
+    const { applied } = data.apply([...fence.beforeWrite(), writeOfEntry(`${name}/${guest.tab}`, text)]);
+    expect(applied).toBe(true);
+  };
+  const entry = () => data.stored.get(`people/${guest.tab}`)?.value;
+  const markers = () => [...data.stored.keys()].filter((key) => key.startsWith(CONNECTIONS_PREFIX));
+  return { ...member, guest, writeElsewhere, entry, markers };
+}
+
+describe.each([
+  ['first', []],
+  ['second', [write('1')]],
+])('the %s write of a replaced connection', (_, before) => {
+  test.each([
+    ['2', '3'],
+    [null, '3'],
+    ['2', null],
+  ])('with the value %s does not replace %s, and ends the session', async (old, newer) => {
+    const { guest, writeElsewhere, entry, markers } = await open();
+    await guest.say(...before);
+    writeElsewhere(newer);
+    await guest.say(write(old));
+    expect([entry() ?? null, guest.isClosed]).toEqual([newer, true]);
+    expect(guest.responses).toHaveLength(before.length);
+    expect(markers()).toHaveLength(1);
+  });
+});
+
+test('a replaced connection stays fenced after its successor has left', async () => {
+  const { data, guest, writeElsewhere, entry, markers } = await open();
+  await guest.say(write('1'));
+  writeElsewhere(null);
+  for (const key of markers()) await data.set(key, null);
+  data.commit.mockClear();
+  await guest.say(write('2'));
+  expect(await data.commit.mock.results[0]?.value).toMatchObject({ applied: false });
+  expect(entry()).toBeUndefined();
+});
+
+test('an entry that the later connection has not rewritten stays for three seconds', async () => {
+  const { data, guest, writeElsewhere, entry } = await open();
+  await guest.say(write('1'));
+  writeElsewhere('2', 'cursors');
+  ownNextRead(data);
+  await guest.leave();
+  await data.pass(2999);
+  expect(entry()).toBe('1');
+  await data.pass(1);
+  expect(entry()).toBeUndefined();
+});
+
+test('an entry that the later connection rewrites in those seconds stays for good', async () => {
+  const { data, guest, writeElsewhere, entry } = await open();
+  await guest.say(write('1'));
+  writeElsewhere('2', 'cursors');
+  ownNextRead(data);
+  await guest.leave();
+  writeElsewhere('3');
+  await data.pass(20_000);
+  expect(entry()).toBe('3');
+});
+
+test('a guest that returns to the same member keeps its entry while it rewrites it', async () => {
+  const { data, guest, join, link, entry, markers } = await open();
+  await guest.say(write('1'));
+  const next = await join(link, 'ada', 'first', 10);
+  expect([guest.isClosed, entry()]).toEqual([true, '1']);
+  await next.say(write('2'));
+  await data.pass(20_000);
+  await next.say(write('3'));
+  expect([next.isClosed, entry(), markers().length]).toEqual([false, '3', 1]);
+});
+
+test('a delayed hello does not replace the session of a later connection', async () => {
+  const { guest, join, link } = await open();
+  const earlier = await join(link, 'ada', 'first', 8);
+  expect([guest.isClosed, earlier.isClosed, earlier.received]).toEqual([false, true, []]);
+});
+
+test.each([
+  ['another guest with the same tab id', 'bob', 'first'],
+  ['another tab of the same guest', 'ada', 'second'],
+])('the highest number of %s fences nothing', async (_, name, tab) => {
+  const { guest, join, link, entry } = await open();
+  const other = await join(link, name, tab, Number.MAX_SAFE_INTEGER);
+  for (const text of ['1', '2']) {
+    await other.say(write('0'));
+    await guest.say(write(text));
+    expect([guest.isClosed, other.isClosed, entry()]).toEqual([false, false, text]);
+  }
+});
+
+test.each([-1, 0.5, 2 ** 53, '1'])('a hello with the number %j is refused', async (number) => {
+  const { join, link } = await withInvitation();
+  expect((await join(link, 'ada', 'first', number as number)).isClosed).toBe(true);
+});
+
+test.each([
+  [1, 0],
+  [2, 15_000],
+])('the marker of connection %i is deleted %i ms after it ends', async (number, lingerMs) => {
+  const { data, guest, markers } = await open(number);
+  await guest.say(write('1'));
+  await guest.leave();
+  await data.pass(lingerMs - 1);
+  expect(markers()).toHaveLength(1);
+  await data.pass(1);
+  expect(markers()).toEqual([]);
+});
+
+test('a connection without presence writes commits nothing', async () => {
+  const { data, guest } = await open();
+  data.commit.mockClear();
+  await guest.leave();
+  await data.pass(20_000);
+  expect(data.commit).not.toHaveBeenCalled();
+});
