@@ -88,11 +88,14 @@ export const SERIES_FAULT_KIND = 'all-offline';
 /** The faults that only runs with guests have. */
 export const CUT_FAULT_KINDS = ['member-cut', 'guest-cut'] as const;
 export const MEETING_FAULT_KINDS = ['sleep-in-call', 'takeover-in-resend'] as const;
+/** A member stalls while its guests are busy. Runs with guests draw it from a random stream of its own. */
+export const HOST_STALL_KIND = 'host-stall';
 export const GUEST_FAULT_KINDS = [...CUT_FAULT_KINDS, ...MEETING_FAULT_KINDS] as const;
 export type ScheduledFaultKind =
   | (typeof GUEST_FAULT_KINDS)[number]
   | (typeof APP_FAULT_KINDS)[number]
   | typeof HIDDEN_SLEEP_KIND
+  | typeof HOST_STALL_KIND
   | (typeof PATH_FAULT_KINDS)[number]
   | (typeof TIMING_FAULT_KINDS)[number]
   | (typeof TAB_FAULT_KINDS)[number]

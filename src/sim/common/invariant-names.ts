@@ -130,6 +130,8 @@ export const INVARIANTS = {
   guestReads: 'the reads of a guest are linearizable',
   guestCache: 'the cache of a guest belongs to one invitation, and ends with it',
   guestOnce: 'the actions of a guest take effect once, in order',
+  presenceOrder: 'the presence of a guest never goes backward',
+  channelOrder: 'the channel values of a guest never go backward',
   guestId: 'a guest keeps its id, and nobody else has it',
   readRights: 'no hidden key reaches a guest',
   ownKeys: 'a guest reads its own keys, and those of no other guest',

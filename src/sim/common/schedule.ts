@@ -10,6 +10,7 @@ import {
   FAULT_KINDS,
   GUEST_FAULT_KINDS,
   GUEST_TRANSITIONS,
+  HOST_STALL_KIND,
   LAST_FAULT_KIND,
   PATH_FAULT_KINDS,
   TAB_FAULT_KINDS,
@@ -167,7 +168,7 @@ function drawFaultsOfTabs(seed: number, random: Random, hasGuests: boolean): Sch
   if (!isCalm(seed) && !hasLastingFaults(seed))
     faults.push(...drawAimedFaults(seed, transitions, TABS_BUSY_MS));
   const first = hasGuests
-    ? [...faults.filter(({ kind }) => kind !== 'deploy'), ...drawGuestFaults(seed)]
+    ? [...faults.filter(({ kind }) => kind !== 'deploy'), ...drawGuestFaults(seed), ...drawHostStalls(seed)]
     : faults;
   if (!hasSeries(seed)) return first;
   const endMs = Math.max(...first.map(({ atMs, forMs }) => atMs + forMs));
@@ -272,6 +273,17 @@ function drawGuestFaults(seed: number): ScheduledFault[] {
     kind: drawOne(random, GUEST_FAULT_KINDS) ?? 'member-cut',
     atMs: nextInteger(random, 1000, TABS_BUSY_MS),
     forMs: nextInteger(random, 500, 10_000),
+    pick: nextInteger(random, 0, 1000),
+    strength: nextFraction(random),
+  }));
+}
+
+function drawHostStalls(seed: number): ScheduledFault[] {
+  const random = createRandom(seed ^ 0x57a1);
+  return Array.from({ length: isCalm(seed) ? 0 : nextInteger(random, 0, 2) }, () => ({
+    kind: HOST_STALL_KIND,
+    atMs: nextInteger(random, 1000, TABS_BUSY_MS),
+    forMs: nextInteger(random, 1000, 10_000),
     pick: nextInteger(random, 0, 1000),
     strength: nextFraction(random),
   }));

@@ -10,8 +10,9 @@ import { describeKeys } from '../../workload/oracle.ts';
 import { PresenceClient } from '../../workload/presence-client.ts';
 import { checkViewStart } from '../../workload/view-start.ts';
 import { WatchClient } from '../../workload/watch-client.ts';
-import { ACTIONS, KEY_AREAS, tagOf, tagsIn, mayRead, NEIGHBOURS, OWN, PRESENCES } from './areas.ts';
+import { ACTIONS, KEY_AREAS, tagsIn, mayRead, NEIGHBOURS, OWN, PRESENCES } from './areas.ts';
 import { COUNT } from './guest-effects.ts';
+import { ChannelOrder, numberedValue } from './value-order.ts';
 import type { Stay } from './invitation-model.ts';
 import { ACTION_TIMEOUT_MS, type GuestScenario } from './guest-scenario.ts';
 
@@ -34,6 +35,7 @@ export class GuestClient {
   readonly #run;
   readonly #views: { readonly prefix: string; readonly view: LiveView<string> }[] = [];
   readonly #presences: PresenceClient[] = [];
+  readonly #channelOrder: ChannelOrder;
   #pendingActions = 0;
 
   constructor(
@@ -47,6 +49,7 @@ export class GuestClient {
     const { version, effects } = scenario;
     const actions = withActions(guest, { version, actions: effects.actions, timeoutMs: ACTION_TIMEOUT_MS });
     this.#run = actions.run;
+    this.#channelOrder = new ChannelOrder(referee, stay.name);
     app.allowedCodes.push('forbidden');
     app.causes = commonCauses(app);
     void readClock(app, scenario.trueTime);
@@ -73,10 +76,14 @@ export class GuestClient {
     for (const prefix of rights.read) void new WatchClient(app, prefix, { hasResumed }).run();
     for (const name of this.#tried(PRESENCES, rights.presence)) this.#join(name);
     const channels = rights.channels.map((name) => ({ name, ...this.#listen(name) }));
+    let sent = 0;
     void app.repeat([1, 2500], () => {
       // `send` throws once the guest is locked out.
       if (guest.status.phase === 'revoked') return;
-      for (const { name, send } of channels) send(tagOf({ area: name, number: 0, owner: stay.name }));
+      for (const { name, send } of channels) {
+        sent += 1;
+        send(numberedValue(name, stay.name, sent));
+      }
     });
     app.keepCalling([1, 1500], () => void this.read());
     if (stay.pass.expiresAt !== null) void this.#actAt(stay.pass.expiresAt);
@@ -219,6 +226,7 @@ export class GuestClient {
   #listen(name: string): Channel<string> {
     const channel = this.app.cluster.channel<string>(name);
     channel.subscribe(({ from, value }) => {
+      this.#channelOrder.onValue(value);
       const sender = this.scenario.invitations.stays.get(tagsIn(value)[0]?.owner ?? '');
       if (sender === undefined) this.heard.add(name);
       else

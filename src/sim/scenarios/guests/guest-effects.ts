@@ -6,6 +6,7 @@ import type { Referee } from '../../workload/referee.ts';
 import { tagOf, tagsIn, OWN, PRESENCES, type ActionName } from './areas.ts';
 import type { InvitationModel, Stay } from './invitation-model.ts';
 import { QuotaModel } from './quota-model.ts';
+import { PresenceOrder } from './value-order.ts';
 
 /** Each action increments this key. Some guests may read it, which lets them predict their actions. */
 export const COUNT = 'pub/count';
@@ -48,7 +49,9 @@ export class GuestEffects {
     private readonly invitations: InvitationModel,
   ) {
     this.quota = new QuotaModel(referee);
+    const presenceOrder = new PresenceOrder(referee, invitations);
     referee.oracle.onChange = (change) => {
+      presenceOrder.onChange(change);
       this.quota.onChange(change);
       this.#onChange(change);
     };

@@ -52,7 +52,7 @@ export class Intruder {
     const { tab } = this;
     const { referee, invitations, wiretap } = this.scenario;
     const { id, search, hello } = await createRawGuest(tab, OPTIONS.app, pass.link, this.#self);
-    const stay = { name: `x${(this.#number += 1)}`, pass, id };
+    const stay = { name: `x${(this.#number += 1)}`, pass, id, isIntruder: true } as const;
     invitations.stays.set(stay.name, stay);
     wiretap.stays.set(tab.page, stay);
     const state = { stream: null as MessageStream | null, isWelcome: false };
@@ -70,7 +70,8 @@ export class Intruder {
       } else if (host !== undefined) {
         state.isWelcome = false;
         state.stream = new MessageStream(search.dial(host), tab.page, { onMessage, onEnd: () => undefined });
-        state.stream.send({ ...hello, tab: this.#pick([hello.tab, referee.time.createId()]) });
+        const connection = this.#pick([undefined, 0, 1, 2, Number.MAX_SAFE_INTEGER]);
+        state.stream.send({ ...hello, tab: this.#pick([hello.tab, referee.time.createId()]), connection });
       }
     }
     search.close();

@@ -27,6 +27,8 @@ export interface Stay {
   readonly pass: Pass;
   /** The guest's `self.id`, or null until `openGuest` resolves. */
   id: string | null;
+  /** Set if the guest bypasses the library, and so sends its requests in any order. */
+  readonly isIntruder?: true;
 }
 
 /** The checks' model of the permissions that members have granted. */

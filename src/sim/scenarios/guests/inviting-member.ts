@@ -20,6 +20,7 @@ import {
   RIGHTS,
 } from './areas.ts';
 import { EXPIRED, REVOKED, type Pass } from './invitation-model.ts';
+import { ChannelOrder } from './value-order.ts';
 import { ListClient } from './list-client.ts';
 import { ACTION_TIMEOUT_MS, OPTIONS, type GuestScenario } from './guest-scenario.ts';
 
@@ -56,7 +57,8 @@ export class InvitingMember extends MemberPerson {
     disturbPageMessages(app, () => scenario.messageDelays());
     // Sometimes leave member B without actions, so that it must forward its guests' calls to the other members.
     if (this.name !== 'B' || app.chance(0.5)) this.#act(app);
-    this.#channels = CHANNELS.map((channel) => this.#listen(cluster, channel));
+    const order = new ChannelOrder(this.referee, name);
+    this.#channels = CHANNELS.map((channel) => this.#listen(cluster, channel, order));
     const presences = PRESENCES.map((area) => ({ area, presence: cluster.presence(area) }));
     const setPresences = (): void => {
       for (const { area, presence } of presences)
@@ -143,9 +145,10 @@ export class InvitingMember extends MemberPerson {
         invitations.beginEnding(pass, EXPIRED)();
   }
 
-  #listen(cluster: Cluster, name: string): Channel<string> {
+  #listen(cluster: Cluster, name: string, order: ChannelOrder): Channel<string> {
     const channel = cluster.channel<string>(name);
     channel.subscribe(({ from, value }) => {
+      order.onValue(value);
       const stay = this.scenario.invitations.stays.get(tagsIn(value)[0]?.owner ?? '');
       if (stay === undefined) return;
       this.referee.note('guest heard');

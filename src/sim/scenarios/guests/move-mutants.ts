@@ -1,6 +1,8 @@
 import { INVITATIONS_PREFIX } from '../../../library/contract/room-keys.ts';
 import { MessageStream } from '../../../library/guests/protocol/message-stream.ts';
 import type { GuestRequest, WatchRequest } from '../../../library/guests/protocol/messages.ts';
+import { ConnectionFence } from '../../../library/guests/server/session/connection-fence.ts';
+import { SenderOrder } from '../../../library/topics/sender-order.ts';
 import { SharedData } from '../../../tab/data/writes/shared-data.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
 
@@ -31,6 +33,18 @@ export const MOVE_MUTANTS: readonly TabMutant[] = [
         request.type === 'watch' && request.from !== undefined ? withFormerStart(stream, request) : message,
       );
     }),
+  },
+  {
+    name: 'presence-unfenced',
+    breaks: 'the presence of a guest never goes backward',
+    bug: 'a member stores a presence value from a connection that the guest has replaced (tabraft 0.9.0)',
+    patchTabs: patch(ConnectionFence.prototype, 'beforeWrite', () => () => []),
+  },
+  {
+    name: 'channel-unfenced',
+    breaks: 'the channel values of a guest never go backward',
+    bug: 'a tab delivers a value from a connection that the guest has replaced (tabraft 0.9.0)',
+    patchTabs: patch(SenderOrder.prototype, 'accepts', () => () => true),
   },
   {
     name: 'admission-reads-locally',

@@ -6,6 +6,7 @@ import type { SeedOptions, RunResult } from '../../invariants/result.ts';
 import {
   GUEST_FAULT_KINDS,
   GUEST_TRANSITIONS,
+  HOST_STALL_KIND,
   PATH_FAULT_KINDS,
   TAB_FAULT_KINDS,
   type CUT_FAULT_KINDS,
@@ -28,6 +29,7 @@ import { TrueTime } from '../../workload/true-time.ts';
 import { RECEIPTS_PREFIX } from '../../../library/addon.ts';
 import { GUESTS } from '../../../core/kv/reserved.ts';
 import { RIGHTS } from './areas.ts';
+import { strayMarkers } from './value-order.ts';
 import { GuestEffects } from './guest-effects.ts';
 import { EXPIRED, InvitationModel } from './invitation-model.ts';
 import type { GuestClient } from './guest-client.ts';
@@ -43,6 +45,8 @@ const HOSTS = 'ABCDEFG';
 const VISITORS = 'pqrstuvw';
 const FIRST_VISITORS = 4;
 const LIST_AGE_MS = 36_000;
+/** How long the marker of a guest's connection may outlive that connection. */
+const MARKER_AGE_MS = 15_000;
 /**
  * The resources that an idle tab may hold. A member has a second socket for its guests, and two timers that monitor
  * their continual reads.
@@ -53,6 +57,7 @@ export const MUST_HAPPEN_WITH_GUESTS = [
   ...TAB_FAULT_KINDS,
   ...PATH_FAULT_KINDS,
   ...GUEST_FAULT_KINDS,
+  HOST_STALL_KIND,
   ...GUEST_TRANSITIONS.map((transition) => `fault in ${transition}`),
   ...TROUBLES,
   TIMER_BLOCKS,
@@ -148,6 +153,7 @@ class GuestRun {
     await this.#recover();
     if (referee.violation === null) await this.#probe();
     checkLeftovers(referee);
+    await this.#checkMarkers();
     for (const check of referee.finalChecks) check();
     const guests = this.#present.map(({ name, tab }) => ({ name, tab, cluster: null }));
     const tabs = [...healedTabsOf(this.hosts), ...guests];
@@ -207,6 +213,13 @@ class GuestRun {
       if (typeof endings.get(EXPIRED)?.lastWrite === 'number') referee.note('invitation expired');
   }
 
+  async #checkMarkers(): Promise<void> {
+    const { referee } = this.scenario;
+    if (strayMarkers(referee, this.#clients).length > 0) await this.runner.advance(MARKER_AGE_MS);
+    for (const key of strayMarkers(referee, this.#clients))
+      referee.check(false, 'swept', `${key} was not deleted`);
+  }
+
   async #asHost(work: (host: InvitingMember, app: App<Cluster>) => Promise<void>): Promise<void> {
     const { time, violation } = this.scenario.referee;
     const host = drawOne(time.random, this.hosts);
@@ -260,7 +273,13 @@ class GuestRun {
     const isAlone = ({ tab }: Person): boolean =>
       !this.#hosts.some((host) => host.tab.browser === tab.browser);
     if (kind === 'storage-cleared') return { ...stage, users: this.#present.filter(isAlone), arrive };
-    const needsMember = ['member-cut', 'leader-closes', 'takeover-in-resend', 'all-offline'].includes(kind);
+    const needsMember = [
+      'member-cut',
+      'host-stall',
+      'leader-closes',
+      'takeover-in-resend',
+      'all-offline',
+    ].includes(kind);
     if (pick % 3 === 0 && !needsMember) return { ...stage, users: this.#present, arrive };
     return {
       ...stage,
