@@ -34,6 +34,8 @@ export class SimBrowser implements Device {
   readonly storage: SiteStorage;
   /** The line to the internet. Devices that are given the same one form a site, such as an office. */
   uplink: Uplink;
+  /** The line from the internet, which queues data in the same way. */
+  readonly downlink: Uplink;
   readonly locks = new WebLocks();
   readonly localStorage = new Map<string, string>();
   /** The browser's own id in each cluster, keyed by cluster id. */
@@ -69,6 +71,7 @@ export class SimBrowser implements Device {
   ) {
     this.storage = new SiteStorage(time, diskMs);
     this.uplink = new Uplink(time);
+    this.downlink = new Uplink(time);
     this.epochMs = 1e12 + time.draw([0, 3_600_000]);
   }
 

@@ -10,6 +10,8 @@ export interface PipeRoute {
   isUp?(): boolean;
   /** The sending device's uplink. If omitted or null, no bandwidth limit applies. */
   uplink?(): Uplink | null;
+  /** The receiving device's downlink, with the same meaning. */
+  downlink?(): Uplink | null;
 }
 
 /** One direction of a connection. It keeps the order, and holds data while its route is down. */
@@ -19,6 +21,8 @@ export class Pipe {
   readonly #tasks: (() => void)[] = [];
   /** The sizes of the messages that wait for the route. */
   readonly #held: number[] = [];
+  /** How many messages wait for the receiving device's downlink. */
+  #downloading = 0;
   #arrivesAt = 0;
 
   constructor(
@@ -42,15 +46,28 @@ export class Pipe {
     const uplink = this.route.uplink?.() ?? null;
     for (const bytes of this.#held.splice(0)) {
       if (uplink === null || (uplink.limit === null && this.bufferedBytes === 0)) {
-        this.#propagate();
+        this.#download(bytes);
         continue;
       }
       this.bufferedBytes += bytes;
       uplink.send(this, bytes, () => {
         this.bufferedBytes -= bytes;
-        this.#propagate();
+        this.#download(bytes);
       });
     }
+  }
+
+  #download(bytes: number): void {
+    const downlink = this.route.downlink?.() ?? null;
+    if (downlink === null || (downlink.limit === null && this.#downloading === 0)) {
+      this.#propagate();
+      return;
+    }
+    this.#downloading += 1;
+    downlink.send(this, bytes, () => {
+      this.#downloading -= 1;
+      this.#propagate();
+    });
   }
 
   #propagate(): void {

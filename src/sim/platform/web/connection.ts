@@ -46,10 +46,8 @@ export class SimConnection {
     const channel = new SimDataChannel(this.page, {
       arrivalAt: () => this.#arrivalAt(),
       isUp: () => this.hasPath,
-      uplink: () =>
-        this.other === null || this.other.browser.sharesSiteWith(this.browser)
-          ? null
-          : this.other.browser.uplink,
+      uplink: () => this.#remoteBrowser?.uplink ?? null,
+      downlink: () => (this.#remoteBrowser === null ? null : this.browser.downlink),
     });
     this.channels.set(id, channel);
     return channel;
@@ -134,6 +132,11 @@ export class SimConnection {
   protected gather(): void {
     if (!this.isClosed)
       this.onicecandidate?.({ candidate: { candidate: 'candidate:1 1 udp 1 192.0.2.1 9 typ host' } });
+  }
+
+  /** The browser at the other end, unless it is in the same site. */
+  get #remoteBrowser(): SimBrowser | null {
+    return this.other === null || this.other.browser.sharesSiteWith(this.browser) ? null : this.other.browser;
   }
 
   #arrivalAt(): number {

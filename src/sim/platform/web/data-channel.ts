@@ -20,6 +20,7 @@ export class SimDataChannel extends Transferred {
       arrivalAt: () => route.arrivalAt(),
       isUp: () => this.#listener !== null && route.isUp(),
       uplink: () => route.uplink(),
+      downlink: () => route.downlink(),
       run: (task) => this.thread.run(task),
     });
   }

@@ -40,7 +40,11 @@ export class SimSocket {
     const { time } = page;
     const arrivalAt = (): number => paths.arrivalAtServer(browser);
     this.#up = new Pipe(time, { arrivalAt, uplink: () => browser.uplink, run: (task) => task() });
-    this.#down = new Pipe(time, { arrivalAt, run: (task) => page.run(task) });
+    this.#down = new Pipe(time, {
+      arrivalAt,
+      downlink: () => browser.downlink,
+      run: (task) => page.run(task),
+    });
     this.#awakeAt = time.now;
     this.#shakeHands(OPENING_WAYS);
     page.onEnd(() => this.close());
@@ -102,8 +106,11 @@ export class SimSocket {
 
   #deliver(data: string | ArrayBuffer): void {
     if (this.hasEnded) return;
-    this.#down.send(() => {
-      if (this.readyState === State.open) this.onmessage?.({ data });
-    });
+    this.#down.send(
+      () => {
+        if (this.readyState === State.open) this.onmessage?.({ data });
+      },
+      typeof data === 'string' ? data.length : data.byteLength,
+    );
   }
 }
