@@ -58,13 +58,26 @@ describe.each(['abc', 'Kab'] as const)('in an office of %s', (letters) => {
   );
 
   it(
-    'a slow local network does not disable pacing for an active member',
+    'a local network that becomes slow does not disable pacing',
     inTabs(async (tabs) => {
-      const [leader, , remote] = await openOffice(tabs, letters, 30);
+      const [leader, neighbour, remote] = await openOffice(tabs, letters);
+      neighbour.tab.browser.extraDelayMs = 30;
       await hold(remote);
       await tabs.sleep(40_000);
       await keepSaving(tabs, leader, 60_000, 5000);
       expect(await timed(tabs, remote.cluster.put('small', 'x'))).toBeLessThan(2000);
+    }, NEARBY),
+  );
+
+  it(
+    'a remote member catches up after the writes if the local network has always been slow',
+    inTabs(async (tabs) => {
+      const [leader, , remote] = await openOffice(tabs, letters, 30);
+      const holder = await hold(remote);
+      await leader.cluster.transact(transactionOf(32));
+      expect(await remote.cluster.entries({ prefix: 'row/' })).toHaveLength(32);
+      expect(await timed(tabs, remote.cluster.put('small', 'x'))).toBeLessThan(2000);
+      expect(holder.isAborted).toBe(false);
     }, NEARBY),
   );
 });
