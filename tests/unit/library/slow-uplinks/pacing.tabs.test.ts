@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
-import { bytesPerMs, Uplink } from '../../../../src/sim/platform/device/uplink.ts';
+import { bytesPerMs } from '../../../../src/sim/platform/device/uplink.ts';
 import { transactionOf } from '../../../support/large-transaction.ts';
 import { hold } from '../../../support/resting-room.ts';
 import { inTabs, type OpenTab } from '../../../support/sim-tabs.ts';
@@ -16,6 +16,7 @@ describe('sustained writes on a slow uplink', () => {
     ['ab', 900, 6000, 1],
     ['aaab', 60_000, 15_000, 1],
     ['Kabcd', 5000, 20_000, 1],
+    ['ab', 3500, 6000, 8],
     ['abc', 5000, 50_000, 8],
   ] as const)(
     'leave bandwidth for the other members (browsers %s, values of %i bytes)',
@@ -24,6 +25,16 @@ describe('sustained writes on a slow uplink', () => {
         const [writer, ...others] = await tabs.gather(letters);
         await expectPaced(tabs, writer, others, bytes, forMs, loops);
       }, UNEVEN)(),
+  );
+
+  it.each([2, 3, 4, 6])('do not mistake the links of idle learners for fast ones (seed %i)', (seed) =>
+    inTabs(
+      async (tabs) => {
+        const [writer, ...others] = await tabs.gather('Kabcd');
+        await expectPaced(tabs, writer, others, 5000, 6000);
+      },
+      { ...UNEVEN, seed },
+    )(),
   );
 
   it(
@@ -59,24 +70,11 @@ describe('a sole voter', () => {
   it.each([20, 100])('at %i Mbit/s does not wait for a learner with a slow downlink', (mbps) =>
     inTabs(async (tabs) => {
       const [writer, , slow] = await tabs.gather('Kab');
-      const { uplink } = writer.tab.browser;
-      const downlink = Object.assign(new Uplink(tabs.time), { limit: DSL });
-      // Only the connections to the other learner carry data while this one is closed.
+      const { downlink } = slow.tab.browser;
       await slow.cluster.close();
-      const fast = new Set<object>();
-      const send = uplink.send.bind(uplink);
-      uplink.limit = { mbps, queueMs: 300 };
-      uplink.send = (connection, ...rest) => {
-        fast.add(connection);
-        send(connection, ...rest);
-      };
+      writer.tab.browser.uplink.limit = { mbps, queueMs: 300 };
       const aloneRate = await keepSaving(tabs, writer, 60_000, 20_000 / mbps);
-      uplink.send = (connection, bytes, onSent) =>
-        send(
-          connection,
-          bytes,
-          fast.has(connection) ? onSent : () => downlink.send(connection, bytes, onSent),
-        );
+      downlink.limit = DSL;
       await tabs.open(slow.tab);
       await tabs.sleep(30_000);
       const { sentBytes } = downlink;

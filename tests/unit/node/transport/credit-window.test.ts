@@ -213,3 +213,13 @@ it.each([3, 5, 6, 7])(
     expect(window.unacknowledgedBytes).toBe(0);
   },
 );
+
+it('the shortest round trip is unknown at first, and outlasts queues and a longer route', () => {
+  const line = new Line(1000);
+  const sender = line.addSender(20);
+  expect(sender.window.shortestRoundTripMs).toBe(0);
+  line.clock.advance(1000);
+  sender.oneWayMs = 100;
+  line.clock.advance(60_000);
+  expect(sender.window.shortestRoundTripMs).toSatisfy((ms: number) => ms >= 40 && ms < 45);
+});
