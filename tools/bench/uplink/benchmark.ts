@@ -1,11 +1,27 @@
-import { rowOf, type Benchmark, type Measured } from '../benchmark.ts';
+import { rowOf, type BenchContext, type Benchmark, type Measured, type Row } from '../benchmark.ts';
+import { findCommit, RELEASE } from '../earlier.ts';
+import { spreadOf } from '../statistics.ts';
 import { transmissionMs } from './line.ts';
 import { findMissing, runTransfer } from './sandbox.ts';
 import type { TransferResult } from './transfer.ts';
-import { IMPORT, payloadBytesOf, WORKLOADS, type Workload } from './workloads.ts';
+import {
+  FAST_IMPORT,
+  IMPORT,
+  payloadBytesOf,
+  SLOW_MEMBER_WORKLOADS,
+  WORKLOADS,
+  type Workload,
+} from './workloads.ts';
 
 const NAME = 'uplink';
 const QUICK: Workload = { ...IMPORT, name: '90 KB import on DSL', data: { ...IMPORT.data, values: 90 } };
+/** The slow member's rows show these releases too, because each paces writes in another way. */
+const RELEASES = [{ name: 'release 0.8.0', commit: 'e5183ee2' }, RELEASE];
+const SLOW_MEMBER_FIGURES = [
+  ['until it is acknowledged', 'acknowledgedMs'],
+  ['slowest small write of the others', 'slowestWriteMs'],
+  ['until the slow member has it', 'elapsedMs'],
+] as const;
 
 export const uplink: Benchmark = {
   name: NAME,
@@ -14,8 +30,10 @@ export const uplink: Benchmark = {
   findMissing,
   note: `Each device is a Chromium in its own network namespace, behind a line with a rate, a queue and a delay, but no random loss.
 Each member holds a lock and writes twice a second. A transfer ends when every member has the data. The payload is the
-values that the leader must send: one copy per member outside its local network, or one for a newcomer. The bytes sent are all IP packets on its uplink.`,
-  run: async ({ isQuick, testbed, tell }) => {
+values that the leader must send: one copy per member outside its local network, or one for a newcomer. The bytes sent are all IP packets on its uplink.
+The slow phone and the distant member are learners in a room of four. Their baseline is the same room with a fast learner.`,
+  run: async (context) => {
+    const { isQuick, testbed, tell } = context;
     const figures: Measured[] = [];
     for (const workload of isQuick ? [QUICK] : WORKLOADS)
       for (const route of ['direct', 'relayed'] as const) {
@@ -25,9 +43,38 @@ values that the leader must send: one copy per member outside its local network,
         tell(`the router stalled for at most ${result.stallMs} ms`);
         figures.push(...figuresOf(name, workload, result));
       }
-    return figures.map((figure) => rowOf(NAME, figure));
+    const rows = figures.map((figure) => rowOf(NAME, figure));
+    return isQuick ? rows : [...rows, ...(await slowMemberRows(context))];
   },
 };
+
+async function slowMemberRows({ testbed, tell }: BenchContext): Promise<Row[]> {
+  tell(FAST_IMPORT.name);
+  const fast = await runTransfer(FAST_IMPORT, 'direct', testbed);
+  const rows: Row[] = [];
+  for (const workload of SLOW_MEMBER_WORKLOADS) {
+    tell(workload.name);
+    const result = await runTransfer(workload, 'direct', testbed);
+    const earlier = new Map<string, TransferResult>();
+    for (const { name, commit } of RELEASES) {
+      tell(`${workload.name}, ${name}`);
+      earlier.set(name, await runTransfer(workload, 'direct', await testbed.earlier(findCommit(commit))));
+    }
+    for (const [figure, field] of SLOW_MEMBER_FIGURES) {
+      const secondsOf = (each: TransferResult): number[] => [each[field] / 1000];
+      const row = rowOf(NAME, {
+        figure: `${workload.name}: ${figure}`,
+        unit: 's',
+        values: secondsOf(result),
+        baseline: { what: 'a fast learner', values: secondsOf(fast) },
+      });
+      const others = [...earlier].map(([what, each]) => ({ what, ...spreadOf(secondsOf(each)) }));
+      rows.push({ ...row, others });
+    }
+    rows.push(...failuresOf(workload.name, result).map((figure) => rowOf(NAME, figure)));
+  }
+  return rows;
+}
 
 function figuresOf(name: string, workload: Workload, result: TransferResult): Measured[] {
   const payloadBytes = payloadBytesOf(workload);
@@ -56,11 +103,15 @@ function figuresOf(name: string, workload: Workload, result: TransferResult): Me
       values: [result.slowestWriteMs / 1000],
       target: { bound: 'at most', limit: 2, of: 'value' },
     },
-    ...Object.entries(result.failures).map(([failure, count]): Measured => ({
-      figure: `${name}: ${failure}`,
-      unit: 'times',
-      values: [count],
-      target: { bound: 'at most', limit: 0, of: 'value' },
-    })),
+    ...failuresOf(name, result),
   ];
+}
+
+function failuresOf(name: string, { failures }: TransferResult): Measured[] {
+  return Object.entries(failures).map(([failure, count]) => ({
+    figure: `${name}: ${failure}`,
+    unit: 'times',
+    values: [count],
+    target: { bound: 'at most', limit: 0, of: 'value' },
+  }));
 }

@@ -9,6 +9,7 @@ export interface Line {
 }
 
 export const FIBRE: Line = { downMbps: 100, upMbps: 50, roundTripMs: 10, queueMs: 100 };
+export const CABLE: Line = { downMbps: 100, upMbps: 50, roundTripMs: 20, queueMs: 100 };
 export const LTE: Line = { downMbps: 12, upMbps: 3, roundTripMs: 70, queueMs: 500 };
 export const DSL: Line = { downMbps: 16, upMbps: 1, roundTripMs: 40, queueMs: 1000 };
 

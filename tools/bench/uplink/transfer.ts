@@ -20,6 +20,8 @@ interface Member extends Device {
 }
 
 export interface TransferResult {
+  /** Until the uploader's last write is acknowledged. */
+  readonly acknowledgedMs: number;
   /** Until every member has the data. */
   readonly elapsedMs: number;
   /** All IP packets that the leader's device sent in that time. */
@@ -27,14 +29,14 @@ export interface TransferResult {
   /** The router's longest pause, which shows whether a busy machine distorted the run. */
   readonly stallMs: number;
   readonly smallWrites: number;
-  /** The slowest small write, except for the uploader's, which wait behind its upload. */
+  /** The slowest small write, except for those of the uploader and of a member on `lastLine`, which wait behind the upload. */
   readonly slowestWriteMs: number;
   readonly failures: Record<'elections' | 'lost locks' | 'false outages' | 'failed small writes', number>;
 }
 
 /** Forms a room on fast lines, slows them down, and runs the workload while all members work. */
 export async function measureTransfer(
-  { members: size, line, actor, data, isOffice }: Workload,
+  { members: size, line, lastLine, actor, data, isOffice }: Workload,
   route: Route,
   addDevice: (neighbour?: Device) => Promise<Device>,
 ): Promise<TransferResult> {
@@ -50,6 +52,8 @@ export async function measureTransfer(
 
   for (const { host } of members) host.line = line;
   if (newcomer !== null) newcomer.host.line = line;
+  const slowMember = lastLine && members.at(-1);
+  if (slowMember) slowMember.host.line = lastLine;
   const stalls = monitorEventLoopDelay();
   stalls.enable();
   const work = await Promise.all(members.map(({ app }) => app.evaluateHandle((tab) => tab.startWork())));
@@ -60,14 +64,16 @@ export async function measureTransfer(
   const bytesBefore = uplink.offeredBytes;
   const startedAt = performance.now();
   if (uploader !== null) await upload(uploader, data);
+  const acknowledgedMs = performance.now() - startedAt;
   if (newcomer !== null) members.push(await open(newcomer, invitation));
   await Promise.all(members.map(({ app }) => app.evaluate((tab, what) => tab.received(what), data)));
   const elapsedMs = performance.now() - startedAt;
   const sentBytes = uplink.offeredBytes - bytesBefore;
   const observed = await Promise.all(work.map((handle) => handle.evaluate((stop) => stop())));
-  const bystanders = observed.filter((_, at) => members[at] !== uploader);
+  const bystanders = observed.filter((_, at) => members[at] !== uploader && members[at] !== slowMember);
   const slowestWriteMs = Math.max(...bystanders.map((each) => each.slowestWriteMs));
   return {
+    acknowledgedMs,
     elapsedMs,
     sentBytes,
     slowestWriteMs,

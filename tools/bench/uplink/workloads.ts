@@ -1,4 +1,4 @@
-import { DSL, LTE, type Line } from './line.ts';
+import { CABLE, DSL, LTE, type Line } from './line.ts';
 
 export interface Upload {
   readonly values: number;
@@ -11,9 +11,11 @@ export interface Upload {
 export interface Workload {
   readonly name: string;
   /** The browsers in the room before the transfer. Two browsers have a single voter. */
-  readonly members: 2 | 3;
+  readonly members: 2 | 3 | 4;
   /** Each device has such a line. */
   readonly line: Line;
+  /** The line of the member that joins last, if it differs from the others. */
+  readonly lastLine?: Line;
   /** A leader or follower writes the data. A newcomer joins a room that already has it. */
   readonly actor: 'leader' | 'follower' | 'newcomer';
   readonly data: Upload;
@@ -60,6 +62,24 @@ export const WORKLOADS: readonly Workload[] = [
     data: { values: 34, valueBytes: 60_000, perTransaction: 1, inFlight: 1 },
     isOffice: true,
   },
+];
+
+/** Three voters and a learner on fast lines. The slow member's workloads differ only in the learner's line. */
+export const FAST_IMPORT: Workload = {
+  ...IMPORT,
+  name: '1 MB import on cable',
+  members: 4,
+  line: CABLE,
+  actor: 'leader',
+};
+
+export const SLOW_MEMBER_WORKLOADS: readonly Workload[] = [
+  {
+    ...FAST_IMPORT,
+    name: '1 MB import with a slow phone',
+    lastLine: { downMbps: 0.5, upMbps: 0.5, roundTripMs: 70, queueMs: 500 },
+  },
+  { ...FAST_IMPORT, name: '1 MB import with a distant member', lastLine: { ...CABLE, roundTripMs: 320 } },
 ];
 
 /** The bytes of values that the leader must send over its uplink: one copy to a newcomer, or one to each remote member. */
