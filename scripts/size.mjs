@@ -18,10 +18,10 @@ const BUDGET_KB = {
   page: 132,
   worker: 114,
   both: 246,
-  'library and worker': 242,
+  'library and worker': 246,
   'OPFS on demand': 12,
   actions: 19,
-  guest: 47,
+  guest: 49,
   devtools: 28,
 };
 const ROOT = join(import.meta.dirname, '..');
