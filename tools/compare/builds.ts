@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build, type BuildOptions } from 'esbuild';
 import { ROOT } from '../../scripts/setup/setup.mjs';
+import { messageOf } from '../../src/core/common/error-text.ts';
 import { extract, type Commit } from '../bench/earlier.ts';
 import { hashOf, type Cache } from './cache.ts';
 import { WITHOUT_WEBRTC } from './without-webrtc.ts';
@@ -36,6 +37,9 @@ export async function bundleCommit(cache: Cache, commit: Commit): Promise<Bundle
     try {
       extract(commit, join(folder, 'sources'));
       code = await bundleRelease(join(folder, 'sources'));
+    } catch (cause) {
+      const advice = 'Releases before 0.8.0 cannot be compared.';
+      throw new Error(`${commit.name} does not build. ${advice}\n${messageOf(cause)}`, { cause });
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }

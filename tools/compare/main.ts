@@ -1,14 +1,14 @@
 import { join, resolve } from 'node:path';
 import { reportUsageError, USAGE_STATUS } from '../../src/cli/common/usage-error.mjs';
 import { messageOf } from '../../src/core/common/error-text.ts';
-import { findCommit, gitFolder } from '../bench/earlier.ts';
+import { findCommit, gitFolder, type Commit } from '../bench/earlier.ts';
 import { bundleCommit, bundlePlayer, bundleWorkingTree } from './builds.ts';
 import { Cache } from './cache.ts';
 import { nameOf } from './cells.ts';
 import { HELP, parseOptions, type Options } from './options.ts';
 import { Player } from './player.ts';
 import { describeCell, describeTotals } from './report.ts';
-import { TRADE_OFFS, type TradeOff } from './trade-offs.ts';
+import { tradeOffsFor } from './trade-offs.ts';
 import { exitStatusFor, judge, labelOf, type Label, type PlayRound } from './verdict.ts';
 
 try {
@@ -33,13 +33,12 @@ async function compare(options: Options): Promise<number> {
   const candidate = await (commit === null ? bundleWorkingTree(cache) : bundleCommit(cache, commit));
   const before = new Player(cache, { player, release: baseline, baseline });
   const after = new Player(cache, { player, release: candidate, baseline });
-  const tradeOffs = TRADE_OFFS.filter((tradeOff) => against.hash.startsWith(tradeOff.against));
 
   console.log(`Comparing ${commit?.name ?? 'the working tree'} with ${against.name}.`);
   try {
-    const labels = await judgeCells(options, before, after, tradeOffs);
+    const labels = await judgeCells(options, before, after, against);
     console.log(describeTotals(labels));
-    const seconds = ({ cpuMs }: Player): number => Math.round(cpuMs / 1000);
+    const seconds = ({ cpuMs }: Player): string => (cpuMs / 1000).toFixed(1);
     console.log(`CPU time: ${seconds(before)} s for the baseline, ${seconds(after)} s for the candidate.`);
     return exitStatusFor(labels);
   } finally {
@@ -52,7 +51,7 @@ async function judgeCells(
   { cells, minSeeds, seedShift, showsAll }: Options,
   before: Player,
   after: Player,
-  tradeOffs: readonly TradeOff[],
+  against: Commit,
 ): Promise<Label[]> {
   const labels: Label[] = [];
   for (const cell of cells) {
@@ -60,8 +59,7 @@ async function judgeCells(
     showProgress(`${labels.length + 1} of ${cells.length}: ${name}`);
     const playRound: PlayRound = (round) =>
       Promise.all([before.play(cell, round + 1), after.play(cell, round + 1 + seedShift)]);
-    const accepted = tradeOffs.filter((tradeOff) => tradeOff.cells.includes(name));
-    const verdict = await judge(playRound, accepted, minSeeds);
+    const verdict = await judge(playRound, tradeOffsFor(name, against.hash), minSeeds);
     showProgress('');
     for (const line of describeCell(name, verdict, showsAll)) console.log(line);
     labels.push(labelOf(verdict));

@@ -5,8 +5,8 @@ import { idOf, type Measure, type Reading } from './play/measures.ts';
 const RATIO = 1.5;
 const MARGIN_MS = 300;
 const MARGIN_COUNT = 2;
-/** The highest p-value that confirms a difference. Five seeds reach it only if all are worse than all before. */
-const SIGNIFICANCE = 0.005;
+/** The highest p-value that confirms a difference. It is low, because a comparison tests many measures. */
+const SIGNIFICANCE = 0.001;
 
 /** The readings of a cell, one list per seed. */
 export type Runs = readonly (readonly Reading[])[];
@@ -65,16 +65,24 @@ export function rankTest(before: readonly number[], after: readonly number[]): n
   const all = [...before, ...after];
   const rankOf = (value: number): number => sum(all.map((other) => Math.sign(value - other)));
   const observed = sum(after.map(rankOf));
-  const sums = subsetSums(all.map(rankOf), after.length);
-  return sums.filter((each) => each >= observed).length / sums.length;
+  const deals = [...countSubsets(all.map(rankOf), after.length)];
+  const asHigh = deals.filter(([total]) => total >= observed);
+  return sum(asHigh.map(([, count]) => count)) / sum(deals.map(([, count]) => count));
 }
 
-/** The sum of each subset of `size` values. */
-function subsetSums(values: readonly number[], size: number): number[] {
-  const [first, ...rest] = values;
-  if (size === 0) return [0];
-  if (first === undefined || size > values.length) return [];
-  return [...subsetSums(rest, size - 1).map((each) => each + first), ...subsetSums(rest, size)];
+/** Counts the subsets of `size` values, by their sum. */
+function countSubsets(values: readonly number[], size: number): Map<number, number> {
+  const bySize = Array.from({ length: size + 1 }, () => new Map<number, number>());
+  bySize[0]?.set(0, 1);
+  for (const value of values) {
+    // Extend the larger subsets first, so that none gets this value twice.
+    for (let length = size; length > 0; length -= 1) {
+      const extended = bySize[length];
+      for (const [total, count] of bySize[length - 1] ?? [])
+        extended?.set(total + value, (extended.get(total + value) ?? 0) + count);
+    }
+  }
+  return bySize[size] ?? new Map<number, number>();
 }
 
 function sum(values: readonly number[]): number {

@@ -15,3 +15,8 @@ export interface TradeOff {
 
 /** See docs/testing/comparison.md. */
 export const TRADE_OFFS: readonly TradeOff[] = [];
+
+/** The trade-offs that apply to a cell when the baseline is the commit `hash`. */
+export function tradeOffsFor(cell: string, hash: string, all = TRADE_OFFS): TradeOff[] {
+  return all.filter(({ against, cells }) => hash.startsWith(against) && cells.includes(cell));
+}

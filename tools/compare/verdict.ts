@@ -3,8 +3,8 @@ import type { Outcome } from './play/process.ts';
 import { increasesBetween, type Difference, type Runs } from './statistics.ts';
 import type { TradeOff } from './trade-offs.ts';
 
-/** The most seeds that a cell gets. Eight confirm a new anomaly that six of them show. */
-export const MAX_SEEDS = 8;
+/** The most seeds that a cell gets. Twelve confirm a new anomaly that eight of them show. */
+export const MAX_SEEDS = 12;
 
 export interface Finding extends Difference {
   /** The trade-off that accepts this difference, if any. */
