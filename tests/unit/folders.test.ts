@@ -25,7 +25,7 @@ test('the unit tests mirror the folders of the source', () => {
     readdirSync(join(ROOT, path), { withFileTypes: true }).flatMap((entry) =>
       entry.isDirectory() ? entry.name : [],
     );
-  // `tools` has the tests of the benchmarks and of mutation testing.
+  // `tools` has the tests of the benchmarks, the comparison and mutation testing.
   expect(foldersIn('tests/unit').sort()).toEqual(
     [...foldersIn('src'), 'scripts', 'signaling', 'tools'].sort(),
   );

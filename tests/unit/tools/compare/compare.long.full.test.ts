@@ -1,0 +1,59 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, describe, expect, it } from 'vitest';
+import { ROOT } from '../../../../scripts/setup/setup.mjs';
+import { hasReleases } from '../../../support/release-sources.ts';
+import { RELEASE_COMMITS } from '../../../support/releases.ts';
+
+const FROM_0_8_0_TO_0_9_0 = ['--against', RELEASE_COMMITS['0.8.0'], '--candidate', RELEASE_COMMITS['0.9.0']];
+
+describe.skipIf(!hasReleases())('npm run compare', { timeout: 3_600_000 }, () => {
+  const cache = mkdtempSync(join(tmpdir(), 'tabraft-compare-'));
+  afterAll(() => rmSync(cache, { recursive: true, force: true }));
+
+  async function compare(signal: AbortSignal, ...args: string[]): Promise<{ status: unknown; text: string }> {
+    const command = ['--import', 'tsx', 'tools/compare/main.ts', '--cache', cache, ...args];
+    const child = spawn(process.execPath, command, { cwd: ROOT, signal });
+    let text = '';
+    for (const stream of [child.stdout, child.stderr]) stream.on('data', (data) => (text += String(data)));
+    const [status] = (await once(child, 'close')) as unknown[];
+    return { status, text };
+  }
+
+  it('finds the working tree no worse than the last release', async ({ signal }) => {
+    const { status, text } = await compare(signal);
+    expect(status, text).toBe(0);
+  });
+
+  it.for([
+    ['import/learner/slow-phone', '"import" (writer)'],
+    ['light/guests/stall', '"presence goes backward"'],
+    ['light/guests/guest-offline', '"list stays on the previous page" (guest)'],
+    ['import/two/long-absence', '"watch yields a deleted key" (odd)'],
+  ] as const)('reports that 0.9.0 is worse than 0.8.0 in %s', async ([cell, measure], { signal }) => {
+    const { status, text } = await compare(signal, ...FROM_0_8_0_TO_0_9_0, cell);
+    expect(text).toContain(`${cell}: worse`);
+    expect(text).toContain(measure);
+    expect(status).toBe(1);
+  });
+
+  it('plays nothing again that it has played before', async ({ signal }) => {
+    await compare(signal, ...FROM_0_8_0_TO_0_9_0, 'light/two/calm');
+    const { status, text } = await compare(signal, ...FROM_0_8_0_TO_0_9_0, 'light/two/calm');
+    expect(text).toContain('CPU time: 0.0 s for the baseline, 0.0 s for the candidate.');
+    expect(status).toBe(0);
+  });
+
+  it.for([
+    [['--against', 'no-such-commit'], '--against: there is no commit "no-such-commit"'],
+    [['--candidate', 'no-such-commit'], '--candidate: there is no commit "no-such-commit"'],
+    [['--against', RELEASE_COMMITS['0.7.0']], 'Releases before 0.8.0 cannot be compared'],
+  ] as const)('exits with 2 for %j', async ([args, message], { signal }) => {
+    const { status, text } = await compare(signal, ...args);
+    expect(text).toContain(message);
+    expect(status).toBe(2);
+  });
+});
