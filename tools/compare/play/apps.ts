@@ -103,8 +103,11 @@ function actions(page: Page): void {
 
 function watch(page: Page): void {
   const read = async (): Promise<void> => {
+    let hasStarted = false;
     for await (const { type, changes } of page.room.watch({ prefix: 'job/' }, { batch: true })) {
-      if (type === 'state') page.waited('watch starts', page.openedAt);
+      if (!hasStarted) page.waited('watch starts', page.openedAt);
+      else if (type === 'state') page.count('watch restarts with the current state');
+      hasStarted = true;
       if (changes.some(({ value }) => value !== null)) page.count('watch yields a deleted key');
     }
   };
