@@ -27,10 +27,15 @@ test('a guest’s presence and channel values do not go backward when its former
   for (const page of pages) await page.evaluate(followCursors);
   const guest = await visit();
   await guest.evaluate(openCursor, { path: '/lib/guest.js', invitation: link });
-  const move = (position: number) => guest.evaluate((to) => moveCursor(to), position);
+  // A busy view may skip values, so each move waits until the members have seen it.
+  const move = async (position: number, watchers: readonly Page[]): Promise<void> => {
+    await guest.evaluate((to) => moveCursor(to), position);
+    for (const page of watchers)
+      await expect.poll(() => page.evaluate(() => cursorsSeen.presence.at(-1))).toBe(position);
+  };
   const servedTabs = (page: Page) =>
     page.evaluate(async () => (await appCluster.diagnose()).guests.servedTabs);
-  await move(1);
+  await move(1, pages);
   const loads = await Promise.all(pages.map(servedTabs));
   const host = pages[loads.indexOf(1)] ?? pages[0];
   const others = pages.filter((page) => page !== host);
@@ -41,15 +46,15 @@ test('a guest’s presence and channel values do not go backward when its former
   const paused = new Promise((resolve) => devtools.once('Debugger.paused', resolve));
   await devtools.send('Debugger.pause');
   await paused;
-  await move(2);
-  await move(3);
+  await move(2, others);
+  await move(3, others);
   expect(await Promise.all(others.map(servedTabs))).toContain(1);
   await devtools.send('Debugger.resume');
 
   // The host handles the guest's old messages before the end of their connection.
   await expect.poll(() => servedTabs(host)).toBe(0);
   await host.evaluate(() => appCluster.put('resumed', 'yes'));
-  await move(4);
+  await move(4, others);
   for (const page of others)
     await expect
       .poll(() => page.evaluate(() => cursorsSeen))
