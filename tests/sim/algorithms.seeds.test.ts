@@ -21,6 +21,12 @@ describeSeeds([
   { algorithm: 'uplink', profile: 'shipped', nodes: 3, from: 223, seeds: 1 },
   // An import's first transaction just fits the link, and the second is preloaded.
   { algorithm: 'uplink', profile: 'shipped', nodes: 3, from: 270_672, seeds: 1 },
+  // Two links share a full uplink, and the longer path's window grows far larger than the other's.
+  { algorithm: 'uplink', profile: 'shipped', nodes: 3, from: 500_326, seeds: 1 },
+  // The queue of a full uplink stays empty for over a second, which is a few round trips.
+  { algorithm: 'uplink', profile: 'shipped', nodes: 3, from: 500_140, seeds: 1 },
+  // One link finishes a large transaction early, while the others still fill the uplink.
+  { algorithm: 'uplink', profile: 'shipped', nodes: 3, from: 610_131, seeds: 1 },
 ]);
 
 // One of four learners is cut off while the room is idle.

@@ -83,11 +83,12 @@ export class BulkQueue {
   /** Sends a frame that counts against the window. False: the carrier has refused it. */
   sendNow(frame: Uint8Array<ArrayBuffer>): boolean {
     const { window } = this;
-    const needsAck = window !== null && (window.needsAck(frame.length) || window.needsSample);
-    if (needsAck) requestAck(frame);
-    if (!this.carrier.send(frame)) return false;
-    window?.onSent(frame.length, needsAck);
-    return true;
+    return this.#sendCounted(frame, window !== null && (window.needsAck(frame.length) || window.needsSample));
+  }
+
+  /** Sends a small frame ahead of the queue. It counts against the window only if it serves as a delay sample. */
+  sendUrgent(frame: Uint8Array<ArrayBuffer>): boolean {
+    return this.window?.needsQueueSample === true ? this.#sendCounted(frame, true) : this.carrier.send(frame);
   }
 
   addInOrder(data: BulkData): void {
@@ -159,6 +160,13 @@ export class BulkQueue {
 
   get #partBytes(): number {
     return Math.min(MAX_PART_BYTES, this.window?.partBytes ?? Infinity);
+  }
+
+  #sendCounted(frame: Uint8Array<ArrayBuffer>, needsAck: boolean): boolean {
+    if (needsAck) requestAck(frame);
+    if (!this.carrier.send(frame)) return false;
+    this.window?.onSent(frame.length, needsAck);
+    return true;
   }
 
   #drain(): void {

@@ -223,3 +223,42 @@ it('the shortest round trip is unknown at first, and outlasts queues and a longe
   line.clock.advance(60_000);
   expect(sender.window.shortestRoundTripMs).toSatisfy((ms: number) => ms >= 40 && ms < 45);
 });
+
+/** Returns a window whose last ack has just shown a queue. */
+function congestedWindow(clock: ManualClock, roundTripMs: number, totalBytesInFlight = () => 0) {
+  const window = new CreditWindow(clock, { minBytes: 4096, totalBytesInFlight });
+  for (const queueMs of [0, 41]) {
+    window.onSent(1000, true);
+    clock.advance(roundTripMs + queueMs);
+    window.onAck();
+  }
+  return window;
+}
+
+it.each([
+  [40, 1000],
+  [200, 2000],
+])('a path with a round trip of %i ms stays congested for %i ms', (roundTripMs, forMs) => {
+  const clock = new ManualClock();
+  const window = congestedWindow(clock, roundTripMs);
+  clock.advance(forMs - 1);
+  expect(window.isCongested).toBe(true);
+  clock.advance(1);
+  expect(window.isCongested).toBe(false);
+});
+
+it('an idle path samples the queue only while it is congested, and other paths are sending', () => {
+  const clock = new ManualClock();
+  let othersBytes = 4096;
+  const window = congestedWindow(clock, 40, () => othersBytes);
+  expect(window.needsQueueSample).toBe(false);
+  othersBytes += 1;
+  expect(window.needsQueueSample).toBe(true);
+  window.onSent(30, true);
+  expect(window.needsQueueSample).toBe(false);
+  clock.advance(40);
+  window.onAck();
+  expect(window.needsQueueSample).toBe(true);
+  clock.advance(1000);
+  expect(window.needsQueueSample).toBe(false);
+});
