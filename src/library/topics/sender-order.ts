@@ -1,15 +1,15 @@
 import { GUEST_ID } from '../contract/invitation-terms.ts';
 import type { ChannelPacket } from './channel-packet.ts';
 
-/** Beyond this limit, the least recently active sender is evicted. */
-const MAX_SENDERS = 1024;
+/** Beyond this limit, the least recently active stream is evicted. */
+const MAX_STREAMS = 4096;
 
 /**
  * Drops late and duplicate channel values that a guest sends or receives. When a guest switches members, both may
- * forward its values (docs/decisions/guests.md).
+ * forward its values (docs/decisions/guests.md). Order matters only within a stream: one tab's values on one channel.
  */
 export class SenderOrder {
-  /** The `count` of each tab's last value, least recently active tab first. */
+  /** The `count` of each stream's last value, least recently active stream first. */
   readonly #lastCounts = new Map<string, number>();
   readonly #isGuest: boolean;
 
@@ -17,14 +17,15 @@ export class SenderOrder {
     this.#isGuest = GUEST_ID.test(selfId);
   }
 
-  accepts({ from, tab, count }: ChannelPacket): boolean {
+  accepts({ channel, from, tab, count }: ChannelPacket): boolean {
     if (!this.#isGuest && !GUEST_ID.test(from)) return true;
-    const lastCount = this.#lastCounts.get(tab) ?? -1;
+    const stream = `${tab}/${channel}`;
+    const lastCount = this.#lastCounts.get(stream) ?? -1;
     if (count <= lastCount) return false;
-    this.#lastCounts.delete(tab);
-    this.#lastCounts.set(tab, count);
+    this.#lastCounts.delete(stream);
+    this.#lastCounts.set(stream, count);
     const [oldest] = this.#lastCounts.keys();
-    if (oldest !== undefined && this.#lastCounts.size > MAX_SENDERS) this.#lastCounts.delete(oldest);
+    if (oldest !== undefined && this.#lastCounts.size > MAX_STREAMS) this.#lastCounts.delete(oldest);
     return true;
   }
 }
