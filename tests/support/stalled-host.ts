@@ -36,7 +36,7 @@ export async function openRoomWithGuest(
   const host = opened[hostAt] ?? expect.unreachable();
   const others = opened.filter((each) => each !== host);
   const watcher = others[0]?.cluster ?? expect.unreachable();
-  const invitation = await watcher.invite({ presence: ['cursors'], channels: ['cursors'] });
+  const invitation = await watcher.invite({ presence: ['cursors'], channels: ['cursors', 'chat'] });
   const isServedByHost = async () => (await host.cluster.diagnose()).guests.servedTabs === 1;
   // Guests choose their member at random.
   for (let visit = 0; visit < MAX_VISITS; visit += 1) {

@@ -48,10 +48,16 @@ export class ConnectionFence {
     if (this.marker === null) return [];
     const { key } = this.marker;
     if (this.#hasWritten) return [{ op: 'ASSERT', key, val: '' }];
-    return [...this.notReplaced(), { op: 'DELETE_PREFIX', key: this.#prefix }, writeOfEntry(key, '')];
+    return [...this.withoutMarker(), writeOfEntry(key, '')];
   }
 
-  /** Call this when a write has been applied, before the guest is told. */
+  /** Returns the instructions of a first write, except the one that needs space. They leave the tab without a marker. */
+  withoutMarker(): Instruction[] {
+    if (this.marker === null) return [];
+    return [...this.notReplaced(), { op: 'DELETE_PREFIX', key: this.#prefix }];
+  }
+
+  /** Call this when the instructions of `beforeWrite` have been applied, before the guest is told. */
   onWritten(): void {
     this.#hasWritten = true;
   }

@@ -65,11 +65,7 @@ export class PresenceHandler<V> {
       await session.send({ type: 'failed', id, code: 'invalid', message });
       return;
     }
-    const commit = this.#commit(key, [
-      ...conditionsOfGrant(session.grant),
-      ...this.fence.beforeWrite(),
-      writeOfEntry(key, text),
-    ]);
+    const commit = this.#commitFenced(key, text);
     const former = this.#lastWrites.get(key) ?? 0;
     const lastWrite = commit.then(
       ({ applied, revision }) => (applied ? revision : former),
@@ -80,18 +76,32 @@ export class PresenceHandler<V> {
     await this.#respond(id, commit);
   }
 
+  /** A removal must succeed in a full cluster, so it omits the marker if there is no space for that. */
+  async #commitFenced(key: string, text: string | null): Promise<TransactionResult> {
+    const { fence, session } = this;
+    const commitAfter = (fencing: readonly Instruction[]): Promise<TransactionResult> =>
+      this.#commit(key, [...conditionsOfGrant(session.grant), ...fencing, writeOfEntry(key, text)]);
+    try {
+      const result = await commitAfter(fence.beforeWrite());
+      if (result.applied) fence.onWritten();
+      return result;
+    } catch (error) {
+      if (text !== null || !isFull(error)) throw error;
+      return commitAfter(fence.withoutMarker());
+    }
+  }
+
   /** Reports a full cluster to the guest, since switching members would not help. Other failures end the session. */
   async #respond(id: number, commit: Promise<TransactionResult>): Promise<void> {
     const { session } = this;
     const result = await commit.catch((error: unknown) => {
-      if (error instanceof ClusterError && error.code === 'too-large') return null;
+      if (isFull(error)) return null;
       throw error;
     });
     if (result === null) {
       const message = 'The cluster’s data has reached its limit.';
       await session.send({ type: 'failed', id, code: 'too-large', message });
     } else if (result.applied) {
-      this.fence.onWritten();
       await session.send({ type: 'result', id, items: [], revision: result.revision });
     } else {
       // The grant has ended, or the connection is fenced. A guest that still uses it reconnects and repeats the write.
@@ -176,4 +186,8 @@ export class PresenceHandler<V> {
       }
     }
   }
+}
+
+function isFull(error: unknown): boolean {
+  return error instanceof ClusterError && error.code === 'too-large';
 }

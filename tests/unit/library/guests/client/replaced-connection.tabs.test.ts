@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { SimTabs } from '../../../../support/sim-tabs.ts';
 import {
+  APP,
   follow,
   isRising,
   openRoomWithGuest,
@@ -11,6 +12,8 @@ import {
 } from '../../../../support/stalled-host.ts';
 
 const SEEDS = Array.from({ length: Number(process.env['FENCE_SEEDS'] ?? 1) }, (_, index) => index + 1);
+
+const NAMES = ['chat', 'cursors'];
 
 function inRoom(seed: number, options: RoomOptions, work: (tabs: SimTabs, room: Room) => Promise<void>) {
   const tabs = new SimTabs({ seed, networkMs: [20, 75] });
@@ -40,6 +43,49 @@ describe.each(SEEDS)('with seed %i', (seed) => {
         expect([presence.at(-1), channel.at(-1)]).toEqual([last, last]);
       }),
   );
+
+  it('a guest’s values on one channel do not discard its delayed message on another', () =>
+    inRoom(seed, {}, async (tabs, { host, watcher, guest }) => {
+      const other = await tabs
+        .openTab()
+        .openGuest({ ...APP, invitation: await watcher.invite({ channels: NAMES }) });
+      await other.ready();
+      const heard = [watcher, other].map((client) => {
+        const values: unknown[] = [];
+        for (const name of NAMES) client.channel(name).subscribe(({ value }) => values.push(value));
+        return values;
+      });
+      const stalled = stall(tabs, host.tab, 'page', 5000);
+      guest.channel('chat').send('hello');
+      await guest.presence('cursors').set(1);
+      guest.channel('cursors').send(1);
+      await stalled;
+      await tabs.sleep(2000);
+      expect(heard).toEqual([
+        [1, 'hello'],
+        [1, 'hello'],
+      ]);
+    }));
+
+  it('a guest removes its entry in a full room, and writes it again when there is space', () =>
+    inRoom(seed, {}, async (tabs, { host, watcher, guest }) => {
+      const seen = follow(watcher.presence('cursors'));
+      const own = guest.presence('cursors');
+      const phases = new Set<string>();
+      guest.addEventListener('change', () => phases.add(guest.status.phase));
+      const { options } = host.tab.worker?.replica?.raft ?? expect.unreachable();
+      const { maxStateBytes } = options;
+      Object.assign(options, { maxStateBytes: 1 });
+      await expect(own.set(1)).rejects.toMatchObject({ code: 'too-large' });
+      await own.set(null);
+      Object.assign(options, { maxStateBytes });
+      await own.set(2);
+      Object.assign(options, { maxStateBytes: 1 });
+      await own.set(null);
+      await tabs.sleep(1000);
+      expect(seen).toEqual([2, 'gone']);
+      expect(phases).not.toContain('joining');
+    }));
 
   it('a guest’s entry stays stored while the only voter stalls', () =>
     inRoom(seed, { members: 2, hostRole: 'leader' }, async (tabs, room) => {

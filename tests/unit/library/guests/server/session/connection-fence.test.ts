@@ -2,6 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { CONNECTIONS_PREFIX } from '../../../../../../src/library/contract/room-keys.ts';
 import { writeOfEntry } from '../../../../../../src/library/data/presence/own-entry.ts';
 import { ConnectionFence } from '../../../../../../src/library/guests/server/session/connection-fence.ts';
+import { ClusterError } from '../../../../../../src/tab/api/cluster-error.ts';
 import { ownNextRead } from '../fake-data.ts';
 import { withInvitation } from '../fake-member.ts';
 
@@ -51,6 +52,14 @@ test('a replaced connection stays fenced after its successor has left', async ()
   await guest.say(write('2'));
   expect(await data.commit.mock.results[0]?.value).toMatchObject({ applied: false });
   expect(entry()).toBeUndefined();
+});
+
+test('a replaced connection’s removal is fenced even if there is no space for a marker', async () => {
+  const { data, guest, writeElsewhere, entry } = await open();
+  writeElsewhere('2');
+  data.commit.mockRejectedValueOnce(new ClusterError('too-large', 'failed', 'No space.'));
+  await guest.say(write(null));
+  expect([entry(), guest.isClosed]).toEqual(['2', true]);
 });
 
 test('an entry that the later connection has not rewritten stays for three seconds', async () => {
