@@ -82,6 +82,7 @@ export class LinkTable<S = never> {
   readonly #earlyJoins = new Map<string, Received<S>>();
   /** The links with an unanswered probe, each with a function that cancels the probe's timeout. */
   readonly #probed = new Map<string, () => void>();
+  #lastOpenedAt = -Infinity;
   #local: LocalLinks | null = null;
   #gate: MessageGate | null = null;
 
@@ -133,6 +134,12 @@ export class LinkTable<S = never> {
   /** The number of members with an open link. */
   get openCount(): number {
     return this.#byMember.size;
+  }
+
+  /** Whether a link has yet to open, or has opened within the last `ms`. */
+  hasNewLink(ms: number): boolean {
+    const isOpening = [...this.#sessions.values()].some(({ member }) => member === null);
+    return isOpening || this.platform.clock.now() - this.#lastOpenedAt < ms;
   }
 
   views(roundTripMs: (member: MemberId) => number | null): LinkView[] {
@@ -242,6 +249,7 @@ export class LinkTable<S = never> {
   }
 
   #onOpen(link: string, member: MemberId): void {
+    this.#lastOpenedAt = this.platform.clock.now();
     const capabilities = this.#capabilities.get(link);
     if (capabilities !== undefined) this.#onCapabilities(link, capabilities);
     if (this.#isApart(link)) return;

@@ -155,6 +155,7 @@ export class NetworkedReplica<S = never> {
       () => isJoining() || localReads.isBehind,
       markAt,
       () => localReads.fallback,
+      (ms) => this.#links.hasNewLink(ms),
     );
   }
 

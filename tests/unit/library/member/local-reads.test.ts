@@ -38,8 +38,7 @@ async function interruptRejoin(tabs: SimTabs, writer: 'ada' | 'bob') {
   return { ada, bob };
 }
 
-function forHours(body: (tabs: SimTabs) => Promise<void>): Promise<void> {
-  const tabs = new SimTabs();
+function forHours(body: (tabs: SimTabs) => Promise<void>, tabs = new SimTabs()): Promise<void> {
   return tabs.time.run(body(tabs), 2 * 3_600_000);
 }
 
@@ -122,6 +121,57 @@ it.each(['slow', 'interrupted'])('only views show a removed member’s replica w
     expect((await firstBatch).value).toMatchObject({ type: 'state', changes: [{ key: 'job/2' }] });
     expect(seen).toEqual([]);
   }),
+);
+
+it.each([40, 75, 95])('a removed member’s watch waits while it connects, at %i ms each way', (ms) =>
+  forHours(
+    async (tabs) => {
+      const [ada, first] = await tabs.gather('ab');
+      await ada.cluster.put('job/1', 'old');
+      await ada.cluster.presence('people').set('Ada');
+      await tabs.sleep(5000);
+      first.tab.closeWithGoodbye();
+      while (ada.cluster.status.members.length > 1) await tabs.sleep(60_000);
+      await ada.cluster.transact({ then: [{ delete: 'job/1' }, { put: 'job/2', value: 'new' }] });
+      await ada.cluster.presence('people').set(null);
+
+      const { cluster } = await tabs.open(tabs.openTab(first.tab.browser));
+      const seen: unknown[] = [];
+      cluster.presence('people').subscribe(({ entries }) => seen.push(...entries));
+      expect((await cluster.watch({ prefix: 'job/' }).next()).value).toMatchObject({ key: 'job/2' });
+      await tabs.sleep(5000);
+      expect(seen).toEqual([]);
+    },
+    new SimTabs({ networkMs: [ms, ms] }),
+  ),
+);
+
+it.each([
+  ['is alone', 1, 1],
+  ['is offline', 1, 1],
+  ['has reached a minority', 1, 2],
+  ['cannot finish connecting', 1, 5],
+])('if a returning tab %s, its view loads after %i s, and its watch starts after %i s', (kind, ...seconds) =>
+  inTabs(async (tabs) => {
+    const [ada, bob, cleo] = await tabs.gather('abc');
+    const learner = kind === 'has reached a minority' ? await tabs.open() : null;
+    await ada.cluster.put('seat', 'taken');
+    await tabs.sleep(1000);
+    for (const { tab } of [ada, bob, cleo]) tab.page.freeze();
+    bob.tab.crash();
+    cleo.tab.crash();
+    if (kind === 'is alone' || learner !== null) ada.tab.crash();
+    await tabs.sleep(kind === 'cannot finish connecting' ? 0 : 60_000);
+    bob.tab.browser.isOffline = kind === 'is offline';
+
+    const { cluster } = await tabs.open(tabs.openTab(bob.tab.browser));
+    const start = tabs.time.now;
+    const elapsed = () => Math.floor((tabs.time.now - start) / 1000);
+    const view = cluster.live({ key: 'seat' });
+    const loading = tabs.until(() => view.getSnapshot().loaded).then(elapsed);
+    const starting = cluster.watch({ key: 'seat' }).next().then(elapsed);
+    expect(await Promise.all([loading, starting])).toEqual(seconds);
+  })(),
 );
 
 it(
