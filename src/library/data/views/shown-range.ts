@@ -12,6 +12,22 @@ export interface ShownRange {
   readonly keys: readonly KeyRevision[];
 }
 
+/** A range as an earlier view last showed it. */
+export interface PastRange extends ShownRange {
+  readonly revision: number;
+}
+
+/** How many ranges a view remembers of the views that it has replaced, directly or indirectly. */
+const MAX_PAST_RANGES = 32;
+
+/** Adds a range without its values, and drops those that it makes redundant, as "Load more" does. */
+export function addPastRange(past: readonly PastRange[], last: PastRange): PastRange[] {
+  const bounds = boundsOf(last);
+  const others = past.filter((each) => each.revision > last.revision || !isInside(boundsOf(each), bounds));
+  const keys = last.keys.map(({ key, revision }) => ({ key, revision }));
+  return [...others, { ...last, keys }].slice(-MAX_PAST_RANGES);
+}
+
 /** Selects the keys of `range`. */
 export function selectRange(keys: readonly KeyRevision[], range: KeyRange): ShownRange {
   const within = keys.filter(({ key }) => isWithin(range, key));

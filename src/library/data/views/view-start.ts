@@ -4,11 +4,13 @@ import type { LiveOptions, PredictedSnapshot, Range, Snapshot } from '../../../t
 import { keyRangeOf } from '../../../tab/data/reads/key-range.ts';
 import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
 import {
+  addPastRange,
   agreeOnOverlap,
   boundsOf,
   containsRange,
   selectRange,
   type KeyRevision,
+  type PastRange,
   type ShownRange,
 } from './shown-range.ts';
 import { ViewEntries } from './view-entries.ts';
@@ -27,6 +29,8 @@ interface Subject {
   readonly prefix: string | undefined;
   /** Returns null if the view has had no entries yet. */
   readonly getOrigin: () => Origin | null;
+  /** What the views before this one have shown. */
+  readonly past: readonly PastRange[];
 }
 
 /** Each view's subject, by its `getSnapshot`. Frameworks wrap a view in a proxy, but not its functions. */
@@ -36,7 +40,8 @@ export interface StartedView<V> extends ViewStore<V, PredictedSnapshot<V>> {
   readonly entries: ViewEntries<V>;
   /**
    * Whether a loading view must keep its entries, because an unconfirmed state at `revision` would undo a change that
-   * they show (docs/decisions/views.md). `getItems` returns that state's items. The add-on of 0.9.0 omits it.
+   * it or a replaced view has shown (docs/decisions/views.md). `getItems` returns that state's items. The add-on of
+   * 0.9.0 omits it.
    *
    * Do not call this for a confirmed state. That always wins, because the room may have been restored from a backup.
    */
@@ -56,13 +61,14 @@ export function startView<V>(data: ReadableData<V>, options: LiveOptions): Start
   const entries = new ViewEntries(data, reverse, () => store.getSnapshot().entries);
   let inherited: Origin | null = null;
   const getOrigin = (): Origin | null => (entries.isParsed ? { range, entries } : inherited);
-  subjects.set(store.getSnapshot, { data, key, prefix, getOrigin });
+  let past: readonly PastRange[] = [];
   if (predict === true) store.publish({ pending: false });
   replaces?.close();
   const former = replaces && subjects.get(replaces.getSnapshot);
   if (replaces && former?.data === data && former.key === key && former.prefix === prefix) {
     const last = replaces.getSnapshot() as Snapshot<V> & { readonly pending?: boolean };
     const kept = keptOf(last.entries, former.getOrigin(), range);
+    past = pastAfter(former, last);
     inherited = kept.origin;
     store.publish({
       stale: last.loaded || last.stale,
@@ -71,17 +77,34 @@ export function startView<V>(data: ReadableData<V>, options: LiveOptions): Start
       ...(predict === true && { pending: last.pending ?? false }),
     });
   }
+  subjects.set(store.getSnapshot, { data, key, prefix, getOrigin, past });
   return {
     ...store,
     entries,
     keepsNewerThan: (revision, getItems) => {
       const shown = store.getSnapshot();
-      if (shown.loaded || revision >= shown.revision) return false;
-      const origin = getOrigin();
-      if (origin === null || getItems === undefined || isSameRange(origin.range, range)) return true;
-      return !agreeOnOverlap(shownBy(origin), selectRange(getItems(), range));
+      if (shown.loaded) return false;
+      const newer: ShownRange[] = past.filter((each) => each.revision > revision);
+      if (revision < shown.revision) {
+        const origin = getOrigin();
+        if (origin === null || isSameRange(origin.range, range)) return true;
+        newer.push(shownBy(origin));
+      }
+      if (newer.length === 0) return false;
+      if (getItems === undefined) return true;
+      const state = selectRange(getItems(), range);
+      return newer.some((each) => !agreeOnOverlap(each, state));
     },
   };
+}
+
+/** Returns what a replaced view and its predecessors have shown. `last` is its final snapshot. */
+function pastAfter({ past, getOrigin }: Subject, last: Snapshot<unknown>): readonly PastRange[] {
+  const { revision, loaded, stale } = last;
+  const origin = getOrigin();
+  // A revision beyond a confirmed one belongs to a history that the room has lost.
+  const valid = loaded && !stale ? past.filter((each) => each.revision <= revision) : past;
+  return origin === null ? valid : addPastRange(valid, { ...shownBy(origin), revision });
 }
 
 /** If a replaced view's entries contain the new range, as after reversing a short list, keeps just that range. */

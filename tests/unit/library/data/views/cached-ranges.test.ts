@@ -78,6 +78,50 @@ describe.each(VIEW_KINDS)('an offline guest that changes the range of %s', (_, o
   );
 });
 
+describe.each(VIEW_KINDS)('an offline guest that passes through other ranges of %s', (_, open) => {
+  const cached = { to: 'talk/6' };
+
+  it.each<[string, Changes, string]>([
+    ['does not see an old value return', { 1: 7 }, 'stale'],
+    ['does not see a deleted row return', { 2: null }, 'stale'],
+    ['does not see a new row disappear', { 0: 7 }, 'stale'],
+    ['sees a cached range whose rows are unchanged', { 0: null }, 'stale 1 2 3 4 5'],
+  ])('%s', (_name, changes, frame) =>
+    inTabs(async (tabs) => {
+      const { guest, browser, view: first } = await goOffline(tabs, open, cached, FIRST, changes);
+      let view = first;
+      // These ranges are empty, and each makes the one before it redundant, so they cannot evict the first.
+      for (let left = 40; left > 0; left -= 1)
+        view = open(guest, { prefix, from: 'talk/35', to: 'talk/36', replaces: view });
+      view = open(guest, { prefix, ...cached, replaces: view });
+      await tabs.sleep(1000);
+      expect(frameOf(view.getSnapshot())).toBe(frame);
+
+      browser.isOffline = false;
+      await tabs.until(() => view.getSnapshot().loaded && !view.getSnapshot().stale);
+    })(),
+  );
+});
+
+it(
+  'an offline guest does not see an old value return after an older cached page',
+  inTabs(async (tabs) => {
+    const open: OpenView = (client, scope) => client.live(scope);
+    const { guest, browser, view: second } = await goOffline(tabs, open, { limit: 5 }, SECOND, {});
+    browser.isOffline = false;
+    let view = open(guest, { prefix, ...FIRST, replaces: second });
+    await tabs.until(() => view.getSnapshot().loaded);
+    await withActions(guest, ACTIONS).run('set', 'talk/1', 7);
+    browser.isOffline = true;
+    await tabs.sleep(15_000);
+    const frames = [SECOND, { limit: 5 }, FIRST].map((range) => {
+      view = open(guest, { prefix, ...range, replaces: view });
+      return frameOf(view.getSnapshot());
+    });
+    expect(frames).toEqual(['stale 4 5 6', 'stale 4 5 6', 'stale 7 2 3']);
+  }),
+);
+
 it.each<[Range, string]>([
   [{ limit: 3, from: 'talk/4' }, 'stale 4 5 6'],
   [{ limit: 3, reverse: true }, 'stale 6 5 4'],
