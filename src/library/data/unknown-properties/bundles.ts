@@ -1,5 +1,6 @@
 import { createMark } from '../../../tab/data/writes/tracking-symbols.ts';
 import type { Bundle, ReadObject, ReadValue, WrittenValue } from './history.ts';
+import { arrivedIn } from './read-backs.ts';
 
 /**
  * Returns one object that stands for `members`, which share a prefix. A loop such as `sum = { ...sum, ...next }` adds a
@@ -15,14 +16,23 @@ export function bundleOf(members: readonly ReadObject[], time: number): Bundle {
   const written = {
     owner: write,
     part,
-    given: Object.keys(part.value),
+    given: new Set(Object.keys(part.value)),
     removed: [],
     origins: members,
     replaced: undefined,
     isRewrite: false,
-    isImported: false,
+    template: undefined,
   };
   write.objects.push(written);
-  const owner: ReadValue = { key, prefix, objects: new Map(), isLossy: false, write, fate: 'kept' };
-  return { owner, part, unknown: [], mark: createMark(), written };
+  const owner: ReadValue = {
+    key,
+    prefix,
+    objects: new Map(),
+    isLossy: false,
+    isLate: false,
+    write,
+    fate: 'kept',
+  };
+  const arrived = arrivedIn(written, () => true);
+  return { owner, part, unknown: new Map(), arrived, shown: new Set(), mark: createMark(), written };
 }

@@ -7,9 +7,10 @@ import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
 import { instanceWarner, instructionsOfChange } from '../../../tab/data/writes/instructions.ts';
 import { bundleOf } from './bundles.ts';
 import { additionsIn } from './carry.ts';
-import type { Bundle, ReadObject, ReadValue, WrittenValue } from './history.ts';
+import { isMarked, type Bundle, type ReadObject, type ReadValue, type WrittenValue } from './history.ts';
 import { Marks } from './marks.ts';
 import { partsOf } from './parts.ts';
+import { ReadBacks, type Arrivals } from './read-backs.ts';
 import { readValueOf } from './read-value.ts';
 import { encodeWith } from './restore.ts';
 import { inputsOf } from './schema-inputs.ts';
@@ -30,7 +31,8 @@ export class Edit<V> {
   /** The writes that are final or were read back, and the bundles' writes. */
   readonly #writes = new Set<WrittenValue>();
   readonly #bundles: Bundle[] = [];
-  readonly #changedAt = new Map<string, number>();
+  readonly #changed = new Set<string>();
+  readonly #readBacks = new ReadBacks(this.#changed);
   /** The record of each instruction. It is missing if nothing needed tracking at the time. */
   readonly #records = new WeakMap<Write, WrittenValue>();
   /** The values read so far, by the key if they are stored, or else by the callback's own write. */
@@ -46,18 +48,21 @@ export class Edit<V> {
   ) {}
 
   /** Returns a new copy of the value for the callback. `own` is the key's instruction at the start of the read. */
-  read(key: string, text: string, own?: Write): V {
-    const parsed = this.data.decode(key, text);
+  read(key: string, given: string, own?: Write): V {
     const write = own && this.#records.get(own);
+    const arrivals: Arrivals = write === undefined ? new Map() : this.#readBacks.arrivalsIn(write);
+    const text = write === undefined ? given : this.#withArrivals(write, given, arrivals);
+    const parsed = this.data.decode(key, text);
     if (write === undefined && prefixOf(this.data.schemas, key) === undefined) return parsed;
     let read = this.#values.get(own ?? key);
     if (read?.text !== text) {
-      read = { text, value: readValueOf(this.data, key, text, parsed, write) };
+      const isLate = this.instructions.get(key) !== own;
+      read = { text, value: readValueOf(this.data, { key, write, isLate }, text, parsed, arrivals) };
       this.#values.set(own ?? key, read);
       this.#reads.push(read.value);
       this.#hasLossyRead ||= read.value.isLossy;
       if (write !== undefined) {
-        write.readAt = this.#time + 1;
+        write.readAt = Math.min(write.readAt, this.#time + 1);
         this.#writes.add(write);
       }
     }
@@ -82,8 +87,7 @@ export class Edit<V> {
       (origins.get(input) ?? []).filter(({ owner }) => owner.key !== key || owner.fate !== 'deleted');
     const traced = new Set<unknown>(inputs.values());
     for (const input of origins.keys())
-      if (!traced.has(input) && originsOf(input).some(({ mark }) => mark !== null))
-        this.#warn(key, 'dropped');
+      if (!traced.has(input) && originsOf(input).some(isMarked)) this.#warn(key, 'dropped');
     const prefix = prefixOf(data.schemas, key);
     const write: WrittenValue = {
       key,
@@ -96,6 +100,7 @@ export class Edit<V> {
     };
     for (const object of writtenObjectsOf(write, parts, inputs, originsOf, this.#lastReads.get(key)))
       write.objects.push(object);
+    this.#readBacks.count(write, 1);
     this.#records.set(instruction, write);
     this.#writes.add(write);
   }
@@ -113,10 +118,8 @@ export class Edit<V> {
     if (this.#marks.isEmpty && !this.#hasLossyRead) return result;
     const { limits } = this.data.deps.config;
     const writes = [...this.#writes].sort((a, b) => a.time - b.time);
-    const history = { reads: this.#reads, writes, bundles: this.#bundles, changedAt: this.#changedAt };
-    const checkNames = (names: readonly string[]): void =>
-      check(checkValue(names.length === 0 ? '' : JSON.stringify(names), limits.valueBytes));
-    for (const [{ key, root }, additions] of additionsIn(history, this.#warn, checkNames)) {
+    const history = { reads: this.#reads, writes, bundles: this.#bundles, changed: this.#changed };
+    for (const [{ key, root }, additions] of additionsIn(history, this.#warn, this.#checkNames)) {
       if (additions.length === 0) continue;
       const { text, isComplete } = encodeWith(this.data, key, root as V, additions);
       const restored = { ...(this.instructions.get(key) as Put), val: text };
@@ -125,6 +128,16 @@ export class Edit<V> {
       this.instructions.set(key, restored);
     }
     return this.#marks.clear(result);
+  }
+
+  /** Returns the text of `write` with the properties that have moved into it, because its schema may know them. */
+  #withArrivals(write: WrittenValue, text: string, arrivals: Arrivals): string {
+    const additions = write.objects.flatMap((object) =>
+      [...(arrivals.get(object)?.values() ?? [])].map((property) => ({ ...property, target: object.part })),
+    );
+    for (const arrived of arrivals.values()) this.#checkNames([...arrived.keys()]);
+    const moved = additions.filter(({ home }) => home.owner.prefix !== write.prefix);
+    return moved.length === 0 ? text : encodeWith(this.data, write.key, write.root as V, moved).text;
   }
 
   #change(key: string, change: Change<V>, fate: ReadValue['fate']): Write {
@@ -136,11 +149,12 @@ export class Edit<V> {
     const overwritten = last && this.#records.get(last);
     if (overwritten !== undefined) {
       overwritten.state = 'overwritten';
+      this.#readBacks.count(overwritten, -1);
       if (overwritten.readAt === Infinity) this.#writes.delete(overwritten);
     }
     this.instructions.set(key, instruction);
     this.#time += 1;
-    if (!this.#changedAt.has(key)) this.#changedAt.set(key, this.#time);
+    this.#changed.add(key);
     const former = this.#lastReads.get(key);
     if (former !== undefined) former.fate = fate;
     return instruction;
@@ -149,10 +163,18 @@ export class Edit<V> {
   #bundle(members: readonly ReadObject[]): Bundle {
     this.#time += 1;
     const bundle = bundleOf(members, this.#time);
+    this.#checkNames([...bundle.arrived.keys()]);
+    this.#readBacks.addBundle(bundle);
     this.#bundles.push(bundle);
     this.#writes.add(bundle.written.owner);
     return bundle;
   }
+
+  /** Throws if an object has collected more properties than a value can hold, which bounds the work. */
+  readonly #checkNames = (names: readonly string[]): void =>
+    check(
+      checkValue(names.length === 0 ? '' : JSON.stringify(names), this.data.deps.config.limits.valueBytes),
+    );
 
   readonly #warn: Warn = (key, warning) => this.data.warnOnce(key, WARNINGS[warning], `The key is "${key}".`);
 }

@@ -15,8 +15,16 @@ export interface History {
   readonly writes: readonly WrittenValue[];
   /** Oldest first. */
   readonly bundles: readonly Bundle[];
-  /** The time of each key's first write or deletion. Time counts the callback's changes. */
-  readonly changedAt: ReadonlyMap<string, number>;
+  /** The keys that the callback has written or deleted. */
+  readonly changed: ReadonlySet<string>;
+}
+
+/** An unknown property. */
+export interface Property {
+  readonly name: string;
+  readonly value: unknown;
+  /** The stored object that had the property. */
+  readonly home: ReadObject;
 }
 
 export interface ReadValue {
@@ -28,6 +36,8 @@ export interface ReadValue {
   readonly isLossy: boolean;
   /** Set if the callback has read its own write. */
   readonly write: WrittenValue | undefined;
+  /** True if the callback changed the key before the read resolved. */
+  readonly isLate: boolean;
   /** What the callback did to the key while this was the last value read from it. */
   fate: 'kept' | 'overwritten' | 'deleted';
 }
@@ -36,7 +46,11 @@ export interface ReadObject {
   readonly owner: ReadValue;
   readonly part: Part;
   /** The stored properties that the schema strips. */
-  readonly unknown: readonly (readonly [name: string, value: unknown])[];
+  readonly unknown: ReadonlyMap<string, unknown>;
+  /** If the callback has read its own write, the unknown properties that had reached the object by then. */
+  readonly arrived: ReadonlyMap<string, Property>;
+  /** The names in `arrived` that the callback could see, because this key's schema does not strip them. */
+  readonly shown: ReadonlySet<string>;
   /** The symbol that identifies this object in spread copies. Null if it cannot have unknown properties. */
   readonly mark: symbol | null;
   /** Set if the callback has read its own write. */
@@ -52,6 +66,7 @@ export interface Bundle extends ReadObject {
 export interface WrittenValue {
   readonly key: string;
   readonly prefix: Prefix;
+  /** Time counts the callback's changes. */
   readonly time: number;
   /** The decoded value, without unknown properties. */
   readonly root: unknown;
@@ -68,7 +83,7 @@ export interface WrittenObject {
   readonly owner: WrittenValue;
   readonly part: Part;
   /** The properties that the callback gave it, as opposed to the schema's defaults. */
-  readonly given: readonly string[];
+  readonly given: ReadonlySet<string>;
   /** The properties that the callback set to `undefined`. */
   readonly removed: readonly string[];
   /** The read objects that this object is identical to, or was spread from. */
@@ -77,13 +92,31 @@ export interface WrittenObject {
   readonly replaced: ReadObject | undefined;
   /** True if this object's id or property names identify it as a new version of `replaced`. */
   readonly isRewrite: boolean;
-  /** True if it, or the object that contains it, was read under another prefix. */
-  readonly isImported: boolean;
+  /** The value under another prefix that it was read from, unless its `id` or that of a containing object identifies it. */
+  readonly template: ReadValue | undefined;
 }
 
-/** Whether the key no longer has this value once the callback has ended. */
-export function isGone({ key, write }: ReadValue, { changedAt }: History): boolean {
-  return write === undefined ? changedAt.has(key) : write.state !== 'final';
+/** Whether the key no longer has this value. */
+export function isGone({ key, write }: ReadValue, changed: ReadonlySet<string>): boolean {
+  return write === undefined ? changed.has(key) : write.state !== 'final';
+}
+
+export function isMarked({ mark }: ReadObject): boolean {
+  return mark !== null;
+}
+
+export function storedIn(home: ReadObject): Property[] {
+  return [...home.unknown].map(([name, value]) => ({ name, value, home }));
+}
+
+/** Whether the callback has set or removed a property itself, in an object that it made from `origin`. */
+export function overrides(
+  { part, given, removed }: WrittenObject,
+  origin: ReadObject,
+  name: string,
+): boolean {
+  if (!given.has(name)) return origin.shown.has(name);
+  return removed.includes(name) || Object.hasOwn(part.value, name);
 }
 
 export function hasPropertiesOf(part: Part, other: Part, removed: readonly string[] = []): boolean {

@@ -3,8 +3,15 @@
  * or if properties may have been lost (docs/decisions/views.md).
  */
 
-import { isGone, type History, type ReadObject, type ReadValue, type WrittenObject } from './history.ts';
-import { isClone, type Moves } from './moves.ts';
+import {
+  isGone,
+  isMarked,
+  type History,
+  type ReadObject,
+  type ReadValue,
+  type WrittenObject,
+} from './history.ts';
+import { isClone, type Transfer } from './moves.ts';
 import { contentOf, groupBy, isEqual, type Part } from './parts.ts';
 import { NameIndex, ShapeIndex } from './similar.ts';
 import type { Warn } from './warnings.ts';
@@ -14,39 +21,31 @@ export class Inheritance {
   readonly heirs = new Set<WrittenObject>();
   /** When each read object was first written under its own prefix, or Infinity if it was only written under others. */
   readonly #usedAt = new Map<ReadObject, number>();
-  /** The objects that have moved to another prefix. */
-  readonly #moved = new Set<ReadObject>();
   readonly #rewritten = new Set<ReadObject>();
   /** The objects in whose place there is another one. */
   readonly #replaced = new Set<ReadObject>();
   readonly #newObjects: WrittenObject[] = [];
+  /** The objects that have moved to another prefix. */
+  readonly #moved: ReadonlySet<ReadObject>;
 
   constructor(
     private readonly history: History,
-    moves: Moves,
+    transfers: readonly Transfer[],
     private readonly warn: Warn,
   ) {
     const rewrites = new Map<WrittenObject, ReadObject>();
-    const objects = history.writes.flatMap((write) => write.objects);
-    const importers = new Set(objects.filter(importsMark).map(({ owner }) => owner));
-    const movers = new Set(
-      [...moves].filter(([, origins]) => [...origins].some(isMarked)).map(([{ owner }]) => owner),
-    );
-    // A value from another prefix that has unknown properties of its own is usually unrelated to the one that it
-    // replaces. Only a copy, which cannot bring them along, inherits if something identifies it.
-    const isUnrelated = (object: WrittenObject): boolean =>
-      object.isImported && importers.has(object.owner) && (movers.has(object.owner) || !isIdentified(object));
-    for (const object of objects) {
-      const { owner, origins, replaced } = object;
+    this.#moved = new Set(transfers.filter(({ kind }) => kind === 'move').map(({ origin }) => origin));
+    for (const object of history.writes.flatMap((write) => write.objects)) {
+      const { owner, origins, replaced, template } = object;
       for (const origin of origins) {
         const time = origin.owner.prefix === owner.prefix ? owner.time : Infinity;
         this.#usedAt.set(origin, Math.min(time, this.#usedAt.get(origin) ?? Infinity));
       }
-      for (const origin of moves.get(object) ?? []) this.#moved.add(origin);
       if (origins.length === 0) this.#newObjects.push(object);
       if (replaced === undefined) continue;
       this.#replaced.add(replaced);
-      if (!object.isRewrite || isUnrelated(object)) continue;
+      // An undo consumes its step. A value that stays under another prefix is a template, or an unrelated object.
+      if (!object.isRewrite || (template !== undefined && !isGone(template, history.changed))) continue;
       this.#rewritten.add(replaced);
       if (replaced.mark !== null) rewrites.set(object, replaced);
     }
@@ -56,7 +55,10 @@ export class Inheritance {
   /** Warns of objects that may have lost their data, or whose move may have been meant as a copy. */
   checkReads(): void {
     const all = new NameIndex(this.#newObjects);
-    const byKey = groupBy(this.#newObjects, ({ owner }) => owner.key);
+    const byKey = groupBy(
+      this.#newObjects.filter(({ owner }) => owner.state === 'final'),
+      ({ owner }) => owner.key,
+    );
     const indexes = new Map([...byKey].map(([key, objects]) => [key, new NameIndex(objects)]));
     // If no new object resembles a missing one, the app removed it deliberately. Objects in a key that it deleted
     // first do not count.
@@ -65,12 +67,15 @@ export class Inheritance {
       if (!this.#isMissing(object)) return false;
       return this.#replaced.has(object) || all.resembles(object.part, fate === 'deleted' ? key : null);
     };
-    // The app may have meant a copy if the object's key has a new version of it.
+    // The app may have meant a copy if the object's key has a new version of it, or had changed before the read resolved.
     const mayBePublished = (object: ReadObject): boolean =>
-      this.#moved.has(object) && indexes.get(object.owner.key)?.resembles(object.part, null) === true;
+      this.#moved.has(object) &&
+      (object.owner.isLate || indexes.get(object.owner.key)?.resembles(object.part, null) === true);
     for (const { key, objects, isLossy, fate } of this.history.reads) {
       const marked = [...objects.values()].filter(isMarked);
-      if (marked.some(mayBeRebuilt)) this.warn(key, 'dropped');
+      // A clone has the properties that the callback could see.
+      const hidden = marked.filter(({ arrived, shown }) => shown.size === 0 || shown.size < arrived.size);
+      if (hidden.some(mayBeRebuilt)) this.warn(key, 'dropped');
       if (marked.some(mayBePublished)) this.warn(key, 'moved');
       const isWritten = (object: ReadObject): boolean => this.#usedAt.has(object) || mayBeRebuilt(object);
       if (isLossy && (fate === 'overwritten' || [...objects.values()].some(isWritten)))
@@ -128,29 +133,12 @@ export class Inheritance {
 
   /** Whether the object's key was overwritten or deleted, and no write is known to contain the object. */
   #isReleased(object: ReadObject): boolean {
-    return isGone(object.owner, this.history) && !this.#usedAt.has(object);
+    return isGone(object.owner, this.history.changed) && !this.#usedAt.has(object);
   }
 
   #isMissing(object: ReadObject): boolean {
     return this.#isReleased(object) && !this.#rewritten.has(object);
   }
-}
-
-function isMarked({ mark }: ReadObject): boolean {
-  return mark !== null;
-}
-
-function importsMark({ owner, origins }: WrittenObject): boolean {
-  return origins.some((origin) => isMarked(origin) && origin.owner.prefix !== owner.prefix);
-}
-
-/** Whether a rewrite has the id of the object that it replaces, or comes from one with an equal unknown property. */
-function isIdentified({ part, origins, replaced }: WrittenObject): boolean {
-  if (part.id !== undefined) return true;
-  const stored = new Map(replaced?.unknown);
-  return origins.some(({ unknown }) =>
-    unknown.some(([name, value]) => stored.has(name) && isEqual(stored.get(name), value)),
-  );
 }
 
 function withoutId(part: Part): string {

@@ -10,55 +10,60 @@ import {
 } from './history.ts';
 import { isEqual, type Part } from './parts.ts';
 
-/** The origins that each written object moves from another prefix. It copies its other origins from there. */
-export type Moves = ReadonlyMap<WrittenObject, ReadonlySet<ReadObject>>;
+/** An object that was read under one prefix and written under another. */
+export interface Transfer {
+  readonly object: WrittenObject;
+  readonly origin: ReadObject;
+  /** A `redaction` is a copy that omits a known property, and whose source stays. It needs no warning. */
+  readonly kind: 'move' | 'copy' | 'redaction';
+}
 
 /**
  * An object moves if it has left its prefix, and arrives with all of its known properties. Everything else is a copy,
  * which is how apps publish private data to guests. So is everything within a copied object or array.
  */
-export function movesIn(history: History): Moves {
-  const movedInto = new Map<WrittenObject, Set<ReadObject>>();
-  let staying: ReadonlySet<ReadObject> | undefined;
-  const stays = (object: ReadObject): boolean =>
-    !isGone(object.owner, history) || (staying ??= stayingIn(history)).has(object);
-  for (const write of history.writes) {
-    const imports = write.objects.flatMap((object) =>
-      object.origins
-        .filter(({ owner }) => owner.prefix !== write.prefix)
-        .map((origin) => ({ object, origin })),
-    );
-    const copied = new Set<Part>();
-    for (const { origin } of imports)
-      if (stays(origin)) copied.add(origin.part.parent?.isArray === true ? origin.part.parent : origin.part);
-    for (const { object, origin } of imports) {
-      if (isWithin(origin.part, copied) || !hasPropertiesOf(object.part, origin.part)) continue;
-      movedInto.set(object, (movedInto.get(object) ?? new Set()).add(origin));
-    }
+export function transfersIn(write: WrittenValue, stays: (object: ReadObject) => boolean): Transfer[] {
+  const imports = write.objects.flatMap((object) =>
+    object.origins.filter(({ owner }) => owner.prefix !== write.prefix).map((origin) => ({ object, origin })),
+  );
+  const copied = new Set<Part>();
+  const redacted = new Set<Part>();
+  for (const { object, origin } of imports) {
+    if (!stays(origin)) continue;
+    copied.add(origin.part.parent?.isArray === true ? origin.part.parent : origin.part);
+    if (!origin.part.isArray && !hasPropertiesOf(object.part, origin.part)) redacted.add(origin.part);
   }
-  return movedInto;
+  return imports.map(({ object, origin }) => {
+    if (stays(origin) && isWithin(origin.part, redacted)) return { object, origin, kind: 'redaction' };
+    const isMove = !isWithin(origin.part, copied) && hasPropertiesOf(object.part, origin.part);
+    return { object, origin, kind: isMove ? 'move' : 'copy' };
+  });
 }
 
-/** Returns the read objects that a final write under their own prefix contains, or contains a clone of. */
-function stayingIn(history: History): Set<ReadObject> {
+/** Returns a test of whether a read object, or a clone of it, is still under its prefix when the callback has ended. */
+export function staysIn(history: History): (object: ReadObject) => boolean {
   const staying = new Set<ReadObject>();
-  const linksOf = (object: WrittenObject): readonly ReadObject[] =>
-    object.replaced !== undefined && isClone(object) ? [object.replaced] : object.origins;
   for (const prefix of prefixesOf(history))
-    for (const object of ancestorsOf(history, prefix, linksOf))
+    for (const object of ancestorsOf(history, prefix, keptBy))
       if (object.owner.prefix === prefix) staying.add(object);
+  const stays = (object: ReadObject): boolean =>
+    !isGone(object.owner, history.changed) || staying.has(object);
   // A bundle moves only if all of its members do.
-  const stays = (member: ReadObject): boolean => !isGone(member.owner, history) || staying.has(member);
   for (const bundle of history.bundles) if (bundle.written.origins.some(stays)) staying.add(bundle);
-  return staying;
+  return stays;
 }
 
-/** Whether a new object has the content of the one that it replaces, or its `id` and more than just that property. */
-export function isClone({ part, replaced, isRewrite, isImported }: WrittenObject): boolean {
-  if (replaced === undefined || !isRewrite || isImported) return false;
-  if (part.id === undefined) return isEqual(part.value, replaced.part.value);
-  const names = Object.keys(replaced.part.value).filter((name) => name !== 'id');
-  return names.length === 0 || names.some((name) => Object.hasOwn(part.value, name));
+/** Returns the read objects that a written one was made from, or is a clone of. */
+export function keptBy(object: WrittenObject): readonly ReadObject[] {
+  return object.replaced !== undefined && isClone(object)
+    ? [object.replaced, ...object.origins]
+    : object.origins;
+}
+
+/** Whether a new object has the `id` or the content of the one that it replaces. */
+export function isClone({ part, replaced, isRewrite, template }: WrittenObject): boolean {
+  if (!isRewrite || template !== undefined) return false;
+  return part.id !== undefined || isEqual(part.value, replaced?.part.value);
 }
 
 export function prefixesOf({ writes }: History): Set<WrittenValue['prefix']> {

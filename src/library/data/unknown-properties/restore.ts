@@ -1,4 +1,5 @@
 import type { ReadableData } from '../../../tab/data/reads/readable-data.ts';
+import type { Property } from './history.ts';
 import { contains, groupBy, type Part } from './parts.ts';
 
 /**
@@ -8,12 +9,8 @@ import { contains, groupBy, type Part } from './parts.ts';
 const MAX_ATTEMPTS = 64;
 
 /** An unknown property, and the written object that should keep it. */
-export interface Addition {
-  /** The stored object that had the property. */
-  readonly source: Part;
+export interface Addition extends Property {
   readonly target: Part;
-  readonly name: string;
-  readonly value: unknown;
 }
 
 /**
@@ -79,8 +76,8 @@ function split(group: readonly Addition[]): Addition[][] {
 }
 
 /** Whether the property is written at the path from which it was read, ignoring array indexes. */
-function isInPlace({ source, target }: Addition): boolean {
-  let from = source;
+function isInPlace({ home, target }: Addition): boolean {
+  let from = home.part;
   let to = target;
   while (from.parent !== undefined && to.parent !== undefined) {
     if (from.name !== to.name && !from.parent.isArray) return false;

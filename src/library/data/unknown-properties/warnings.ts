@@ -10,7 +10,7 @@ export const WARNINGS = {
   withheld:
     'A copy to a key with another schema prefix dropped the stored properties that the schema does not know, which may ' +
     'be private. If that is intended, write a `structuredClone`. If the copy needs them, as an undo step does, ' +
-    'store it under the same prefix as the original.',
+    'store it under the same prefix as the original. To move them and leave a stub, call `tx.delete` before you write the stub.',
   moved:
     'A write moved stored properties that the schema does not know to a key with another schema, because their object ' +
     'has left its own key. If guests must not read them, write a `structuredClone` there. ' +

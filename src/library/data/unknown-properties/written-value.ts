@@ -1,5 +1,6 @@
 import {
   hasPropertiesOf,
+  isMarked,
   type ReadObject,
   type ReadValue,
   type WrittenObject,
@@ -17,18 +18,24 @@ export function writtenObjectsOf(
 ): WrittenObject[] {
   const [root] = former?.objects.values() ?? [];
   const places = new Map([[parts[0], root]]);
-  const imported = new Set<Part | undefined>();
+  /** The `template` of each part that was read under another prefix, or is within one. */
+  const imports = new Map<Part | undefined, ReadValue | undefined>();
   // An object from another prefix counts as a new one, because it may be a copy that is written back.
   const localOriginOf = (part: Part): ReadObject | undefined =>
     originsOf(inputs.get(part)).find((origin) => origin.owner.prefix === owner.prefix);
+  // A copy that this library has made has no unknown properties. A value with some is complete, and inherits nothing.
+  const isComplete = [...inputs.values()].some((input) =>
+    originsOf(input).some((origin) => isMarked(origin) && origin.owner.prefix !== owner.prefix),
+  );
   return parts.map((part) => {
     const input = inputs.get(part) ?? {};
-    const given = Object.keys(input);
-    const removed = given.filter((name) => input[name] === undefined);
+    const given = new Set(Object.keys(input));
+    const removed = [...given].filter((name) => input[name] === undefined);
     const origins = originsOf(input);
     const local = localOriginOf(part);
-    const isImported = local === undefined && (origins.length > 0 || imported.has(part.parent));
-    if (isImported) imported.add(part);
+    const isImported = local === undefined && (origins.length > 0 || imports.has(part.parent));
+    const source = imports.has(part.parent) ? imports.get(part.parent) : origins[0]?.owner;
+    if (isImported) imports.set(part, part.id === undefined ? source : undefined);
     const replaced = local === undefined ? places.get(part) : undefined;
     const isSameKind = replaced?.part.isArray === part.isArray && replaced.part.id === part.id;
     // New objects inherit nothing from another prefix, because rebuilding an object is a way to redact it.
@@ -39,8 +46,11 @@ export function writtenObjectsOf(
     )
       for (const [child, place] of placesIn(parent.part, part))
         places.set(child, place && parent.owner.objects.get(place));
-    const isRewrite = isSameKind && (part.id !== undefined || hasPropertiesOf(part, replaced.part, removed));
-    return { owner, part, given, removed, origins, replaced, isRewrite, isImported };
+    const isRewrite =
+      isSameKind &&
+      !(isImported && isComplete) &&
+      (part.id !== undefined || hasPropertiesOf(part, replaced.part, removed));
+    return { owner, part, given, removed, origins, replaced, isRewrite, template: imports.get(part) };
   });
 }
 
