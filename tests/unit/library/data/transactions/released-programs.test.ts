@@ -107,6 +107,10 @@ const LOOKS_LIKE_PUBLISHING: Record<string, (mistake: Mistake) => boolean> = {
     lateUndosOf(mistake).some(
       ({ name, step }) => name === 'undo' && ['filter', 'mutate', 'spread'].includes(step),
     ),
+  'a move that leaves a stub with the same id': (mistake) =>
+    mistake.path.includes('done/new') &&
+    Object.values(mistake.program.stored).some(({ id }) => id !== undefined) &&
+    hasCallback(mistake, (all) => all.some(({ name }) => name === 'move that leaves a stub')),
   'a move whose callback also leaves a copy under the old prefix': (mistake) =>
     hasCallback(
       mistake,

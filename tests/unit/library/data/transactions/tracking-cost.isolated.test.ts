@@ -35,6 +35,11 @@ const ROUNDS: Record<string, Round> = {
     tx.put(keyOf(at + 1), await read(tx, keyOf(at)));
     tx.delete(keyOf(at));
   },
+  async 'moves every record to a key without a schema, and reads it back'(tx, at) {
+    tx.put(`trash/${at}`, await read(tx, `private/${at}`));
+    tx.delete(`private/${at}`);
+    await tx.get(`trash/${at}`);
+  },
   async 'rebuilds every record'(tx, at) {
     tx.put(`private/${at}`, { ...structuredClone(await read(tx, `private/${at}`)), count: 1 });
   },

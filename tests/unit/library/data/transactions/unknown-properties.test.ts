@@ -269,7 +269,7 @@ describe('a stored seat object', () => {
     await room.runTransaction(async (tx) => {
       for (const { value } of await tx.entries()) tx.put('public', { ...value, ...redaction });
     });
-    expect([await raw('public'), warnings]).toEqual([{ state: 'sold' }, [WITHHELD]]);
+    expect([await raw('public'), warnings]).toEqual([{ state: 'sold' }, []]);
   });
 
   it('keeps its properties when a field edits it', async () => {
