@@ -362,6 +362,44 @@ it('an object that has moved keeps its properties if it is read back and rebuilt
   expect([await stored(), warnings]).toEqual([{ 'done/1': { id: 1, due: 5 } }, []]);
 });
 
+it('a rebuilt object inherits its properties although another object moves into it', async () => {
+  const { room, stored } = await setUp({ 'todo/1': rent, 'done/1': { owner: adaWithEmail } });
+  await room.runTransaction(async (tx) => {
+    await tx.get('todo/1');
+    tx.put('todo/1', { ...knownRent, owner: ((await read(tx, 'done/1')) as { owner: object }).owner });
+    tx.delete('done/1');
+  });
+  expect(await stored()).toEqual({ 'todo/1': { ...rent, owner: adaWithEmail } });
+});
+
+it('a write runs its schema no more often than `room.put`, if there are no unknown properties', async () => {
+  let runs = 0;
+  const { room } = await setUp({ 'todo/1': knownRent }, { 'done/': Task.refine(() => (runs += 1)) });
+  const runsInWrite = await room.runTransaction(async (tx) => {
+    tx.put('done/1', await read(tx, 'todo/1'));
+    return runs;
+  });
+  runs = 0;
+  await room.put('done/2', knownRent);
+  expect(runsInWrite).toBe(runs);
+});
+
+it('a running merge fails as soon as it has collected more properties than a value can hold', async () => {
+  const keys = Array.from({ length: 60 }, (_, at) => `todo/${at}`);
+  const { room } = await setUp(Object.fromEntries(keys.map((key) => [key, { [key.padEnd(2500)]: 1 }])));
+  let merged = 0;
+  const merging = room.runTransaction(async (tx) => {
+    let sum = {};
+    for (const key of keys) {
+      sum = { ...sum, ...(await read(tx, key)) };
+      tx.put('done/1', sum);
+      merged += 1;
+    }
+  });
+  await expect(merging).rejects.toMatchObject({ code: 'invalid' });
+  expect(merged).toBeLessThan(keys.length);
+});
+
 it('a move warns if the new schema replaces a property with its default', async () => {
   const { room, warnings } = await setUp(
     { 'todo/1': rent },
