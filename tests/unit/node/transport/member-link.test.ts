@@ -285,6 +285,15 @@ describe('messages', () => {
     expect(scene.clock.pendingTimers).toBe(0);
   });
 
+  it('count as in flight if they are appends, but not if they are pings', () => {
+    const { a } = new Scene().introduced();
+    a.setNewestVersion(FRAME_VERSIONS.newest);
+    a.send(ping('A', 'B'));
+    expect(a.bytesInFlight).toBe(0);
+    a.send(append('A', 'B', 500));
+    expect(a.bytesInFlight).toBeGreaterThan(500);
+  });
+
   it('are rejected once 8 MiB are queued', () => {
     const scene = new Scene();
     const { a, logB } = scene.introduced();
