@@ -99,7 +99,8 @@ export class Inheritance {
         continue;
       const inherits = part.id !== undefined || !hasMoved;
       if (inherits) this.heirs.add(object);
-      if (part.id === undefined || hasMoved || mayBeOther(object, former))
+      // A rewrite with origins comes from another prefix, where the same id may belong to an unrelated object.
+      if (part.id === undefined || origins.length > 0 || hasMoved || mayBeOther(object, former))
         this.warn(owner.key, inherits ? 'assumed' : 'dropped');
     }
   }

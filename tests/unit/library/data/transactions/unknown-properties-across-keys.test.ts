@@ -55,7 +55,7 @@ const adaWithEmail = { ...ada, email: 'e' };
 
 describe('a value from another prefix that replaces an object', () => {
   it.each<[string, object, object, 'stays' | 'is deleted', object, string[]]>([
-    ['inherits by its id', rent, { id: 1, ...old }, 'stays', { ...rent, ...old }, []],
+    ['inherits by its id', rent, { id: 1, ...old }, 'stays', { ...rent, ...old }, ['inherited']],
     [
       'inherits by the id of the object that contains it',
       { id: 1, owner: adaWithEmail },
@@ -120,7 +120,7 @@ describe('a value from another prefix that replaces an object', () => {
 describe('an edit that may be a move or a publication', () => {
   const stub = { id: 1, movedTo: 'done/1' };
 
-  it.each<[string, (tx: Store) => Promise<void>, object, string]>([
+  it.each<[string, (tx: Store) => Promise<void>, object, ...string[]]>([
     [
       'leaves the properties in a stub with the same id',
       async (tx) => {
@@ -138,6 +138,7 @@ describe('an edit that may be a move or a publication', () => {
         tx.put('todo/1', await read(tx, 'public/1'));
       },
       { 'todo/1': { ...stub, due: 5 }, 'done/1': knownRent, 'public/1': stub },
+      'inherited',
       'withheld',
     ],
     [
@@ -159,10 +160,10 @@ describe('an edit that may be a move or a publication', () => {
       { 'done/1': rent },
       'moved',
     ],
-  ])('%s, with a warning', async (_, callback, expected, warning) => {
+  ])('%s, with a warning', async (_, callback, expected, ...expectedWarnings) => {
     const { room, stored, warnings } = await setUp({ 'todo/1': rent });
     await room.runTransaction(callback);
-    expect([await stored(), warnings]).toEqual([expected, [warning]]);
+    expect([await stored(), warnings]).toEqual([expected, expectedWarnings]);
   });
 });
 
