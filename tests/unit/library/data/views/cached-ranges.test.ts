@@ -157,3 +157,16 @@ it(
     expect(view.getSnapshot()).toHaveProperty('pending', false);
   }),
 );
+
+it(
+  'an offline guest’s call does not make a cached view of actions render again',
+  inTabs(async (tabs) => {
+    const open: OpenView = (client, scope) => withActions(client as never, ACTIONS).live(scope);
+    const { guest, view: replaces } = await goOffline(tabs, open, SECOND, FIRST, {});
+    const view = open(guest, { prefix, ...SECOND, replaces });
+    const snapshot = view.getSnapshot();
+    await expect(withActions(guest, ACTIONS).run('set', 'talk/1', 7)).rejects.toThrow();
+    await tabs.sleep(100);
+    expect(view.getSnapshot()).toBe(snapshot);
+  }),
+);

@@ -136,6 +136,17 @@ describe.each(SEEDS)('with seed %i', (seed) => {
       expect(seen.at(-1)).toBe(value);
     }));
 
+  it('a guest that had one connection leaves nothing in the room when it closes', () =>
+    inRoom(seed, {}, async (tabs, { host, guest }) => {
+      const storedBytes = () => host.tab.worker?.replica?.values.bytes ?? expect.unreachable();
+      await guest.presence('cursors').set(1);
+      await guest.close();
+      await tabs.sleep(5000);
+      const soon = storedBytes();
+      await tabs.sleep(30_000);
+      expect(storedBytes()).toBe(soon);
+    }));
+
   it('a guest writes its entry again after its member’s lease has expired', () =>
     inRoom(seed, {}, async (tabs, { host, watcher, guest }) => {
       const seen = follow(watcher.presence('cursors'));

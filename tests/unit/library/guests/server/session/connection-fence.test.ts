@@ -4,7 +4,7 @@ import { writeOfEntry } from '../../../../../../src/library/data/presence/own-en
 import { ConnectionFence } from '../../../../../../src/library/guests/server/session/connection-fence.ts';
 import { ClusterError } from '../../../../../../src/tab/api/cluster-error.ts';
 import { ownNextRead } from '../fake-data.ts';
-import { withInvitation } from '../fake-member.ts';
+import { keyOf, refusal, withInvitation } from '../fake-member.ts';
 
 const write = (text: string | null, name = 'people') => ({ type: 'presence', id: 1, name, text });
 
@@ -60,6 +60,16 @@ test('a replaced connection’s removal is fenced even if there is no space for 
   data.commit.mockRejectedValueOnce(new ClusterError('too-large', 'failed', 'No space.'));
   await guest.say(write(null));
   expect([entry(), guest.isClosed]).toEqual(['2', true]);
+});
+
+test('a guest whose write fails because of a revocation is told the reason', async () => {
+  const { data, guest, link } = await open();
+  data.commit.mockImplementationOnce(() => {
+    data.apply([{ op: 'SET', key: keyOf(link), val: null }]);
+    return Promise.resolve({ applied: false, revision: 0 });
+  });
+  await guest.say(write('1'));
+  expect(guest.responses).toEqual([refusal('revoked')]);
 });
 
 test('an entry that the later connection has not rewritten stays for three seconds', async () => {
@@ -131,6 +141,9 @@ test.each([
   expect(markers()).toHaveLength(1);
   await data.pass(1);
   expect(markers()).toEqual([]);
+  data.commit.mockClear();
+  await data.pass(20_000);
+  expect(data.commit).not.toHaveBeenCalled();
 });
 
 test('a connection without presence writes commits nothing', async () => {
