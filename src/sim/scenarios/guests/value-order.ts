@@ -39,8 +39,9 @@ export function numberedValue(channel: string, owner: string, position: number):
   return `${tagOf({ area: channel, number: 0, owner })}${position}`;
 }
 
-/** Follows the values from `numberedValue` that one tab receives. */
+/** Follows the values from `numberedValue` that one tab receives. Each sender's must be in order within each channel. */
 export class ChannelOrder {
+  /** By the value's tag, which names its channel and its sender. */
   readonly #lastPositions = new Map<string, number>();
 
   constructor(
@@ -49,13 +50,13 @@ export class ChannelOrder {
   ) {}
 
   onValue(value: string): void {
-    const [, sender, digits] = /~([\w.-]+)~(\d+)$/.exec(value) ?? [];
-    if (sender === undefined) return;
+    const [, tag, sender, digits] = /^(.*~([\w.-]+)~)(\d+)$/.exec(value) ?? [];
+    if (tag === undefined || sender === undefined) return;
     const position = Number(digits);
-    const last = this.#lastPositions.get(sender) ?? 0;
+    const last = this.#lastPositions.get(tag) ?? 0;
     const detail = `${this.receiver} receives value ${position} of ${sender} after ${last}`;
     this.referee.check(position > last, 'channelOrder', detail);
-    this.#lastPositions.set(sender, position);
+    this.#lastPositions.set(tag, position);
   }
 }
 
