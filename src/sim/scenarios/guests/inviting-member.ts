@@ -138,8 +138,9 @@ export class InvitingMember extends MemberPerson {
   noteExpiries(): void {
     const { invitations } = this.scenario;
     const cluster = this.app?.cluster;
-    // Do not trust this member's clock after a `date-set` fault, because it may be hours ahead of the others.
-    if (cluster?.status.phase !== 'ready' || this.referee.hasStruck('date-set')) return;
+    // Do not trust this member's clock once a device's date has been set, because it may be hours ahead of the others.
+    const isDateSet = this.referee.hasStruck('date-set') || this.referee.hasStruck('date-back-in-sleep');
+    if (cluster?.status.phase !== 'ready' || isDateSet) return;
     for (const pass of invitations.passes)
       if (cluster.now() > (pass.expiresAt ?? Infinity) + CLOCK_ERROR_MS)
         invitations.beginEnding(pass, EXPIRED)();
