@@ -37,6 +37,8 @@ export class App<C = Shared> {
   causes: ErrorCauses = {};
   /** Whether this error may end a waiting lock request or a watch. */
   isFinal: (error: ClusterError) => boolean = () => false;
+  /** Whether the room may refuse to serve this app even without a fault. */
+  isTurnedAway = (): boolean => false;
   /** Changes the length of each pause of `repeat`. */
   stretch = (pauseMs: number): number => pauseMs;
   /** The default for a call's `timeoutMs` option. It scales with the round trip. */
@@ -134,7 +136,8 @@ export class App<C = Shared> {
       referee.note('answer', label);
       return value;
     } catch (error) {
-      const isExcused = !referee.isCalmSince(calledAt) || timeoutMs < DEFAULT_TIMEOUT_MS;
+      const isExcused =
+        !referee.isCalmSince(calledAt) || timeoutMs < DEFAULT_TIMEOUT_MS || this.isTurnedAway();
       const documented = this.documented(label, error);
       const hasCause = { ...this.causes, ...causes }[documented.code];
       const detail = `${label}: ${documented.message}`;

@@ -52,6 +52,8 @@ export class GuestClient {
     this.#channelOrder = new ChannelOrder(referee, stay.name);
     app.allowedCodes.push('forbidden');
     app.causes = commonCauses(app);
+    // A seed may lower `guestTabs` so far that the members have no place for this guest.
+    app.isTurnedAway = () => referee.limits.guestTabs !== undefined && guest.status.phase === 'waiting';
     void readClock(app, scenario.trueTime);
     app.isFinal = ({ code }) => code === 'forbidden' && this.#mayHaveEnded;
     for (const prefix of this.#tried(
