@@ -247,6 +247,26 @@ it.each([
   expect(window.isCongested).toBe(false);
 });
 
+it.each([
+  [2000, 1000],
+  [12_000, 3000],
+  [60_000, 5000],
+])('a path that was congested for %i ms stays so for %i ms more', (durationMs, forMs) => {
+  const clock = new ManualClock();
+  const window = congestedWindow(clock, 40, () => 50_000);
+  // A delay that never falls would count as distance.
+  for (let leftMs = durationMs; leftMs > 0; leftMs -= 200)
+    for (const delayMs of [40, 160]) {
+      window.onSent(window.limit, true);
+      clock.advance(delayMs);
+      window.onAck();
+    }
+  clock.advance(forMs - 1);
+  expect(window.isCongested).toBe(true);
+  clock.advance(1);
+  expect(window.isCongested).toBe(false);
+});
+
 it('an idle path samples the queue only while it is congested, and other paths are sending', () => {
   const clock = new ManualClock();
   let othersBytes = 4096;
