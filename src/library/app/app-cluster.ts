@@ -133,6 +133,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       actionsReport: this.actionsReport,
       recovery: this.#recovery,
       pageLife: this.#pageLife,
+      guests: this.guestServer.directory,
       standIns: () => this.#standIns,
       onNotice: setup.onNotice,
     });

@@ -1,6 +1,7 @@
 import type { Clock } from '../../shared/base/clock.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 import type { RoomStatus } from '../contract/room-contract.ts';
+import type { GuestDirectory } from '../guests/server/guest-directory.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import type { Identity } from '../member/identity.ts';
 import type { RoomTab } from '../member/room-tab.ts';
@@ -33,6 +34,7 @@ interface StatusDeps<V> {
   readonly actionsReport: ActionsReport;
   readonly recovery: Pick<RecoveryCalls, 'filter'>;
   readonly pageLife: Pick<PageLife, 'pausedRun'>;
+  readonly guests: Pick<GuestDirectory, 'listeners' | 'hasOwnGuests'>;
   standIns(): Pick<StandIns, 'members' | 'broken' | 'hasUnheardCopy'>;
   onNotice(notice: NodeNotice): void;
 }
@@ -48,6 +50,7 @@ export class StatusModel<V> {
   readonly #electionTimer: OverdueTimer;
   readonly #outageTimer: OverdueTimer;
   readonly #failedConnections: FailedConnections;
+  #servesGuests = false;
   /** Cancels the update at the end of `SETTLING_MS`. Null: none is scheduled. */
   #cancelSettling: (() => void) | null = null;
 
@@ -66,6 +69,11 @@ export class StatusModel<V> {
     // reenter by making new calls.
     tab.data.waits.onChange = () => clock.soon(update);
     actionsReport.onChange = () => clock.soon(update);
+    deps.guests.listeners.add(() => {
+      if (deps.guests.hasOwnGuests === this.#servesGuests) return;
+      this.#servesGuests = !this.#servesGuests;
+      clock.soon(update);
+    });
     // Update again once the tab knows the cluster time, because the phase cannot be `ready` before then.
     if (!identity.clock.isSet) void identity.hasTime.then(update);
     this.#current = this.#compute(false);
@@ -191,6 +199,7 @@ export class StatusModel<V> {
       isElectionOverdue: this.#electionTimer.isOverdue,
       isOutageLong: this.#outageTimer.isOverdue,
       isKeeper: this.deps.tab.setup.keeper === true,
+      servesGuests: this.#servesGuests,
       unreadable: unreadableMembersOf(run),
       ...forkSourcesOf(run),
       isLinked: peers.some(({ state }) => state === 'connected'),

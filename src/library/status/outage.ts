@@ -187,12 +187,16 @@ function inWords(names: readonly string[]): string {
   return `${names.slice(0, -1).join(', ')} and ${names.at(-1)}`;
 }
 
-/** Whether the other browsers would lose their quorum if this tab closed without calling `close` or `leave`. */
-export function isEssential(status: RoomStatus, { standIns }: Surroundings): boolean {
+/**
+ * Whether other browsers or guests would lose the room if this tab closed without calling `close` or `leave`. Only the
+ * tab's own guests need to be known, because any other guest has a member that counts already.
+ */
+export function isEssential(status: RoomStatus, { standIns }: Surroundings, servesGuests: boolean): boolean {
   const others = othersOf(status);
+  const isUsed = others.length > 0 || servesGuests;
   // This tab is not essential if its browser has another open tab, which would run a stand-in for it.
   const hasSibling = siblingsOf(status, standIns).length > 0;
-  return status.hasQuorum && others.length > 0 && !hasSibling && missingVotes(status, others) > 0;
+  return status.hasQuorum && isUsed && !hasSibling && missingVotes(status, others) > 0;
 }
 
 /** Whether the outage is caused by an unresponsive tab of this browser, which holds the lock of a needed member. */

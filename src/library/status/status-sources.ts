@@ -34,6 +34,8 @@ export interface StatusSources extends Surroundings, ForkSources {
   readonly isOutageLong: boolean;
   /** True if this tab has the `keeper` option. */
   readonly isKeeper: boolean;
+  /** True if a guest is connected to this tab. */
+  readonly servesGuests: boolean;
   /** The members of this browser whose replicas are corrupt. */
   readonly unreadable: readonly string[];
   readonly failedConnections: number;

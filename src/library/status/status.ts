@@ -45,7 +45,7 @@ export interface ClusterStatus {
   readonly hasQuorum: boolean;
   /** Why writes are not possible, and which members must come back. Null unless the phase is `no-quorum`. */
   readonly outage: Outage | null;
-  /** True if closing this tab would leave the other browsers without a quorum. An app can use this to warn its user. */
+  /** True if closing this tab would make the room unavailable to other browsers or to guests. An app can warn its user. */
   readonly isEssential: boolean;
   /** True if there is no quorum and another tab has created a successor. `joinOtherSide` joins it. */
   readonly hasSuccessor: boolean;
@@ -108,7 +108,7 @@ export function clusterStatus(sources: StatusSources): ClusterStatus {
     advice: problem?.advice ?? null,
     hasQuorum,
     outage,
-    isEssential: phase === 'ready' && status !== null && isEssential(status, sources),
+    isEssential: hasQuorum && status !== null && isEssential(status, sources, sources.servesGuests),
     hasSuccessor,
     fork: reported && { kind: reported, isOtherSideOpen: otherSide !== null },
     isForked: reported !== null,

@@ -42,6 +42,10 @@ export class GuestDirectory {
     });
   }
 
+  get hasOwnGuests(): boolean {
+    return this.ownGrants().length > 0;
+  }
+
   /** Returns the guests of this member and all reachable members, grouped by invitation id and sorted by guest id. */
   guests(): Map<string, Invitation['guests']> {
     const othersGrants = this.topics.peers.flatMap(({ page }) => {

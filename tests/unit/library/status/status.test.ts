@@ -73,6 +73,7 @@ function sources(status: NodeStatus | null, others: Partial<StatusSources> = {})
     move: null,
     isOutageLong: false,
     isKeeper: false,
+    servesGuests: false,
     unreadable: [],
     permission: null,
     lacksTime: false,
