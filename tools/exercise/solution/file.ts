@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { compileFunction } from 'node:vm';
 import { build, formatMessages, type BuildFailure } from 'esbuild';
 import type { Solution } from './adapter.ts';
+import { SAVED_SOURCES } from './source.ts';
 
 /** A student's file, bundled with its imports. */
 export interface Program {
@@ -32,6 +33,7 @@ export async function compile(file: string): Promise<Program> {
       outfile: 'solution.js',
       write: false,
       bundle: true,
+      plugins: [SAVED_SOURCES],
       globalName: 'solution',
       sourcemap: 'external',
       target: 'es2022',
