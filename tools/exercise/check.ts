@@ -26,7 +26,12 @@ const TOGETHER: readonly Search[] = [
 ];
 
 /** Prints the status of each rule in the stages, and explains the first mistake. Returns whether all rules pass. */
-export async function check(file: string, stages: readonly Stage[], print: Print): Promise<boolean> {
+export async function check(
+  file: string,
+  stages: readonly Stage[],
+  print: Print,
+  tabsCommand = 'npm run exercise tabs',
+): Promise<boolean> {
   const program = await compile(file);
   const grades: (Grade & { task: Task })[] = [];
   for (const stage of stages)
@@ -55,7 +60,7 @@ export async function check(file: string, stages: readonly Stage[], print: Print
     );
     return false;
   }
-  print('The explorer found no violation with these rules. To run real tabs on them: npm run exercise tabs');
+  print(`The explorer found no violation with these rules. To run real tabs on them: ${tabsCommand}`);
   return true;
 }
 

@@ -1,7 +1,8 @@
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { integerOf, UsageError } from '../../src/cli/commands/usage.ts';
+import { shellOption } from '../../src/shared/text/shell.mjs';
 import { check, type Print } from './check.ts';
 import { createFile } from './solution/file.ts';
 import { STAGES, TASKS } from './tasks/stages.ts';
@@ -58,12 +59,17 @@ export async function run(args: string[], { root, cwd, print }: Environment): Pr
     );
     return 0;
   }
-  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true)
-    throw new UsageError(`There is no file ${file}`);
+  if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) {
+    // Notepad appends .txt, and Windows hides it.
+    const hint = existsSync(`${file}.txt`) ? `, but there is ${file}.txt` : '';
+    throw new UsageError(`There is no file ${file}${hint}`);
+  }
   print(`Rules from ${values.file ?? DEFAULT_FILE}\n`);
-  if (target !== 'tabs') return (await check(file, stages, print)) ? 0 : 1;
+  const fileOption = values.file === undefined ? '' : ` ${shellOption('--file', values.file)}`;
+  const tabsCommand = `npm run exercise -- tabs${fileOption}`;
+  if (target !== 'tabs') return (await check(file, stages, print, tabsCommand)) ? 0 : 1;
   const { serveTabs } = await import('./tabs.ts');
-  await serveTabs(file, port, print);
+  await serveTabs(file, port, tabsCommand, print);
   // The server sets the exit code if it cannot start.
   return Number(process.exitCode ?? 0);
 }

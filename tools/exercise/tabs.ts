@@ -19,7 +19,12 @@ const PAGE_INJECTION_POINT = normalizePath(join(ROOT, 'src/lab/real/exercise.ts'
 const REPLACEMENT = '\0exercise-rules';
 
 /** Serves a lab whose nodes run the student's rules, including wrong ones. The usual build in dist/ stays as it is. */
-export async function serveTabs(file: string, port: number, print: Print): Promise<void> {
+export async function serveTabs(
+  file: string,
+  port: number,
+  tabsCommand: string,
+  print: Print,
+): Promise<void> {
   const program = await compile(file);
   const { names, wrong } = writtenRules(program, print);
   const outDir = mkdtempSync(join(tmpdir(), 'tabraft-exercise-'));
@@ -36,7 +41,7 @@ export async function serveTabs(file: string, port: number, print: Print): Promi
     ...readStartOptions([], {}),
     port,
     config: join(ROOT, 'config.json'),
-    commandLine: (option) => `npm run exercise -- tabs ${option}`,
+    commandLine: (option) => `${tabsCommand} ${option}`,
     distDir: outDir,
     certificatesDir: join(ROOT, '.certificates'),
   });

@@ -1,5 +1,6 @@
 import type { Mutant } from '../../src/sim/common/mutant.ts';
 import { plural } from '../../src/shared/text/plural.ts';
+import { shellWord } from '../../src/shared/text/shell.mjs';
 import { explore, scenariosOf, transitionsOf, type Bounds } from './explore.ts';
 import type { Options } from './options.ts';
 import { OUT_OF_REACH } from './plans.ts';
@@ -119,7 +120,7 @@ class Command {
 
 export function walkFlags(walks: Walks): string {
   const { protocol, members, count, steps, seed, among } = walks;
-  const kinds = among === undefined ? '' : ` --among ${kindsOf(walks).join()}`;
+  const kinds = among === undefined ? '' : ` --among ${shellWord(kindsOf(walks).join())}`;
   return `--protocol ${protocol} --members ${members} --walks ${count} --steps ${steps} --seed ${seed}${kinds}`;
 }
 
@@ -146,12 +147,13 @@ function printWalk(
 }
 
 function scenarioFlags({ protocol, members, operations }: Bounds): string {
-  return `--protocol ${protocol} --members ${members} --operations ${String(operations)}`;
+  return `--protocol ${protocol} --members ${members} --operations ${shellWord(String(operations))}`;
 }
 
 export function flagsOf(bounds: Bounds): string {
   const { among, slow, isOrdered } = bounds;
-  const kinds = among === undefined ? '' : ` --among ${[...new Set(scenariosOf(bounds).flat())].join()}`;
+  const kinds =
+    among === undefined ? '' : ` --among ${shellWord([...new Set(scenariosOf(bounds).flat())].join())}`;
   return `${scenarioFlags(bounds)} --slow ${slow === Infinity ? 'all' : slow}${isOrdered ? ' --ordered' : ''}${kinds}`;
 }
 
@@ -172,7 +174,7 @@ function printCounterexample(
   );
   const command = ['npm run explore --', scenarioFlags(bounds)];
   if (mutant !== null) command.push(`--mutant ${mutant.name}`);
-  if (codes.length > 0) command.push(`--replay ${codes.join('.')}`);
+  if (codes.length > 0) command.push(`--replay ${shellWord(codes.join('.'))}`);
   terminal.print(`Replay: ${command.join(' ')}`);
   return VIOLATED;
 }

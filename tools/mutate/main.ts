@@ -3,6 +3,7 @@ import { relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { plural } from '../../src/shared/text/plural.ts';
+import { shellWord } from '../../src/shared/text/shell.mjs';
 import { AREAS, LAYERS, type Area } from './areas.ts';
 import { typeCheckOf } from './compiler.ts';
 import { diffOf, editsOf, shuffled, type Edit } from './edits.ts';
@@ -120,7 +121,9 @@ async function judgeAll(
   );
   const left = [...found.survived, ...found.unreached, ...found.undecided];
   if (left.length > 0)
-    console.log(`To run them again: npm run mutate -- ${['--only', left.join(','), ...names].join(' ')}`);
+    console.log(
+      `To run them again: npm run mutate -- ${['--only', left.join(','), ...names].map((word) => shellWord(word)).join(' ')}`,
+    );
   return left.length > 0 ? 1 : 0;
 }
 

@@ -8,6 +8,7 @@ import { countOf, endOf } from '../../lab/consistency/report.ts';
 import { runTest } from '../../lab/consistency/runner.ts';
 import { findTest, SCENARIOS, TESTS } from '../../lab/consistency/common/catalog.ts';
 import { FAULT_KINDS } from '../../lab/consistency/tests/faults.ts';
+import { shellOption } from '../../shared/text/shell.mjs';
 import { DRIVEN_ACTIONS, DrivenCluster } from '../drive/driven-cluster.ts';
 import { startServer, type RunningServer } from '../../../signaling/http.ts';
 import { readConfig } from '../../../signaling/site/services.ts';
@@ -15,7 +16,7 @@ import { plural } from '../../shared/text/plural.ts';
 import { HOME } from './home/checkout.ts';
 import type { ToolAssets } from './home/home.ts';
 import { NodeLogs, ProgressLine } from './output.ts';
-import { durationOf, exitStatusOf, integerOf, shellWord, UsageError, usageOf } from './usage.ts';
+import { durationOf, exitStatusOf, integerOf, UsageError, usageOf } from './usage.ts';
 
 const FAULTS = FAULT_KINDS.map(({ name }) => name);
 
@@ -305,8 +306,8 @@ function repeating(
   { test, algorithm }: Planned,
 ): string {
   const args = [
-    ...(url === undefined ? [] : [`--url ${shellWord(url)}`]),
-    ...(config === undefined ? [] : [`--config ${shellWord(config)}`]),
+    ...(url === undefined ? [] : [shellOption('--url', url)]),
+    ...(config === undefined ? [] : [shellOption('--config', config)]),
     `--tabs ${tabs} --algorithm ${algorithm} --test ${test.name} --seed ${seed}`,
     ...(test.name === 'nemesis'
       ? [`--duration ${durationMs / 1000}s`, ...faults.map((kind) => `--fault ${kind}`)]

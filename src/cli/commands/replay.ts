@@ -13,10 +13,11 @@ import {
 } from '../../instruments/trace/recording/replay.ts';
 import { describeState, describeStep } from '../../instruments/trace/recording/replay-text.ts';
 import { plural } from '../../shared/text/plural.ts';
+import { shellWord } from '../../shared/text/shell.mjs';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { readWhole } from './read-text.ts';
-import { exitStatusOf, shellWord, UsageError, usageOf } from './usage.ts';
+import { exitStatusOf, UsageError, usageOf } from './usage.ts';
 
 const HELP = `${usageOf('replay', 'FILE... [--until STEP|RUN:COUNT] [--steps] [--json]')}
 

@@ -1,3 +1,4 @@
+import { shellWord } from '../../shared/text/shell.mjs';
 import type { ScheduledFault } from '../../sim/common/fault-kinds.ts';
 import { isOfTabs, isScripted, keptFaults } from '../../sim/common/schedule.ts';
 import type { Violation } from '../../sim/invariants/invariants.ts';
@@ -92,7 +93,7 @@ function commandFor(
   const options = [`--from ${seed} --seeds 1 --algorithm ${algorithm} --profile ${profile}`];
   if (nodes !== null) options.push(`--nodes ${nodes}`);
   if (mutant !== null) options.push(`--mutant ${mutant.name}`);
-  if (!isScripted(algorithm)) options.push(`--keep ${keep.join() || 'none'}`);
+  if (!isScripted(algorithm)) options.push(`--keep ${shellWord(keep.join() || 'none')}`);
   return HOME.command('sim', options.join(' '));
 }
 

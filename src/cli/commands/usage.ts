@@ -50,12 +50,3 @@ export async function exitStatusOf(command: string, main: () => Promise<number>)
     return 1;
   }
 }
-
-/**
- * Quotes a path or a URL for a command that the user may copy. On Windows it uses double quotes, which work in both
- * cmd.exe and PowerShell.
- */
-export function shellWord(text: string, platform: NodeJS.Platform = process.platform): string {
-  if (/^[\w./:-]+$/.test(text)) return text;
-  return platform === 'win32' ? `"${text}"` : `'${text.replaceAll("'", "'\\''")}'`;
-}

@@ -1,5 +1,6 @@
 import { sleep, type Clock } from '../../shared/base/clock.ts';
 import { messageOf } from '../../core/common/error-text.ts';
+import { shellOption } from '../../shared/text/shell.mjs';
 import type { HealthReport, Keeper } from './keeper.ts';
 import { runTask, type RoomTask, type TaskResult } from './room-tasks.ts';
 import { finishTask } from './task-steps.ts';
@@ -60,7 +61,7 @@ export async function answer(
     if (request.kind === 'health') return await keeper.health();
     const { path } = keeper.deps.file;
     if (request.links !== null && request.links !== path)
-      throw new Error(`This profile’s keeper is running with --links ${path}.`);
+      throw new Error(`This profile’s keeper is running with ${shellOption('--links', path)}.`);
     const result = await runTask(keeper, request).finally(() => keeper.sync());
     onResult(result);
     return { result };
