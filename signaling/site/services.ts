@@ -7,6 +7,7 @@ import { type Checked, type Config, parseConfig } from '../../src/shared/config/
 import { decodeText } from '../../src/shared/text/decode.ts';
 import { parseJson, repeatedKeys } from '../../src/shared/text/json.ts';
 import { TextError } from '../../src/shared/text/place.ts';
+import { shellOption } from '../../src/shared/text/shell.mjs';
 import { Admission } from '../requests/admission.ts';
 import { type IceSettings, withCredentials } from '../options/ice.ts';
 import { type ServerLog, messageOf, textLog } from '../requests/log.ts';
@@ -123,8 +124,7 @@ export function startServices(services: ServiceOptions): Services {
 
 /** Mentions the configuration only if the server was given a file, because it never looks for one by itself. */
 function originAdvice(origin: string, hasFile: boolean): string {
-  // A shell would expand a star or brackets.
-  const flag = `start it with --origin ${/[*[]/.test(origin) ? `"${origin}"` : origin}`;
+  const flag = `start it with ${shellOption('--origin', origin)}`;
   return hasFile ? `${flag}, or add "${origin}" to signaling.origins in its configuration` : flag;
 }
 

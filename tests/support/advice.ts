@@ -7,8 +7,8 @@ export function adviceIn(message: string, pattern: RegExp): string {
 
 /** Splits a command line as a shell does. Throws if a shell would expand one of its words. */
 export function wordsOf(line: string): string[] {
-  return Array.from(line.matchAll(/"([^"$`]*)"|(\S+)/g), ([, quoted, bare = '']) => {
+  return Array.from(line.matchAll(/'([^']*)'|"([^"$`]*)"|(\S+)/g), ([, single, double, bare = '']) => {
     if (/[^\w+.,:/=-]/.test(bare)) throw new Error(`A shell would change ${bare}`);
-    return quoted ?? bare;
+    return single ?? double ?? bare;
   });
 }

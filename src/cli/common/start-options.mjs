@@ -1,9 +1,10 @@
-// The options, help and messages that `npm start` and the installed command `tabraft` share. This file uses only Node's
-// built-in modules.
+// The options, help and messages that `npm start` and the installed command `tabraft` share. This file uses no installed
+// packages.
 
 import { createRequire } from 'node:module';
 import { isIP } from 'node:net';
 import { parseArgs } from 'node:util';
+import { shellOption } from '../../shared/text/shell.mjs';
 import { reportUsageError, USAGE_STATUS, UsageError } from './usage-error.mjs';
 
 const DEFAULT_PORT = 5173;
@@ -57,8 +58,7 @@ export function changedCommandLine(command, args, option) {
 
 function wordsOf(name, value) {
   if (value === true) return `--${name}`;
-  const shown = SECRET_VALUES[name] ?? value;
-  return /^[\w.,:/=-]+$/.test(shown) ? `--${name} ${shown}` : `--${name} "${shown}"`;
+  return shellOption(`--${name}`, SECRET_VALUES[name] ?? value);
 }
 
 /** The usage line and the list of the subcommands. */

@@ -1,3 +1,4 @@
+import { shellOption } from '../../shared/text/shell.mjs';
 import { earlyReadOf } from './early-read.ts';
 import { formatInitial, withInitialValue } from './formats/initial-value.ts';
 import type { HistoryOperation, HistoryProblem, ValidHistory } from './history/history.ts';
@@ -54,8 +55,7 @@ export function checkFile(
   const isAmbiguous = notation === 'edn' && early.value === KNOSSOS_INITIAL && !early.mayBeDirty;
   if (!other.ok || other.result.verdict !== 'linearizable') return isAmbiguous ? other : checked;
   const shown = formatInitial(early.value, notation);
-  const escaped = shown.replaceAll("'", String.raw`'\''`);
-  const flag = /^[\w:.]+$/.test(shown) ? `--initial ${shown}` : `--initial='${escaped}'`;
+  const flag = shellOption('--initial', shown);
   const hint = `the verdict depends on the initial value: if each register starts as ${shown}, pass ${flag}`;
   if (!isAmbiguous) return { ...checked, hint };
   const { line, column } = early.operation;

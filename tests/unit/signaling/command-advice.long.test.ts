@@ -8,6 +8,7 @@ import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
 import { changedCommandLine } from '../../../src/cli/common/start-options.mjs';
+import { shellWord } from '../../../src/shared/text/shell.mjs';
 import { adviceIn, wordsOf } from '../../support/advice.ts';
 import { serveFolder } from '../../support/served-folder.ts';
 
@@ -44,10 +45,10 @@ async function run(project: string, line: string): Promise<string> {
 const commandIn = (error: string): string => adviceIn(error, /as in npx --no-install tabraft (.+)$/);
 
 test('the command suggested when the port is in use keeps the other options', async () => {
-  const project = await projectWith('my build/index.html');
+  const project = await projectWith('my $build/index.html');
   const { port } = await serveFolder('an app');
-  const advised = commandIn(await run(project, `--serve "my build" --origin "*" --port ${port}`));
-  expect(advised).toBe('--serve "my build" --origin "*" --port 5174');
+  const advised = commandIn(await run(project, `--serve 'my $build' --origin "*" --port ${port}`));
+  expect(advised).toBe(`--serve ${shellWord('my $build')} --origin ${shellWord('*')} --port 5174`);
   // Another program of this machine may have the advised port.
   expect(await run(project, advised.replace('5174', '0'))).toBe('the app');
 });

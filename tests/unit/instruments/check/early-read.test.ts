@@ -59,7 +59,7 @@ it.each<[string, Call[]]>([
 });
 
 it('the suggested flag is quoted for the shell', () => {
-  expect(check([get('x', "it's")]).hint).toContain(String.raw`--initial='"it'\''s"'`);
+  expect(check([get('x', "it's")]).hint).toContain(String.raw`--initial '"it'\''s"'`);
 });
 
 it('an explanation does not count the initial value as an operation', () => {

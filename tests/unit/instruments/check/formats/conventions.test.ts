@@ -53,7 +53,7 @@ describe('the initial value', () => {
       { ...read, type: 'invoke' },
       { ...read, type: 'ok', value: '' },
     ]);
-    expect(outcomeOf(text)).toMatch(/^not linearizable; .*--initial='""'$/);
+    expect(outcomeOf(text)).toMatch(/^not linearizable; .*--initial '""'$/);
     for (const empty of ['', '""']) expect(outcomeOf(text, empty)).toBe('linearizable');
   });
 
