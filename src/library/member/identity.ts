@@ -15,6 +15,11 @@ type Tab = Pick<MemberTab, 'topics' | 'listeners' | 'bootstrap'> & {
  */
 const MIN_WAIT_MS = 10_000;
 const WAIT_TIMEOUTS = 2;
+/**
+ * The wait of a leader, which allows for three requests. It is shorter, because followers that lack the time are
+ * waiting for the leader's.
+ */
+const LEADER_WAIT_MS = 2500;
 
 /**
  * Clock corrections smaller than this are not stored. Each response from the leader causes a small correction, so even
@@ -41,7 +46,8 @@ export class Identity {
   #askedPages = '';
   /** The leader's page, and the term in which this tab found it. */
   #followed: { readonly term: number | undefined; readonly page: string } | null = null;
-  #cancelWait: (() => void) | null = null;
+  /** The timer after which the tab uses its device clock. */
+  #wait: { readonly isLeader: boolean; readonly cancel: () => void } | null = null;
 
   constructor(
     private readonly tab: Tab,
@@ -92,7 +98,7 @@ export class Identity {
     const { run, keys, isClosed } = supervisor;
     if (isClosed) {
       clock.close();
-      this.#cancelWait?.();
+      this.#wait?.cancel();
       return;
     }
     if (keys.clusterId !== this.#clusterId) this.#store();
@@ -110,25 +116,33 @@ export class Identity {
 
   /**
    * Sets the cluster time from the device clock if the tab has a quorum but no other tab supplies the time. This
-   * happens immediately if this tab is the leader or the leader's release has no shared clock, and otherwise after a
-   * timeout.
+   * happens immediately if its sources run a release without a shared clock or it leads alone, and otherwise after a
+   * timeout. A leader waits too, because a new member can be elected before the first response arrives.
    */
   #fallBackToDeviceDate(run: Tab['supervisor']['run'], leaderPage: string | null): void {
-    const { clock } = this.tab.setup.platform;
-    const greetedLeader = run?.peers().find(({ page, memberId }) => page === leaderPage && memberId !== null);
-    const isLeaderTooOld =
-      greetedLeader !== undefined && run?.mesh?.reads(greetedLeader.page, 'topic') === false;
-    if (run?.status?.hasQuorum !== true) {
-      this.#cancelWait?.();
-      this.#cancelWait = null;
-    } else if (run.status.role === 'leader' || isLeaderTooOld) {
-      this.clock.set(0);
-    } else {
-      const waitMs = Math.max(MIN_WAIT_MS, WAIT_TIMEOUTS * electionTimeoutOf(run.status));
-      this.#cancelWait ??= clock.after(waitMs, () => {
-        if (!this.clock.isSet) this.clock.set(0);
-      });
+    const isLeader = run?.status?.role === 'leader';
+    if (run?.status?.hasQuorum !== true || this.#wait?.isLeader !== isLeader) {
+      this.#wait?.cancel();
+      this.#wait = null;
     }
+    if (run?.status?.hasQuorum !== true) return;
+    const isTooOld = (page: string | null): boolean =>
+      page !== null &&
+      run.peers().some((peer) => peer.page === page && peer.memberId !== null) &&
+      run.mesh?.reads(page, 'topic') === false;
+    const useDeviceDate = (): void => {
+      if (!this.clock.isSet) this.clock.set(0);
+    };
+    if (isLeader ? this.tab.topics.peers.every(({ page }) => isTooOld(page)) : isTooOld(leaderPage)) {
+      useDeviceDate();
+      return;
+    }
+    const followerWaitMs = Math.max(MIN_WAIT_MS, WAIT_TIMEOUTS * electionTimeoutOf(run.status));
+    const { clock } = this.tab.setup.platform;
+    this.#wait ??= {
+      isLeader,
+      cancel: clock.after(isLeader ? LEADER_WAIT_MS : followerWaitMs, useDeviceDate),
+    };
   }
 
   /**

@@ -1,5 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
+import { CLOCK_TOPIC } from '../../../../src/library/topics/shared-clock.ts';
 import { partsOf } from '../../../../src/sim/workload/tab-parts.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
@@ -156,3 +157,44 @@ it(
     expect(transmit.mock.calls.map(([page]) => page)).toEqual([partsOf(keeper.cluster).topics.page]);
   }),
 );
+
+describe('a new member that is elected before it has the time', () => {
+  /** The keeper takes over the leadership, and its clock is two hours ahead. */
+  async function electKeeper(tabs: SimTabs, silentMs: number) {
+    const [creator] = await tabs.gather('A');
+    const movedMs = noteTime(tabs, creator);
+    await withActions(creator.cluster, { version: 1, actions: ACTIONS }).run('start');
+    const { topics } = partsOf(creator.cluster);
+    const transmit = topics.transmit.bind(topics);
+    const lossy = vi.spyOn(topics, 'transmit').mockImplementation((page, message) => {
+      if (message.topic !== CLOCK_TOPIC) transmit(page, message);
+    });
+    const tab = tabs.openTab();
+    tab.browser.epochMs = creator.tab.browser.epochMs + 2 * HOUR_MS;
+    const keeper = await tabs.open(tab, true);
+    withActions(keeper.cluster, { version: 1, actions: ACTIONS });
+    await tabs.until(() => keeper.cluster.status.role === 'leader');
+    await tabs.sleep(silentMs);
+    return { creator, keeper, movedMs, endSilence: () => lossy.mockRestore() };
+  }
+
+  it(
+    'waits for the time instead of using its system clock',
+    inTabs(async (tabs) => {
+      const { creator, keeper, movedMs, endSilence } = await electKeeper(tabs, 1000);
+      expect(keeper.cluster.now()).toBe(0);
+      endSilence();
+      await keeper.cluster.ready();
+      await expectSteady(tabs, [creator, keeper], movedMs);
+      expect(await creator.cluster.get('auction')).toBeNull();
+    }),
+  );
+
+  it(
+    'uses its system clock if no tab has answered for 2.5 seconds',
+    inTabs(async (tabs) => {
+      const { keeper } = await electKeeper(tabs, 2700);
+      expect(keeper.cluster.status.phase).toBe('ready');
+    }),
+  );
+});
