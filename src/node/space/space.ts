@@ -67,16 +67,18 @@ export class Space {
   #peakBytes = 0;
   #quickChecks = 0;
   #startedChecks = 0;
+  /** True if a check was postponed because the node was still loading its state. */
+  #awaitsState = false;
   #isClosed = false;
 
   constructor(private readonly deps: SpaceDeps) {
     this.#checkIn(FIRST_CHECK_MS);
     void deps.reserve.isSpent().then(
       (isSpent) => {
-        if (!isSpent) return;
+        if (!isSpent || this.#isClosed) return;
         this.onShort();
-        // Check again soon. Space may have been freed long ago, and all tabs reject writes until the next check.
-        this.#checkIn(QUICK_PERIOD_MS);
+        // Space may have been freed long ago, and all tabs reject writes until the next check.
+        void this.#check();
       },
       () => undefined, // The first regular check detects a full disk anyway.
     );
@@ -93,7 +95,8 @@ export class Space {
     // Enable quick checks even if the quota is not short yet, because a full disk may be detected only later.
     if (hasShrunk) this.#quickChecks = QUICK_CHECKS;
     if (this.#cancel === null) return;
-    if (this.quota !== 'short') {
+    if (this.#awaitsState && this.deps.stateBytes() !== null) void this.#check();
+    else if (this.quota !== 'short') {
       if (bytes > 1.125 * this.#stateBytes + GROWTH_BYTES) void this.#check();
     } else if (hasShrunk) this.#checkIn(QUICK_PERIOD_MS);
   }
@@ -133,6 +136,7 @@ export class Space {
     this.#cancel = null;
     const bytes = this.deps.stateBytes();
     // Wait until the state is loaded. A reserve sized for an empty state might fit even on a full disk.
+    this.#awaitsState = bytes === null;
     if (bytes === null) {
       this.#checkIn(QUICK_PERIOD_MS);
       return;

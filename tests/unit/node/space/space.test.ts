@@ -89,12 +89,23 @@ it('keeps a smaller reserve and warns if the quota is small', async () => {
   expect([rooms, site.reserve]).toEqual([['low'], MEBIBYTE / 16]);
 });
 
-it('reports a space shortage at startup if an earlier tab has freed the reserve', async () => {
+it('reports a space shortage at startup if an earlier tab has freed the reserve, and checks it at once', async () => {
   const { rooms, pass } = browser(20 * MEBIBYTE, true);
   await pass(0);
+  expect(rooms).toEqual(['short', 'ample']);
+});
+
+it('checks a shortage from an earlier tab as soon as the node has loaded its state', async () => {
+  const { site, space, rooms, pass } = browser(20 * MEBIBYTE, true);
+  site.stateBytes = null;
+  await pass(0);
+  space.onState();
+  await pass(0);
   expect(rooms).toEqual(['short']);
-  await pass(1500);
-  expect(rooms.at(-1)).toBe('ample');
+  site.stateBytes = MEBIBYTE;
+  space.onState();
+  await pass(0);
+  expect(rooms).toEqual(['short', 'ample']);
 });
 
 it('stops polling once it is closed', async () => {

@@ -64,6 +64,20 @@ describe('a full disk', () => {
   );
 
   it(
+    'does not reject the first write of a tab that opens after the user has freed space',
+    inTabs(async (tabs) => {
+      const { tab, cluster } = await tabs.open();
+      tab.browser.storage.quotaBytes = QUOTA_BYTES;
+      await fill(cluster);
+      tab.crash();
+      tab.browser.storage.quotaBytes = Infinity;
+      const reopened = await tabs.open(tab);
+      await reopened.cluster.ready();
+      await expect(put(reopened.cluster, 999)).resolves.toBeDefined();
+    }),
+  );
+
+  it(
     'lets a reloaded tab read and delete',
     inTabs(async (tabs) => {
       const { tab, cluster } = await tabs.open();
