@@ -11,9 +11,13 @@ const FORGET_MS = 3.5 * REPEAT_MS;
 /** Limits the rate of announcements when many guests join at once. */
 const LISTS = { perSecond: 4, burst: 10 };
 
+/** A guest's connection. Members of 0.9.0 and older omit `tab`, so each of their connections counts as a tab. */
+interface ListedGrant extends Grant {
+  readonly tab?: string;
+}
+
 interface GuestList {
-  /** One grant per guest tab. */
-  readonly grants: readonly Grant[];
+  readonly grants: readonly ListedGrant[];
   readonly heardAt: number;
 }
 
@@ -32,10 +36,10 @@ export class GuestDirectory {
     private readonly clock: Clock,
     private readonly topics: Topics,
     /** Returns one grant for each guest tab that this member serves. */
-    private readonly ownGrants: () => Grant[],
+    private readonly ownGrants: () => ListedGrant[],
   ) {
     this.#budget = new Budget(clock, LISTS.perSecond, LISTS.burst);
-    topics.on(TOPIC, (grants: Grant[], page) => this.#onList(grants, page));
+    topics.on(TOPIC, (grants: ListedGrant[], page) => this.#onList(grants, page));
     // Resend the list over each new path, because it may have been lost on the old one.
     topics.greetingListeners.add((page) => {
       if (this.#hasAnnounced) topics.send(page, TOPIC, ownGrants());
@@ -56,7 +60,11 @@ export class GuestDirectory {
       one.guest < other.guest ? -1 : 1,
     );
     const byInvitation = new Map<string, { id: string; tabs: number }[]>();
-    for (const { invitation, guest } of grants) {
+    const counted = new Set<string>();
+    for (const { invitation, guest, tab } of grants) {
+      // Two members list a tab while it moves from one to the other.
+      if (tab !== undefined && counted.has(tab)) continue;
+      if (tab !== undefined) counted.add(tab);
       const guests = byInvitation.get(invitation) ?? [];
       const last = guests.at(-1);
       if (last?.id === guest) last.tabs += 1;
@@ -95,7 +103,7 @@ export class GuestDirectory {
     return text === last.text && this.clock.now() - last.at < REPEAT_MS;
   }
 
-  #onList(grants: readonly Grant[], page: string): void {
+  #onList(grants: readonly ListedGrant[], page: string): void {
     for (const [other, list] of this.#lists) if (this.#isOld(list)) this.#lists.delete(other);
     // The spread throws for a malformed message, which is then rejected.
     this.#lists.set(page, { grants: [...grants], heardAt: this.clock.now() });

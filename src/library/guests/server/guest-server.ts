@@ -147,7 +147,7 @@ export class GuestServer<V> implements ServingMember<V> {
       },
     });
     this.directory = new GuestDirectory(this.#clock, topics, () =>
-      this.#sessions.map(({ grant: { invitation, guest } }) => ({ invitation, guest })),
+      this.#sessions.map(({ grant: { invitation, guest }, tab }) => ({ invitation, guest, tab })),
     );
     this.calls = new CallRouter(topics, this.#admission.sessions);
     const isLeader = (): boolean => tab.supervisor.run?.status?.role === 'leader';

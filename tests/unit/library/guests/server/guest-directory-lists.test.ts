@@ -9,7 +9,7 @@ const BOB = { invitation: 'first', guest: 'bob' };
 function open() {
   const clock = new ManualClock();
   const topics = new FakeTopics();
-  const own = [BOB];
+  const own: (typeof BOB & { tab?: string })[] = [BOB];
   return { clock, topics, own, directory: new GuestDirectory(clock, topics as never, () => [...own]) };
 }
 
@@ -25,6 +25,13 @@ test('the guests of reachable members are grouped by invitation, sorted and coun
     ],
     second: [{ id: 'ada', tabs: 1 }],
   });
+});
+
+test('a tab that two members list is counted once', () => {
+  const { directory, topics, own } = open();
+  own.push({ ...ADA, tab: 'moving' });
+  topics.receive('guests', [{ ...ADA, tab: 'moving' }, { ...ADA, tab: 'other' }, ADA]);
+  expect(directory.guests().get('first')?.[0]).toEqual({ id: 'ada', tabs: 3 });
 });
 
 test('another member’s list expires after 35 seconds', () => {
