@@ -11,7 +11,8 @@ it(
     const seen = [cluster.status.isEssential];
     cluster.addEventListener('change', () => seen.push(cluster.status.isEssential));
 
-    const [first, second] = [await visit(tabs, link), await visit(tabs, link)];
+    const first = await visit(tabs, link);
+    const second = await visit(tabs, link);
     await Promise.all([first.guest.ready(), second.guest.ready()]);
     expect(seen).toEqual([false, true]);
     first.tab.closeWithGoodbye();
