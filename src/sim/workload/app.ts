@@ -122,15 +122,18 @@ export class App<C = Shared> {
     referee.note('call', label);
     const timeoutMs = typeof limit === 'number' ? limit : limit.idleMs;
     const progress = typeof limit === 'number' ? null : this.progress;
-    const onOverdue = (): void => {
+    const checkIn = (delayMs: number): (() => void) => {
+      const dueAt = this.page.now() + delayMs;
+      return this.page.after(delayMs, () => onOverdue(this.page.now() > dueAt + 1));
+    };
+    const onOverdue = (isLate: boolean): void => {
       const leftMs = (progress?.advancedAt ?? -Infinity) + timeoutMs + GRACE_MS - this.page.now();
-      if (leftMs > 0) cancel = this.page.after(Math.ceil(leftMs), onOverdue);
-      // Extend the deadline after a `page-blocked` fault, because a blocked page cannot settle its calls.
-      else if (referee.hasStruck('page-blocked', referee.time.now))
-        cancel = this.page.after(GRACE_MS, onOverdue);
+      if (leftMs > 0) cancel = checkIn(Math.ceil(leftMs));
+      // A blocked page cannot settle its calls. If this timer is late, so are the library's.
+      else if (isLate || referee.hasStruck('page-blocked', referee.time.now)) cancel = checkIn(GRACE_MS);
       else referee.check(false, 'settles', `${label} is overdue`);
     };
-    let cancel = this.page.after(timeoutMs + GRACE_MS, onOverdue);
+    let cancel = checkIn(timeoutMs + GRACE_MS);
     try {
       const value = await call;
       referee.note('answer', label);
