@@ -152,19 +152,23 @@ export class HandOver {
     const members = this.placer.members(null);
     const wanted = wantedVoters(members, this.deps.policy());
     if (!wanted.some(({ id }) => id === raft.id)) return true;
-    // A broken link ends the pacing of a large write, so an app that awaits the write and then closes does so just when
-    // its successor is reconnecting.
-    const reconnected = members.map((member) => this.#asIfReconnected(member));
-    if (!wantedVoters(reconnected, this.deps.policy()).some(({ id }) => id === raft.id)) return true;
+    const expected = members.map((member) => this.#asExpected(member));
+    if (!wantedVoters(expected, this.deps.policy()).some(({ id }) => id === raft.id)) return true;
     // This member keeps its vote, so wait only if it is the leader and has a step left, such as a leadership transfer.
     return raft.leadership !== null && nextStep(members, wanted) !== null;
   }
 
-  /** Treats a member as available if its transfer has recently made progress, unless its tab has closed. */
-  #asIfReconnected(member: PlacedMember): PlacedMember {
+  /**
+   * Treats a member as available if it will probably be so in a moment, unless its tab has closed:
+   *
+   * - It is reachable, but has only just joined, so its announcement has not arrived.
+   * - Its transfer has recently made progress. A broken link ends the pacing of a large write, so an app that awaits
+   *   the write and then closes does so just when its successor is reconnecting.
+   */
+  #asExpected(member: PlacedMember): PlacedMember {
     const { clock, roster } = this.deps;
     const isRecent = clock.now() - (this.#advancedAt.get(member.id) ?? -Infinity) < RECONNECT_MS;
-    if (!isRecent || roster.closedForMs(member.id) !== null) return member;
+    if (!(isRecent || member.attendance === 'here') || roster.closedForMs(member.id) !== null) return member;
     return { ...member, attendance: 'here', isCaughtUp: true };
   }
 }

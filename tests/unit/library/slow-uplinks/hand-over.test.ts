@@ -63,6 +63,22 @@ describe.each([
     })(),
   );
 
+  it.each([1, 2, 3, 4, 5, 6, 7, 8])('waits for a member that was added a moment ago (seed %i)', (seed) =>
+    inTabs(
+      async (tabs) => {
+        tabs.policy = { quorum };
+        const [creator] = await tabs.gather('a');
+        await creator.cluster.transact(transactionOf(ROWS));
+        creator.tab.browser.uplink.limit = DSL;
+        const opening = tabs.open();
+        await tabs.until(() => replicaOf(creator).raft.leadership?.progress.size === 1);
+        await creator.cluster[call]();
+        await expectToTakeOver(await opening);
+      },
+      { seed },
+    )(),
+  );
+
   it(
     'keeps its vote if the other member closes before receiving a large write',
     inTabs(async (tabs) => {
