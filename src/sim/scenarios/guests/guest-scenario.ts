@@ -14,6 +14,8 @@ export interface GuestScenario {
   readonly effects: GuestEffects;
   readonly wiretap: Wiretap;
   readonly trueTime: TrueTime;
+  /** Counts the members that have not left for good. */
+  countHosts(): number;
   /** The members' invitation. */
   invitation: string;
   /** The version of the actions. */

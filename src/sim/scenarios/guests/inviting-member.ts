@@ -56,7 +56,8 @@ export class InvitingMember extends MemberPerson {
     scenario.invitations.secrets.add(cluster.invitation.replace(/^#\w+=/, ''));
     disturbPageMessages(app, () => scenario.messageDelays());
     // Sometimes leave member B without actions, so that it must forward its guests' calls to the other members.
-    if (this.name !== 'B' || app.chance(0.5)) this.#act(app);
+    let hasActions = this.name !== 'B' || app.chance(0.5);
+    if (hasActions) this.#act(app);
     const order = new ChannelOrder(this.referee, name);
     this.#channels = CHANNELS.map((channel) => this.#listen(cluster, channel, order));
     const presences = PRESENCES.map((area) => ({ area, presence: cluster.presence(area) }));
@@ -69,7 +70,13 @@ export class InvitingMember extends MemberPerson {
     setPresences();
     void app.repeat([2000, 12_000], setPresences);
     app.keepCalling([1, 1500], () => void this.#write(app));
-    void app.repeat([1, 3000], () => this.broadcast());
+    void app.repeat([1, 3000], () => {
+      this.broadcast();
+      // Once the other members have left for good, only this one can execute the calls.
+      if (hasActions || scenario.countHosts() > 1) return;
+      hasActions = true;
+      this.#act(app);
+    });
     void app.repeat([2000, 12_000], () => this.#manage(app));
     app.keepCalling([1, 20_000], () => this.#shareRoom(app));
     void readClock(app, scenario.trueTime);

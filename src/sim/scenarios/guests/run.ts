@@ -117,6 +117,7 @@ class GuestRun {
       wiretap,
       effects,
       trueTime: new TrueTime(referee),
+      countHosts: () => this.hosts.length,
       invitation: '',
       version: 1,
       messageDelays: () => [0],
