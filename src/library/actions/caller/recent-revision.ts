@@ -1,4 +1,4 @@
-import { dateLeadOf, EXECUTOR_KEY, PARTED_MS } from '../../addon.ts';
+import { dateLeadOf, EXECUTOR_KEY, PARTED_MS, rangeOfPrefix, TRANSIENT_PREFIX } from '../../addon.ts';
 import type { ActionContext } from '../common/context.ts';
 
 /**
@@ -83,15 +83,17 @@ export class RecentRevision {
     // Ask for the mirror's current revision, so that it stays ahead of the receipts that will be deleted. A guest does
     // not watch other callers' receipts, so their calls do not advance its mirror.
     mirror.watch.ask();
+    // The executor's record is newer than any deleted receipt. A member also reads the remaining receipts, because
+    // they may be deleted before its mirror has caught up.
+    const keys = seam.kind === 'member' ? rangeOfPrefix(TRANSIENT_PREFIX) : [EXECUTOR_KEY];
     // After a failure, the next call of `renew` retries.
-    const items = await seam.read([EXECUTOR_KEY], { consistency, timeoutMs: READ_MS }).catch(() => null);
+    const items = await seam.read(keys, { consistency, timeoutMs: READ_MS }).catch(() => null);
     this.#isAsking = false;
     if (items === null) return;
     // The read may have made the node catch up, so refresh the mirror again.
     mirror.watch.ask();
-    // Use the revision of the executor's record, which is higher than that of any deleted receipt.
-    const [record] = items;
-    this.#confirmed = { revision: record?.revision ?? 0, askedOn };
+    const revision = items.reduce((newest, item) => Math.max(newest, item.revision), 0);
+    this.#confirmed = { revision, askedOn };
     this.onConfirmed();
   }
 

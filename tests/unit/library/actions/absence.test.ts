@@ -2,7 +2,7 @@ import { describe, expect, onTestFinished, test } from 'vitest';
 import { withActions } from '../../../../src/library/actions/index.ts';
 import { createTestNetwork } from '../../../../src/test-kits/index.ts';
 import { COUNTER } from '../../../support/counter-action.ts';
-import { add, openWith, type Tx } from '../../../support/sim-actions.ts';
+import { add, openWith, threeWith, type Tx } from '../../../support/sim-actions.ts';
 import { visitWith } from '../../../support/sim-guests.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
@@ -114,6 +114,22 @@ test(
       expect(count).toBe(3);
     },
     { limits: { receiptAgeMs: 60_000 } },
+  ),
+);
+
+test(
+  'a member’s action succeeds if its views lag while a new executor deletes old receipts',
+  inTabs(
+    async (tabs) => {
+      const [executor, other, lagging] = await threeWith(tabs, () => ({ ...RULES, timeoutMs: 30_000 }));
+      lagging.tab.stallPorts(15_000, (_, message) => 'changes' in Object(message));
+      await tabs.sleep(500);
+      await other.run('add', 'n');
+      await tabs.sleep(10_000);
+      executor.tab.crash();
+      expect(await lagging.run('add', 'n')).toBe(2);
+    },
+    { limits: { receiptAgeMs: 8000 } },
   ),
 );
 
