@@ -2,7 +2,7 @@ import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { guardDoubleClicks } from '../../src/lab/shell/double-click.ts';
 import { isolationOf } from './cluster-of.ts';
-import { button, openPageForEachTest, resize, show } from './stage-page.ts';
+import { button, callsOf, openPageForEachTest, resize, show, untilDrawn } from './stage-page.ts';
 
 openPageForEachTest();
 beforeAll(() => guardDoubleClicks(document.body));
@@ -52,6 +52,47 @@ test.each(['button', 'wa-button'])(
     await userEvent.keyboard('{Enter}');
     expect(pressed.splice(0)).toEqual(['Second']);
     await button('Second').dblClick();
+    expect(pressed.splice(0)).toEqual(['Second']);
+    control.toggleAttribute('data-repeatable');
+    await button('Second').dblClick();
     expect(pressed).toEqual(['Second', 'Second']);
   },
 );
+
+test.each(['Put', 'Get', 'Run the test', 'Reload all tabs', 'Heal all'])(
+  'a double click on "%s" starts one action',
+  async (name) => {
+    await show({ canReloadAll: true, rules: name === 'Heal all' ? isolationOf('B') : [] });
+    const actions: unknown[] = [];
+    const record = (event: Event): void => {
+      // Keep the page as it is, like a busy page that has not redrawn yet.
+      event.stopPropagation();
+      actions.push(event);
+    };
+    document.body.addEventListener('tabraft-action', record, { capture: true });
+    onTestFinished(() => document.body.removeEventListener('tabraft-action', record, { capture: true }));
+    await button(name).dblClick();
+    expect(actions).toHaveLength(1);
+  },
+);
+
+test('the second click does not reach a dialog that the first click opened', async () => {
+  const control = document.createElement('button');
+  const dialog = document.createElement('dialog');
+  control.textContent = 'Open';
+  control.addEventListener('click', () => dialog.showModal());
+  dialog.addEventListener('click', () => dialog.close());
+  document.body.prepend(control, dialog);
+  onTestFinished(() => [control, dialog].forEach((element) => element.remove()));
+  await button('Open').dblClick();
+  expect(dialog.open).toBe(true);
+});
+
+test('two presses of "Run the test" before a redraw start one test', async () => {
+  await expect.element(button('Run the test')).toBeVisible();
+  const run = button('Run the test').element() as HTMLElement;
+  run.click();
+  run.click();
+  await untilDrawn();
+  expect(callsOf('tests.run')).toHaveLength(1);
+});

@@ -45,6 +45,11 @@ export async function reload(): Promise<void> {
   await open();
 }
 
+/** The page's calls to this method of `window.tabraft`. */
+export function callsOf(method: string): unknown[] {
+  return controller.calls.filter(({ name }) => name === method);
+}
+
 export function stage(): Stage {
   const found = app.renderRoot.querySelector('tabraft-cluster')?.shadowRoot?.querySelector('tabraft-stage');
   if (!found) throw new Error('The page has no stage.');

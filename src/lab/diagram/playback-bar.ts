@@ -139,7 +139,7 @@ export class PlaybackBar extends LitElement {
   }
 
   #steps(playback: Playback): unknown {
-    return html`<div class="row">
+    return html`<div class="row" data-repeatable>
       <wa-button appearance="outlined" size="s" @click=${() => this.#step(-1)}
         >${label(text.back, text.stepBack)}</wa-button
       >

@@ -214,7 +214,11 @@ export class Lesson extends LitElement {
         ${isNewest ? this.#now(lesson.now) : nothing}
       </div>
       <div class="foot">
-        <wa-button appearance="outlined" ?disabled=${this.at === 0} @click=${() => this.#turn(-1)}
+        <wa-button
+          appearance="outlined"
+          data-repeatable
+          ?disabled=${this.at === 0}
+          @click=${() => this.#turn(-1)}
           >${text.back}</wa-button
         >
         ${isNewest ? this.#forward(lesson.now) : nextButton(text.next, () => this.#turn(1))}

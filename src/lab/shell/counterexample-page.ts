@@ -10,5 +10,8 @@ export async function showCounterexample(app: LabApp, fragment: string): Promise
   if (typeof recording === 'string')
     throw new StartError(text.cannotOpen, [text.problems[recording]], text.searchAgain);
   document.title = text.title(recording.violation.invariant);
-  app.replaceWith(new CounterexampleViewer(recording));
+  const viewer = new CounterexampleViewer(recording);
+  // All of its buttons only move through the steps.
+  viewer.toggleAttribute('data-repeatable', true);
+  app.replaceWith(viewer);
 }

@@ -30,6 +30,8 @@ export class PageActions implements ReactiveController {
   class: ClassHost | null = null;
   readonly operations: OperationRecords;
   #isToReload = false;
+  /** The kinds of action that are in flight, and of which only one can run at a time. */
+  readonly #running = new Set<Action['kind']>();
   #later: typeof Later | null = null;
 
   constructor(
@@ -78,7 +80,7 @@ export class PageActions implements ReactiveController {
         this.locks.release(action.name);
         return;
       case 'run-tests':
-        void this.#runTests(action.runs);
+        void this.#once(action.kind, () => this.#runTests(action.runs));
         return;
       case 'lesson':
         this.#controller?.lesson(action.act);
@@ -91,7 +93,7 @@ export class PageActions implements ReactiveController {
       case 'show-real':
         return; // `main.ts` shows the other page.
       case 'open-class':
-        void this.#openClass();
+        void this.#once(action.kind, () => this.#openClass());
         return;
       case 'close-class':
         this.class?.close();
@@ -118,6 +120,13 @@ export class PageActions implements ReactiveController {
       default:
         void this.#command(action);
     }
+  }
+
+  /** Ignores a repeated request. A busy page may get a second key press or tap before it has redrawn the button. */
+  async #once(kind: Action['kind'], run: () => Promise<void>): Promise<void> {
+    if (this.#running.has(kind)) return;
+    this.#running.add(kind);
+    await run().finally(() => this.#running.delete(kind));
   }
 
   async #openClass(): Promise<void> {

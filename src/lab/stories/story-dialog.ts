@@ -98,6 +98,7 @@ export class StoryDialog extends LitElement {
         size="s"
         variant=${isMain ? 'brand' : 'neutral'}
         appearance=${isMain ? 'accent' : 'outlined'}
+        ?data-repeatable=${deed !== 'toggle'}
         @click=${() => this.#do(deed)}
         >${label}</wa-button
       >`;

@@ -73,7 +73,7 @@ export class TransactionForm extends LitElement {
           )}
         </ol>
         <div class="row">
-          <wa-button appearance="plain" @click=${this.#addRow}
+          <wa-button appearance="plain" data-repeatable @click=${this.#addRow}
             >${icon('add', 'start')}${text.addRow}</wa-button
           >
           <wa-button type="submit" appearance="outlined" ?disabled=${this.rows.length === 0}

@@ -179,7 +179,7 @@ export class Timeline extends LitElement {
     return html`
       ${this.#answer()}
       <slot></slot>
-      <div class="row tools" role="toolbar" aria-label=${text.timeline}>
+      <div class="row tools" data-repeatable role="toolbar" aria-label=${text.timeline}>
         <wa-button appearance="plain" size="s" @click=${() => this.#zoomBy(1 / ZOOM_STEP)}
           >${label('+', text.zoomIn)}</wa-button
         >
@@ -261,7 +261,7 @@ export class Timeline extends LitElement {
 
   #jump(landmark: Landmark): unknown {
     const isNone = !this.events.some(LANDMARKS[landmark]);
-    return html`<span class="pair ${isNone ? 'unused' : ''}">
+    return html`<span class="pair ${isNone ? 'unused' : ''}" data-repeatable>
       <wa-button appearance="plain" size="s" @click=${() => this.#jumpTo(landmark, -1)}
         >${label('‹', text.previous(landmark))}</wa-button
       >
