@@ -45,6 +45,7 @@ export function sceneOf(
     }),
     entries: entriesOf(live),
     calls: (live.calls ?? []).slice(-MAX_SCENE_CALLS).map(shortenCall),
+    ...(live.marks && { marks: live.marks }),
     lesson: lesson === null ? null : lessonScene(lesson, at, question),
   };
 }
@@ -58,13 +59,23 @@ export function pictureOf({
   live,
   entries = [],
   calls = [],
+  marks,
 }: ClassScene): Picture {
   const reports = live.map((node) => ({ ...node, at: 0, seq: 0 }));
   return {
     status: { leader, members },
     nodes,
     rules,
-    live: { nodes: reports, isObserved: true, events: [], skipped: 0, verdicts: [], entries, calls },
+    live: {
+      nodes: reports,
+      isObserved: true,
+      events: [],
+      skipped: 0,
+      verdicts: [],
+      entries,
+      calls,
+      ...(marks && { marks }),
+    },
   };
 }
 

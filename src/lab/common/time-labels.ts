@@ -1,9 +1,15 @@
-import { deviceTime } from '../model/page-time.ts';
-import { formatTime } from '../model/texts/format.ts';
+import { deviceTime, pageTime } from '../model/page-time.ts';
+import { formatDay, formatTime } from '../model/texts/format.ts';
 
 /** Formats a page timestamp as a time of day. */
 export function timeOfDay(at: number): string {
   return formatTime(deviceTime(at));
+}
+
+/** Like `timeOfDay`, but adds the date unless it is today. */
+export function dayAndTime(at: number): string {
+  const day = (time: number): string => formatDay(deviceTime(time));
+  return day(at) === day(pageTime()) ? timeOfDay(at) : `${timeOfDay(at)}, ${day(at)}`;
 }
 
 /** Formats a time with enough precision to distinguish steps of `stepMs`. */

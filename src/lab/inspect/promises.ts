@@ -10,6 +10,7 @@ import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
 import { RevealEvent } from '../common/reveal.ts';
 import { timeOfDay } from '../common/time-labels.ts';
+import { verdictsAt } from '../model/verdicts.ts';
 import type { LiveNodesView, TestView } from '../model/view.ts';
 import * as text from './texts/promises.ts';
 import * as views from '../common/texts/views.ts';
@@ -19,12 +20,14 @@ const TONES = { holds: 'good', violated: 'bad', unknown: 'calm' } as const;
 
 type Verdict = TraceVerdict['verdict'];
 
-/** Shows Raft's invariants, and whether they hold in all nodes' events so far. */
+/** Shows Raft's invariants, and whether they hold in all nodes' events up to the moment that the stage shows. */
 @customElement('tabraft-promises')
 export class Promises extends LitElement {
   @property({ attribute: false }) live: LiveNodesView | null = null;
   /** The last test, with the checker's verdict. */
   @property({ attribute: false }) test: TestView | null = null;
+  /** The playback position, or null for the present. */
+  @property({ attribute: false }) at: number | null = null;
 
   static override readonly styles = [
     controls,
@@ -38,6 +41,11 @@ export class Promises extends LitElement {
       li + li {
         border-block-start: 1px solid var(--line);
       }
+      /* Reserves a line, because a note appears briefly whenever the tab becomes visible. */
+      .notes {
+        min-block-size: 1lh;
+        font-weight: 600;
+      }
       .count {
         display: inline-block;
         min-inline-size: 12ch;
@@ -50,17 +58,24 @@ export class Promises extends LitElement {
   ];
 
   override render(): unknown {
-    const { live } = this;
-    if (live === null) return nothing;
-    const told = new Set(live.events.map(({ node }) => node)).size;
+    const { at } = this;
+    if (this.live === null) return nothing;
+    const live = at === null ? this.live : verdictsAt(this.live, at);
+    const { unchecked = [] } = live;
+    const notes = [
+      at === null ? '' : text.isPast,
+      unchecked.length === 0 ? '' : text.lacksEvents(unchecked),
+      live.isObserved === true && live.marks !== undefined ? text.staysViolated : '',
+    ];
     return html`
       <section aria-labelledby="heading">
         <header>
           <h2 id="heading">${views.promises}</h2>
-          <span class="small soft">${text.judgedBy(told)}</span>
+          <span class="small soft">${text.basis}</span>
         </header>
+        <p class="notes small">${notes.join(' ').trim()}</p>
         <ul>
-          ${live.verdicts.map((verdict) => promiseRow(verdict))} ${this.#checkerRow()}
+          ${live.verdicts.map((verdict) => promiseRow(verdict, at !== null))} ${this.#checkerRow()}
         </ul>
       </section>
     `;
@@ -68,7 +83,11 @@ export class Promises extends LitElement {
 
   /** The checker's verdict on what the clients of the last consistency test saw. */
   #checkerRow(): unknown {
-    const judged = this.test?.report?.verdict ?? null;
+    const { test, at } = this;
+    const report = test?.report ?? null;
+    const isLater = at !== null && report !== null && at < (test?.historyBegin ?? 0) + report.durationMs;
+    if (isLater) return row('unknown', text.linearizability, text.oneOrder, text.testIsLater, nothing);
+    const judged = report?.verdict ?? null;
     const verdict =
       judged === 'linearizable' ? 'holds' : judged === null || judged === 'unknown' ? 'unknown' : 'violated';
     const detail = judged === null ? text.runTest : text.ofTest(this.test?.name ?? '');
@@ -76,9 +95,11 @@ export class Promises extends LitElement {
   }
 }
 
-function promiseRow({ invariant, verdict, checked, violations }: TraceVerdict): unknown {
+function promiseRow({ invariant, verdict, checked, violations }: TraceVerdict, isPast: boolean): unknown {
   const { name, section, about } = TRACE_INVARIANTS[invariant];
-  const detail = checked === 0 ? text.nothingYet : text.checked(checked);
+  const count = checked === 0 ? text.nothingYet : text.checked(checked);
+  // The count describes the present, and only this tab's own checks.
+  const detail = isPast || (checked === 0 && verdict === 'violated') ? '' : count;
   const broken = violations.map(
     ({ text: violation, events }) =>
       html`<p>${violation}</p>

@@ -1,6 +1,6 @@
 import type { BriefEntry } from '../node/contract.ts';
 import type { FaultRule, MemberStatus } from './api.ts';
-import type { ClientCall, LiveNode, PageView, StageDetails } from './view.ts';
+import type { ClientCall, LiveNode, Marks, PageView, StageDetails } from './view.ts';
 
 /** The lesson step that the teacher is viewing. */
 export interface LessonScene {
@@ -29,6 +29,8 @@ export interface ClassScene {
   /** `entries` and `calls` are absent if the teacher runs an earlier release. */
   entries?: BriefEntry[] | undefined;
   calls?: ClientCall[] | undefined;
+  /** The first violation. Absent if there is none, or if the teacher runs a release before 1.0.0. */
+  marks?: Omit<Marks, 'at'> | undefined;
   lesson: LessonScene | null;
 }
 

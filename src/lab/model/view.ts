@@ -286,8 +286,10 @@ export interface LiveNodesView {
   readonly gaps?: readonly EventGap[];
   /** How many events the page did not get, because there were too many. */
   readonly skipped: number;
-  /** The results of checking Raft's invariants against these events. */
+  /** The results of checking Raft's invariants. */
   readonly verdicts: readonly TraceVerdict[];
+  /** The names of the members with events that were not checked. If there are any, no verdict is `holds`. */
+  readonly unchecked?: readonly string[];
   /** The newest entries of all members' logs. Index and term identify an entry in every log. */
   readonly entries?: readonly LogEntryView[];
   /** The newest calls of this page's client, oldest first. */
@@ -307,6 +309,8 @@ export interface Marks {
   readonly index: number | null;
   /** The term whose votes are involved, if any. */
   readonly term: number | null;
+  /** When it happened, in milliseconds since the epoch. Absent in a picture that cannot be rewound. */
+  readonly at?: number;
 }
 
 /** The rules from `npm run exercise` that the nodes run. */

@@ -247,6 +247,8 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
   watchEvents(after: number, limit: number, known: KnownContent | null): WatchedByPages | null;
   /** Returns a page of stored events, or null if tracing is off. Pass 0 first, and then each page's `next`. */
   tracePage(after: number): TracePage | null;
+  /** Like `tracePage`, but omits the events that the invariants do not depend on. */
+  evidencePage(after: number): TracePage | null;
   /** The recorded inputs to the node's cores as JSON lines, for replay. Null if recording is off. */
   recording(): string | null;
 

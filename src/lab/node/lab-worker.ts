@@ -5,6 +5,7 @@ import { statusKeyOf, WorkerMain, type HostedParts, type NodeKind } from '../../
 import type { StoredIdentity } from '../../node/platform/stores.ts';
 import { after, wallClock } from '../../shared/base/clock.ts';
 import { whyNoPrivateFiles } from '../../node/storage/common/private-files.ts';
+import { isEvidence } from '../../instruments/check/traces/evidence.ts';
 import type { TracePage } from '../../instruments/trace/log/log.ts';
 import { deleteStoredTrace, openOpfsTrace } from '../../instruments/trace/log/opfs-store.ts';
 import { countRun, deleteRunCount } from '../../instruments/trace/log/run-counter.ts';
@@ -60,11 +61,11 @@ class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
     return { ...sample(events, limit), after: Math.max(after, covered), last, now: this.#tracer.now() };
   }
 
-  tracePage(after: number): TracePage | null {
+  tracePage(after: number, isWanted?: typeof isEvidence): TracePage | null {
     if (this.#tracer === null) return null;
     const { log, seq: newest } = this.#tracer;
     log.flush();
-    return { ...log.page(after), newest };
+    return { ...log.page(after, isWanted), newest };
   }
 
   /** Returns null if tracing is off or the trace storage cannot be opened. The node runs either way. */
@@ -134,6 +135,7 @@ export function createLabWorker(platform: WorkerPlatform): LabNodeApi {
     watchEvents,
     recording: () => host.node.recording(),
     tracePage: (from) => kind.tracePage(from),
+    evidencePage: (from) => kind.tracePage(from, isEvidence),
     pause: () => host.node.pause(),
     resume: () => host.node.resume(),
     campaign: () => host.node.campaign(),

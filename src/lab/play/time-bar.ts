@@ -37,7 +37,9 @@ export class TimeBar extends LitElement {
   override render(): unknown {
     const { view } = this;
     if (view === null) return nothing;
-    const { isPaused, isOver, notice } = view;
+    const { isPaused, isOver } = view;
+    // The notice describes the present.
+    const notice = (this.playback?.mode ?? 'live') === 'live' ? view.notice : null;
     return html`<div
       class="bar"
       role="group"
@@ -63,7 +65,7 @@ export class TimeBar extends LitElement {
   }
 
   #steps(view: SimulatedView): unknown {
-    return html`<div class="row">
+    return html`<div class="row" data-repeatable>
       <select
         aria-label=${text.speed}
         .value=${String(view.speed)}

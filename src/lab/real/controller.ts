@@ -31,6 +31,8 @@ import { NoticeLog } from './notice-log.ts';
 import type { OfflineCopy } from '../site/offline-copy.ts';
 import { buildPageView, statusOf } from './page-view.ts';
 import { Refresher } from './refresher.ts';
+import { ClusterVerdicts } from './verdicts/cluster-verdicts.ts';
+import { FirstViolations } from './verdicts/first-violations.ts';
 import { PageVisibility } from './tabs/visibility.ts';
 import type { FollowCall, LessonAct, PageView } from '../model/view.ts';
 import { takeWorker } from './node-worker.ts';
@@ -236,6 +238,7 @@ export class LabController implements PageController {
 
   async #start(): Promise<void> {
     let { keys } = this.tab.supervisor;
+    let verdicts = this.#createVerdicts(keys.clusterId);
     await this.tab.start({
       onNamed: (secret) => replaceFragment(fragmentOf(secret)),
       onChange: () => this.#changed(),
@@ -243,9 +246,12 @@ export class LabController implements PageController {
       createHandle: (options) => {
         // End all watches and lock requests if the tab has moved to another cluster.
         if (options.keys !== keys) this.tab.data.end(null);
+        if (options.keys.clusterId !== keys.clusterId)
+          verdicts = this.#createVerdicts(options.keys.clusterId);
         ({ keys } = options);
         this.#notices.onLinksClosed();
         const handle = new LabHandle(options, this.signalingUrl, {
+          verdicts,
           onCall: (method, args) => invoke(this.api, method, args),
           runningTest: () => this.#tests.running ?? this.#lessons.running,
           showsHeartbeats: () => this.#showsHeartbeats,
@@ -258,6 +264,18 @@ export class LabController implements PageController {
         handle.setWatching(this.#isWatching);
         return handle;
       },
+    });
+  }
+
+  #createVerdicts(clusterId: string): ClusterVerdicts {
+    // A read may still be in flight when the tab moves to another cluster, which must not hear of its result.
+    const member = (): LabHandle | null =>
+      this.tab.supervisor.keys.clusterId === clusterId ? this.#member : null;
+    return new ClusterVerdicts(new FirstViolations(this.tab.setup.platform.tabStorage, clusterId), {
+      read: async (memberId, after) => (await member()?.evidence(memberId, after)) ?? null,
+      witnesses: () => member()?.witnesses ?? [],
+      share: (violations) => member()?.shareViolations(violations),
+      onChange: () => this.#changed(),
     });
   }
 

@@ -90,13 +90,19 @@ export class WorldView {
     for (const notice of this.#faults.take(state)) this.#notify(notice);
     const marks = this.#marks();
     const events = this.#allEvents();
-    const verdicts = this.#invariants.verdicts();
+    // A rewind skips early events. The simulator's own checks vouch for them, but only up to the first violation.
+    const hasMissed = this.run.traceFromMs > 0 && this.run.violation !== null;
+    const unchecked = hasMissed ? state.status.members.map(({ name }) => name) : [];
+    const verdicts = this.#invariants
+      .verdicts()
+      .map((one) => (hasMissed && one.verdict === 'holds' ? { ...one, verdict: 'unknown' as const } : one));
     return {
       ...state,
       live: {
         ...live,
         events,
         verdicts,
+        unchecked,
         entries: this.#entries(marks),
         calls: this.#calls(),
         ...(marks && { marks }),
@@ -317,7 +323,15 @@ export class WorldView {
     if (violation === null || !isAtViolation) return null;
     const members = [...new Set(violation.detail.match(MEMBER_ID))].map((id) => nameOf(id as MemberId));
     const { invariant, about } = violation;
-    return { invariant, detail: this.violationDetail(), members, index: null, term: null, ...about };
+    return {
+      invariant,
+      detail: this.violationDetail(),
+      members,
+      index: null,
+      term: null,
+      at: this.run.now(),
+      ...about,
+    };
   }
 }
 

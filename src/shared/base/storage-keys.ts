@@ -234,6 +234,8 @@ export const STORAGE_KEYS = {
   labLastSeen: define('sessionStorage', 'tab', () => 'tabraft.seen'),
   /** The user's fault rules. If lost, reloading all tabs removes the faults. */
   labFaults: define('sessionStorage', 'tab', () => 'tabraft.faults'),
+  /** The first violation of each invariant. If lost, the tab learns it again from other tabs or the nodes' traces. */
+  labViolations: define('sessionStorage', 'tab', () => 'tabraft.violations'),
   /** The running consistency test. If lost, a reload does not report it as interrupted. */
   labRunningTest: define('sessionStorage', 'tab', () => 'tabraft.interrupted-test'),
   /** A component's inputs. If lost, a reload resets them. */

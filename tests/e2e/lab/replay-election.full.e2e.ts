@@ -27,6 +27,7 @@ test('after the leader crashes, a write waits for a new one, and the stage repla
 
   await button('Replay election').click();
   await expect(button('Live')).toBeVisible();
+  await expect(page.locator('tabraft-stage .say')).toContainText('Earlier, at');
   await page
     .locator('tabraft-stage .card', { hasText: /Candidate|Pre-vote/i })
     .first()

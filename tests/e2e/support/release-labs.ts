@@ -1,7 +1,7 @@
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BrowserContext } from '@playwright/test';
-import { expect, openCluster, ROOT, Tab, TestServer } from './fixtures.ts';
+import { expect, goTo, openCluster, ROOT, Tab, TestServer } from './fixtures.ts';
 import { buildReleasePage } from './release-builds.ts';
 
 /** Checks that the lab of `release` and the current one show each other's members, and obey each other's faults. */
@@ -43,6 +43,12 @@ export async function expectLabsToCooperate(
     }
     await expect(old.page.locator(diagram)).toHaveCount(1);
     await expect(current.page.locator('tabraft-stage')).toHaveCount(1);
+    if (release !== '0.9.0') return;
+    // The current tab was hidden for a while, and reads what it missed from the old tab's trace.
+    await goTo(current.page, 'Inspect', 'Invariants');
+    await expect(current.page.getByRole('listitem').filter({ hasText: 'log matching' })).toContainText(
+      'holds',
+    );
   } finally {
     await server.stop();
   }

@@ -19,11 +19,12 @@ export interface TraceViolation {
 
 /** The entry, or the term of the votes, that a violation concerns. */
 interface Subject {
-  readonly index?: number;
-  readonly term?: number;
+  readonly index?: number | undefined;
+  readonly term?: number | undefined;
 }
 
-export interface FirstViolation extends TraceViolation, Subject {
+export interface FoundViolation extends TraceViolation, Subject {
+  readonly invariant: TraceInvariant;
   /** The name of the invariant. */
   readonly name: string;
 }
@@ -143,7 +144,7 @@ export class TraceInvariants {
     commitMonotonic: 0,
   };
   readonly #violations = new Map<TraceInvariant, TraceViolation[]>();
-  #first: FirstViolation | null = null;
+  readonly #found: FoundViolation[] = [];
   /** The latest elections that have not violated leader completeness yet. */
   #elections: Election[] = [];
   readonly #nodes = new Map<MemberId, NodeState>();
@@ -168,6 +169,7 @@ export class TraceInvariants {
     this.#committed = new Recent(kept);
   }
 
+  /** `isEvidence` must accept every event that this method uses. */
   feed(event: TraceEvent): void {
     const node = this.#follow(event);
     switch (event.kind) {
@@ -211,9 +213,9 @@ export class TraceInvariants {
     node.commitIndex = null;
   }
 
-  /** The violation that was found first. Later ones are often its consequences. */
-  get first(): FirstViolation | null {
-    return this.#first;
+  /** The violations in the order in which they were found. Later ones are often consequences of the first. */
+  get found(): readonly FoundViolation[] {
+    return this.#found;
   }
 
   verdicts(): TraceVerdict[] {
@@ -411,7 +413,8 @@ export class TraceInvariants {
     // Only a leader's term dates a commit. A follower may learn of one from a response, without adopting its term.
     const isByLeader = this.#ledBy.get(event.term) === event.node && resignedIn !== event.term;
     if (isByLeader) for (const election of this.#elections) this.#lacks(election, index, committed);
-    if (other === undefined || (isByLeader && other.term === term && event.term < other.inTerm))
+    // Keep the earliest commit, even of another entry, because it binds the most leaders.
+    if (other === undefined || (isByLeader && event.term < other.inTerm))
       this.#committed.set(index, committed);
     if (other === undefined) return;
     this.#checked.stateMachineSafety += 1;
@@ -426,10 +429,11 @@ export class TraceInvariants {
     events: readonly EventReference[],
     subject: Subject = {},
   ): void {
-    this.#first ??= { name: TRACE_INVARIANTS[invariant].name, text, events, ...subject };
     const violations = this.#violations.get(invariant) ?? [];
     this.#violations.set(invariant, violations);
-    if (violations.length < MAX_VIOLATIONS) violations.push({ text, events });
+    if (violations.length >= MAX_VIOLATIONS) return;
+    violations.push({ text, events });
+    this.#found.push({ invariant, name: TRACE_INVARIANTS[invariant].name, text, events, ...subject });
   }
 }
 

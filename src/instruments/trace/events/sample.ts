@@ -51,6 +51,8 @@ function merge(events: readonly TraceEvent[]): TraceEvent[] {
       merged[at] = joined;
       continue;
     }
+    // A commit must not move ahead of the append of its entries, or the invariant checker would not see them committed.
+    if (event.kind === 'append') open.delete('commit');
     if (event.kind === 'append' || event.kind === 'commit' || event.kind === 'apply')
       open.set(event.kind, merged.length);
     else if (!isFrequent(event)) open.clear();

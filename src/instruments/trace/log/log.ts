@@ -23,6 +23,8 @@ const MAX_WATCHED = 20_000;
 const MAX_WATCHED_MS = 5000;
 /** The maximum number of characters in a `TracePage`, chosen so that it fits into a data channel message. */
 const MAX_PAGE_LENGTH = 24_000;
+/** The maximum number of events that are examined for one page, so that a filtered page does not stall the node. */
+const MAX_PAGE_EVENTS = 4000;
 
 /** A page of JSON lines. `next` is the `seq` to continue after, or null if no later events are stored yet. */
 export interface TracePage {
@@ -162,17 +164,22 @@ export class TraceLog {
    * Returns a page of stored events whose `seq` is greater than `after`, oldest first. A page can span several blocks.
    * Even a quiet node stores four small blocks a second, so a reader on a slow link could never catch up at one block
    * per request.
+   *
+   * `isWanted` filters all events but the first, from which a reader can tell whether earlier events were dropped.
    */
-  page(after: number): TracePage {
+  page(after: number, isWanted: (event: TraceEvent) => boolean = () => true): TracePage {
+    let examined = 0;
     let next: number | null = null;
     let lines = '';
     for (let chunk = this.store.next(after); chunk !== null; chunk = this.store.next(chunk.last)) {
       // Skip a block in another release's format, so that the later ones can still be read.
-      if (!isReadable(chunk.bytes)) return { lines, next: chunk.last };
+      if (!isReadable(chunk.bytes)) return { lines, next: next ?? chunk.last };
       if (this.#opened?.chunk.last !== chunk.last) this.#opened = { chunk, events: readBlock(chunk.bytes) };
       for (const event of this.#opened.events) {
         if (event.seq <= after) continue;
-        const line = `${formatEvent(event)}\n`;
+        if (examined === MAX_PAGE_EVENTS) return { lines, next };
+        const line = examined === 0 || isWanted(event) ? `${formatEvent(event)}\n` : '';
+        examined += 1;
         if (lines.length > 0 && lines.length + line.length > MAX_PAGE_LENGTH) return { lines, next };
         lines += line;
         next = event.seq;

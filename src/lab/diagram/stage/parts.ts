@@ -2,6 +2,7 @@ import { html, nothing } from 'lit';
 import { momentAt } from '../../playback/moment-at.ts';
 import { momentOf } from '../../playback/moments.ts';
 import { isCalm } from '../../common/look/reduced-motion.ts';
+import { verdictsAt } from '../../model/verdicts.ts';
 import { timeOf, type Picture } from '../../model/view.ts';
 import { withoutAbsentLearners } from '../layout/figures.ts';
 import { algorithmSwitch } from './client/algorithm-switch.ts';
@@ -30,6 +31,9 @@ import { cardFactsStyles } from './rows/card-facts-styles.ts';
 import { rowStyles } from './rows/rows-styles.ts';
 import { topStyles } from './top/top-styles.ts';
 import { tokenStyles } from './traffic/tokens-styles.ts';
+
+/** How long a violation counts as new. This exceeds the length of a write in slow motion. */
+const NEW_VIOLATION_MS = 6000;
 
 /** The parts' styles, which the stage appends to its own in this order. They stay within the space it has reserved. */
 export const styles = [
@@ -67,12 +71,15 @@ export class Parts {
     const { playback, moments } = host;
     const isLive = playback === null || playback.mode === 'live';
     const held = isLive ? choice.heldPicture() : null;
-    const picture = held ?? view;
+    const picture = isLive ? (held ?? view) : { ...view, live: verdictsAt(view.live, playback.at) };
     const past = isLive || moments === null ? null : momentAt(moments, playback.at, view.live.events);
     const moment = withoutAbsentLearners(past ?? momentOf(picture, timeOf(view)));
     const calls = callsUntil(picture.live.calls ?? [], isLive ? Infinity : playback.at);
     // Slow motion is only for real tabs: a simulation is already slow, and a lesson replays its own steps.
-    const isTooFast = playback?.present === null && isLive && host.sentence === '' && !isCalm();
+    // It would also show a new violation before the write that caused it.
+    const isJustViolated = timeOf(view) < (view.live.marks?.at ?? -Infinity) + NEW_VIOLATION_MS;
+    const isTooFast =
+      playback?.present === null && isLive && host.sentence === '' && !isCalm() && !isJustViolated;
     if (!isTooFast) this.#slowMotion.stop();
     const shown = isTooFast ? this.#slowMotion.show({ moment, calls }, view.live) : { moment, calls };
     choice.follow(moment);

@@ -95,9 +95,12 @@ export class Logs extends LitElement {
     const comparison = compareLogs(rows);
     const answer =
       comparison.kind === 'unknown' && this.at !== null ? text.unobserved : text.comparison(comparison);
+    const detail = [this.at === null ? '' : text.isPast, silent.length === 0 ? '' : text.notHeard(silent)]
+      .join(' ')
+      .trim();
     return html`
       <section aria-labelledby="heading">
-        ${panelHeading(views.logs)} ${panelAnswer(answer, silent.length === 0 ? '' : text.notHeard(silent))}
+        ${panelHeading(views.logs)} ${panelAnswer(answer, detail)}
         ${rows.length === 0 ? html`<p class="soft">${text.noMembers}</p>` : this.#grid(rows, view)}
         <ul class="legend small soft" aria-label=${text.legend}>
           ${text.cells.map(([kind, word]) => html`<li><i class=${kind} aria-hidden="true">1</i>${word}</li>`)}

@@ -1,13 +1,22 @@
 import { plural } from '../../model/texts/format.ts';
 
+const MAX_NAMES = 5;
+
 export const linearizability = 'linearizability';
 export const oneOrder = 'all results match a single real-time order of operations';
 export const runTest = 'run a test to check';
 export const nothingYet = 'no relevant events yet';
 export const showInTimeline = ': show in timeline';
+export const basis = 'based on the members’ traces';
+export const isPast = 'These verdicts describe the earlier moment that the stage shows.';
+export const testIsLater = 'the last test ended later';
+export const staysViolated =
+  'A violation stays in the cluster’s history. For a new cluster, choose Start over in the menu.';
 
-export function judgedBy(nodes: number): string {
-  return `based on events from ${plural(nodes, 'node')} while this page was visible`;
+export function lacksEvents(names: readonly string[]): string {
+  const who =
+    names.length > MAX_NAMES ? plural(names.length, 'member') : new Intl.ListFormat('en-GB').format(names);
+  return `This tab lacks some events of ${who}, so it cannot confirm that an invariant holds.`;
 }
 
 export function ofTest(name: string): string {

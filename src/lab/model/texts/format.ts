@@ -1,4 +1,5 @@
 const INTEGER = new Intl.NumberFormat('en');
+const DAY = new Intl.DateTimeFormat('en-GB', { dateStyle: 'medium' });
 export const SHOWN_CHARACTERS = 160;
 
 /** Shown in place of a missing value. */
@@ -16,6 +17,11 @@ export function formatMs(ms: number): string {
 /** Formats a device timestamp as a 24-hour time of day. */
 export function formatTime(timeMs: number): string {
   return new Date(timeMs).toLocaleTimeString('en-GB');
+}
+
+/** Formats a device timestamp as a date, such as `4 Jan 2027`. */
+export function formatDay(timeMs: number): string {
+  return DAY.format(timeMs);
 }
 
 /** Quotes a value and truncates it if it is long. If `value` is already truncated, pass its full `length`. */

@@ -11,7 +11,7 @@ import {
 import type { Pairing } from '../pairing/pairing.ts';
 import type { PageConfig } from '../../../shared/config/schema.ts';
 import type { FaultRule } from '../../../shared/config/fault-rule.ts';
-import type { LinkCounters, LinkTraffic, MemberStatus, NodeAction } from '../../model/api.ts';
+import type { LinkCounters, LinkTraffic, MemberStatus, NodeAction, TracePage } from '../../model/api.ts';
 import type { LabNodeApi, LabStatus, StatesExcerpt } from '../../node/contract.ts';
 import { activityOf } from '../../node/idle.ts';
 import { createIceServers } from '../../site/ice-servers.ts';
@@ -22,6 +22,7 @@ import { LastSeen } from './last-seen.ts';
 import { concerns } from '../../../instruments/proxy/rules.ts';
 import type { NodeFaults } from './event-gap.ts';
 import { LiveFeed } from './live.ts';
+import type { ClusterVerdicts } from '../verdicts/cluster-verdicts.ts';
 import { SavedFaults } from './saved-faults.ts';
 import { observedMembers } from './observed.ts';
 import {
@@ -31,6 +32,7 @@ import {
   type CallMethod,
   type TabDevice,
   type LabMessage,
+  type SharedViolation,
 } from './messages.ts';
 import {
   linkCounters,
@@ -41,6 +43,7 @@ import {
 } from './remote-nodes.ts';
 
 export interface LabHandlers {
+  readonly verdicts: ClusterVerdicts;
   /** Handles another tab's call to this page's `window.tabraft`. */
   onCall(method: CallMethod, args: readonly unknown[]): Promise<CallResponse>;
   /** The name of the test or lesson running in this page, or null. */
@@ -62,6 +65,9 @@ type ReportedPaths = Pick<RemoteNodeReport, 'paths' | 'direct'>;
 /** The timeout for polling this tab's worker. If it expires, the page keeps the previous report. */
 const WATCH_TIMEOUT_MS = 1000;
 const EXCERPT_TIMEOUT_MS = 5000;
+const EVIDENCE_TIMEOUT_MS = 5000;
+/** An extra argument of `trace.page` between tabs. Releases before 1.0.0 ignore it, and return all events. */
+const ONLY_EVIDENCE = 'evidence';
 /** The minimum heartbeat interval for slow polling. More frequent heartbeats would not fit in the poll responses. */
 const MIN_IDLE_HEARTBEAT_MS = 100;
 
@@ -225,6 +231,41 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return voters.find((voter) => links.some(({ memberId }) => memberId === voter.id)) ?? null;
   }
 
+  /** A page of a member's stored trace, for checking the invariants. Null if its node does not answer. */
+  async evidence(id: string, after: number): Promise<TracePage | null> {
+    if (this.#isOwn(id)) return this.#ownEvidence(after);
+    const outcome = await this.call(
+      { id, name: id },
+      'trace.page',
+      [after, ONLY_EVIDENCE],
+      EVIDENCE_TIMEOUT_MS,
+    );
+    const answer = outcome.kind === 'answered' ? outcome.answer : null;
+    return answer !== null && 'lines' in answer ? answer : null;
+  }
+
+  async #ownEvidence(after: number): Promise<TracePage | null> {
+    if (this.stoppedReason !== null) return null;
+    return this.within(EVIDENCE_TIMEOUT_MS, this.node.evidencePage(after).catch(nullIfGone));
+  }
+
+  #invoke(method: CallMethod, args: readonly unknown[]): Promise<CallResponse> {
+    const [after, filter] = args;
+    if (method === 'trace.page' && filter === ONLY_EVIDENCE && typeof after === 'number')
+      return this.#ownEvidence(after);
+    return this.handlers.onCall(method, args);
+  }
+
+  /** The voters, and the learners whose tabs are connected. An absent learner leaves the stage. */
+  get witnesses(): readonly MemberStatus[] {
+    return this.members.filter(({ id, kind }) => kind === 'voter' || this.stateOf(id) !== null);
+  }
+
+  shareViolations(violations: readonly SharedViolation[], pages = this.mesh?.connectedPages() ?? []): void {
+    if (violations.length === 0) return;
+    for (const page of pages) this.mesh?.send(page, { type: 'violations', violations });
+  }
+
   /** The members whose tabs run a consistency test or a lesson. */
   testers(): string[] {
     return this.#remotes?.testers() ?? [];
@@ -324,6 +365,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       onConnected: (page) => {
         this.#gossip?.greet(page);
         this.#remotes?.greet(page);
+        this.shareViolations(this.handlers.verdicts.shared, [page]);
       },
       onGreeted: (_page, memberId) => {
         if (this.hasCrashed && !this.isTakenOver && memberId === this.memberId) this.#giveMemberUp();
@@ -353,7 +395,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       refresh: () => this.refresh(),
       isIdle: () => this.live.isIdle,
       report: () => this.#report(),
-      invoke: (method, args) => this.handlers.onCall(method, args),
+      invoke: (method, args) => this.#invoke(method, args),
       onTestAbandoned: () => this.handlers.onTestAbandoned(),
     });
     this.#remotes.setWatching(this.#isWatching);
@@ -387,6 +429,9 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
         return;
       case 'rules-ack':
         this.#gossip?.onConfirmed(page, message.token);
+        return;
+      case 'violations':
+        this.handlers.verdicts.receive(message.violations);
         return;
       case 'reload':
         this.handlers.onReload();
@@ -439,6 +484,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   #createLive(): LiveFeed {
     return new LiveFeed({
       lastSeen: new LastSeen(this.options.platform.tabStorage, this.options.keys.clusterId),
+      verdicts: this.handlers.verdicts,
       isOutOfTouch: () => this.#isOutOfTouch,
       snapshot: () => (this.stoppedReason === null ? this.status : null),
       watch: (after, limit, known) =>

@@ -7,14 +7,14 @@ import type { LabMessage } from './messages.ts';
 import type { TimesAnswer, NodeTimes } from './node-times.ts';
 import { observedMembers } from './observed.ts';
 import { Pace } from './pace.ts';
-import type { FirstViolation, TraceInvariants } from '../../../instruments/check/traces/trace-invariants.ts';
+import type { ClusterVerdicts } from '../verdicts/cluster-verdicts.ts';
 import type { MemberId } from '../../../core/common/ids.ts';
 import { formatEvent, type TraceEvent } from '../../../instruments/trace/events/event.ts';
 import type { Seen } from '../../../instruments/trace/merging/export.ts';
 import type { parseTrace } from '../../../instruments/trace/events/lines.ts';
 import { isFrequent } from '../../../instruments/trace/events/sample.ts';
 import { deviceTime, pageTime } from '../../model/page-time.ts';
-import { stopped, type EventGap, type LiveNode, type LiveNodesView, type Marks } from '../../model/view.ts';
+import { stopped, type EventGap, type LiveNode, type LiveNodesView } from '../../model/view.ts';
 import type { KnownContent, LabStatus, WatchedByPages } from '../../node/contract.ts';
 import { activityOf, isIdleEvent, missesHeartbeats } from '../../node/idle.ts';
 
@@ -37,12 +37,12 @@ const MAX_LINES_LENGTH = 60_000;
 type Live = LabMessage & { type: 'live' };
 type Watch = LabMessage & { type: 'watch' };
 type Report = Omit<LiveNode, 'seq'>;
-/** Input for the invariant checker: an event, or the id of a node whose log is uncertain because events were missed. */
-type News = TraceEvent | MemberId;
 
 export interface LiveDeps {
   /** Stores the reports across reloads and restarts. If omitted, nothing is stored. */
   readonly lastSeen?: LastSeen;
+  /** Checks the events. If omitted, there are no verdicts. */
+  readonly verdicts?: ClusterVerdicts;
   /** The status of this tab's node, or null if it is not running. */
   snapshot(): LabStatus | null;
   /** Polls this tab's node. Resolves with null if it does not respond. */
@@ -81,10 +81,6 @@ export class LiveFeed {
   #times: NodeTimes | null = null;
   /** The log entries seen so far. Null until the module has loaded. */
   #entries: KnownEntries | null = null;
-  /** The invariant checker, or null until its module has loaded. It then catches up on the earlier events. */
-  #invariants: TraceInvariants | null = null;
-  /** The events that `#invariants` has not checked yet. */
-  #unjudged: News[] = [];
   #isLoading = false;
   /** The sequence number of the last event received from each node. */
   readonly #taken = new Map<string, number>();
@@ -97,16 +93,14 @@ export class LiveFeed {
   constructor(private readonly deps: LiveDeps) {}
 
   get view(): LiveNodesView {
-    const violation = this.#invariants?.first ?? null;
     return {
       nodes: this.reports,
       isObserved: true,
       events: this.#allEvents(),
       gaps: this.#gaps,
       skipped: this.#skipped,
-      verdicts: this.#invariants?.verdicts() ?? [],
       entries: this.#entries?.list ?? [],
-      ...(violation !== null && { marks: marksOf(violation) }),
+      ...(this.deps.verdicts?.view ?? { verdicts: [] }),
     };
   }
 
@@ -152,6 +146,7 @@ export class LiveFeed {
       void this.#load();
     } else {
       this.#pace.stop();
+      this.deps.verdicts?.loseSight();
       this.remember();
       for (const [id, node] of this.#nodes) this.#nodes.set(id, { ...node, isStale: true });
     }
@@ -220,6 +215,7 @@ export class LiveFeed {
         this.#entries?.forget(id);
       } else if (node.role !== 'stopped') this.#nodes.set(id, stopped(node));
       this.#times?.forget(id as MemberId);
+      this.deps.verdicts?.loseSight(id);
       this.#asked.delete(id);
     }
   }
@@ -229,21 +225,17 @@ export class LiveFeed {
   }
 
   async #load(): Promise<void> {
-    if (this.#isLoading || this.#invariants !== null) return;
+    if (this.#isLoading || this.#parse !== null) return;
     this.#isLoading = true;
     try {
       const { NodeTimes } = await import('./node-times.ts');
       const { KnownEntries } = await import('./known-entries.ts');
+      await this.deps.verdicts?.load();
       this.#times = new NodeTimes();
       const seen = this.deps.lastSeen?.load();
       this.#nodes = new Map(seen?.nodes.map((node) => [node.memberId, node]));
       this.#entries = new KnownEntries(seen?.entries);
       ({ parseTrace: this.#parse } = await import('../../../instruments/trace/events/lines.ts'));
-      const loaded = await import('../../../instruments/check/traces/trace-invariants.ts');
-      const invariants = new loaded.TraceInvariants(true);
-      for (const one of this.#unjudged) judge(invariants, one);
-      this.#unjudged = [];
-      this.#invariants = invariants;
       this.deps.onChange();
     } catch (error) {
       this.deps.onRejected(`a part of this page could not be loaded (${String(error)}); reload the page`);
@@ -334,9 +326,7 @@ export class LiveFeed {
     if (content !== null) this.#entries?.take(id, node.detail.log, content);
     this.#skipped += skipped;
     this.#taken.set(id, last);
-    const news = taken === after ? events : [id, ...events];
-    if (this.#invariants === null) this.#unjudged = [...this.#unjudged, ...news].slice(-MAX_KEPT);
-    else for (const one of news) judge(this.#invariants, one);
+    this.deps.verdicts?.take(id, { events, after, last, shiftMs: -this.#times.offsetOf(id) });
     for (const event of events) this.#newEvents.push(event);
     if (!isQuiet) this.#pace.wake();
     if (this.isIdle && this.#asked.size > 0) this.#gathering ??= setTimeout(() => this.#changed(), GATHER_MS);
@@ -386,16 +376,6 @@ export function newest(events: readonly TraceEvent[], count: number): TraceEvent
 
 function seenOf(event: TraceEvent | undefined): Seen | null {
   return event === undefined ? null : { node: event.node, seq: event.seq, time: deviceTime(event.time) };
-}
-
-function marksOf({ name, text, events, index, term }: FirstViolation): Marks {
-  const members = events.flatMap((event) => event.name ?? []);
-  return { invariant: name, detail: text, members, index: index ?? null, term: term ?? null };
-}
-
-function judge(invariants: TraceInvariants, one: News): void {
-  if (typeof one === 'string') invariants.forget(one);
-  else invariants.feed(one);
 }
 
 /** Serializes as many events as fit in one message, preferring those that change a log, term or role. */

@@ -47,6 +47,11 @@ export class NodeTimes {
     });
   }
 
+  /** How far the node's clock is currently ahead of page time, or 0 if that is unknown. */
+  offsetOf(node: MemberId): number {
+    return this.#clocks.get(node)?.stretches.at(-1)?.offsetMs ?? 0;
+  }
+
   /** Discards the clock of a disconnected node. */
   forget(node: MemberId): void {
     this.#clocks.delete(node);

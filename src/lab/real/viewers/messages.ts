@@ -2,7 +2,16 @@ import * as v from 'valibot';
 import { Id } from '../../../tab/index.ts';
 import { MAX_MEMBERS } from '../../../core/raft/log-entry.ts';
 import type { ClassScene } from '../../model/classroom.ts';
-import { BriefEntrySchema, Key, NODE_STATES, LiveNodeSchema, Name, Rule, Time } from '../tabs/messages.ts';
+import {
+  BriefEntrySchema,
+  Key,
+  NODE_STATES,
+  LiveNodeSchema,
+  Name,
+  Rule,
+  Time,
+  ViolationText,
+} from '../tabs/messages.ts';
 
 /**
  * The messages between a teacher's page and its followers. Anybody with the link of the class can send them, so both
@@ -66,6 +75,15 @@ const SceneSchema = v.object({
   live: v.pipe(v.array(v.object({ memberId: Id, ...LiveNodeSchema })), v.maxLength(MAX_MEMBERS)),
   entries: v.optional(v.pipe(v.array(BriefEntrySchema), v.maxLength(MAX_SCENE_ENTRIES))),
   calls: v.optional(v.pipe(v.array(CallSchema), v.maxLength(MAX_SCENE_CALLS))),
+  marks: v.optional(
+    v.object({
+      invariant: Name,
+      detail: ViolationText,
+      members: v.pipe(v.array(Name), v.maxLength(MAX_MEMBERS), v.readonly()),
+      index: v.nullable(Count),
+      term: v.nullable(Count),
+    }),
+  ),
   lesson: v.nullable(LessonSceneSchema),
 }) satisfies v.GenericSchema<unknown, ClassScene>;
 

@@ -132,12 +132,13 @@ export const SECTIONS = [
     inView: 'inspect',
     isList: true,
     load: loadInspect,
-    render: ({ id, isHidden, view }) =>
+    render: ({ id, isHidden, view }, { playback }) =>
       html`<tabraft-promises
         id=${id}
         ?hidden=${isHidden}
         .live=${view.live}
         .test=${view.test}
+        .at=${playback.mode === 'live' || isHidden ? null : playback.at}
       ></tabraft-promises>`,
   },
   {

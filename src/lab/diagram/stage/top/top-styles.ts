@@ -23,6 +23,18 @@ export const topStyles = css`
     margin-block-start: 0.1em;
     font-size: 1.05em;
   }
+  .when {
+    padding: 0.1em 0.45em;
+    border-radius: 0.35em;
+    outline: 1px solid transparent;
+    background: var(--ink);
+    color: var(--surface);
+    font-size: max(0.72em, 12px);
+    font-variant-numeric: tabular-nums;
+    letter-spacing: 0;
+    vertical-align: 0.1em;
+    white-space: nowrap;
+  }
   @container (width < 34rem) {
     .say :is(strong, span) {
       display: inline;

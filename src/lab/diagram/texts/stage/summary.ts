@@ -2,7 +2,7 @@ import type { Damage, Lead, Outlook, SilentMajority } from '../../findings/summa
 
 export const starting = 'Starting…';
 export const looksForCluster = 'Looking for the cluster.';
-export const writing = 'A write is in progress.';
+export const replayingWrite = 'Replaying a write in slow motion.';
 export const unobserved = 'This tab did not observe that moment.';
 export const whyUnobserved = 'It was hidden or suspended.';
 export const healAll = 'Heal all';
@@ -71,6 +71,21 @@ export function outlook(what: Outlook): string {
       if (what.voters === 1) return 'Writes are blocked.';
       return `Writes need ${word(what.needed)} of ${word(what.voters)} voters.`;
   }
+}
+
+/** Labels the past moment that the stage shows. */
+export function earlier(time: string): string {
+  return `Earlier, at ${time}:`;
+}
+
+/** Labels a past moment of a simulated run. */
+export function earlierInRun(ms: number): string {
+  return earlier(`${(ms / 1000).toFixed(2)} s`);
+}
+
+/** Follows the description of a violation. */
+export function happenedAt(time: string): string {
+  return `This happened at ${time}.`;
 }
 
 export function isBack(name: string): string {

@@ -5,6 +5,7 @@ export { noMembers } from '../../../diagram/texts/members.ts';
 
 export const everyEntry = 'All entries and indexes';
 
+export const isPast = 'This is the earlier moment that the stage shows.';
 export const unobserved = 'The logs at that moment are unknown.';
 
 export const legend = 'Legend';

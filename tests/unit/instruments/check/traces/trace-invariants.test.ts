@@ -341,9 +341,9 @@ describe('a deposed leader’s commit after the next election', () => {
       ['B', appends(3, 2, [3])],
       ['B', commits(2, 3, 3)],
     ];
-    const { first } = judge([...BEGIN, ['B', leads(3)], ...late, ...consequence]);
+    const [first] = judge([...BEGIN, ['B', leads(3)], ...late, ...consequence]).found;
     expect(first).toMatchObject({ name: 'leader completeness', index: 3 });
-    expect(judge(BEGIN).first).toBeNull();
+    expect(judge(BEGIN).found).toEqual([]);
   });
 });
 
