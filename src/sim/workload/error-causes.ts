@@ -27,6 +27,8 @@ export function causesOfAction(
     'session-expired': (calledAt) =>
       referee.time.now - calledAt >= receiptAgeMs / 2 ||
       referee.hasStruck('date-set') ||
+      // An executor that stalls for this long may afterwards commit a receipt that is already old enough to delete.
+      referee.hasStruck('host-stall', calledAt, receiptAgeMs) ||
       referee.hasStruck('watches-stalled', calledAt) ||
       referee.hasStruck('ports-stalled', calledAt),
   };

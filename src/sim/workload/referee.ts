@@ -33,8 +33,8 @@ export class Referee {
   readonly nextCalls = new Set<() => void>();
   /** Called when a page begins a transition. */
   onTransition: (transition: TabTransition, page: Thread) => void = () => undefined;
-  /** When the last fault of each kind has ended, or will end. */
-  readonly #faultEnds = new Map<ScheduledFaultKind, number>();
+  /** The faults so far. `endsAt` may be in the future. */
+  readonly #faults: { kind: ScheduledFaultKind; forMs: number; endsAt: number }[] = [];
   #calmAt = 0;
   readonly #restarting = new Set<string>();
 
@@ -113,14 +113,15 @@ export class Referee {
     if (this.isBusy) for (const call of [...this.nextCalls]) call();
   }
 
-  /** Whether a fault of this kind can have had an effect since this time. */
-  hasStruck(kind: ScheduledFaultKind, sinceMs = 0): boolean {
-    return (this.#faultEnds.get(kind) ?? -Infinity) + AFTERMATH_MS > sinceMs;
+  /** Whether a fault of this kind, which lasted at least `minMs`, can have had an effect since this time. */
+  hasStruck(kind: ScheduledFaultKind, sinceMs = 0, minMs = 0): boolean {
+    return this.#faults.some(
+      (fault) => fault.kind === kind && fault.forMs >= minMs && fault.endsAt + AFTERMATH_MS > sinceMs,
+    );
   }
 
   onFault(forMs: number, kind?: ScheduledFaultKind): void {
-    if (kind !== undefined)
-      this.#faultEnds.set(kind, Math.max(this.#faultEnds.get(kind) ?? 0, this.time.now + forMs));
+    if (kind !== undefined) this.#faults.push({ kind, forMs, endsAt: this.time.now + forMs });
     this.#calmAt = Math.max(this.#calmAt, this.time.now + forMs + AFTERMATH_MS);
   }
 
