@@ -38,15 +38,28 @@ it('the counterexample link contains the printed steps, with their messages, cal
   expect(violation).toMatchObject({ invariant: 'durability', members: ['A'], index: 4 });
 });
 
-it('a stale read returns the value that its member had', async () => {
-  const { output } = command('--members 3 --operations campaign,read --mutant read-without-quorum');
+it('a stale read misses a client’s write, and returns the value that its member had', async () => {
+  const { output } = command('--members 3 --operations campaign,write,read --mutant read-without-quorum');
   const { steps, calls, violation } = await linkedIn(output);
   expect(steps.map(({ member }) => member)).toContainEqual(
     expect.objectContaining({ name: 'B', role: 'candidate', granted: ['B'] }),
   );
-  expect(calls).toMatchObject([{ at: 'A', kind: 'read', value: null, answer: { outcome: 'ok' } }]);
-  expect(violation.detail).toContain('misses entry 4 of term 3');
+  expect(calls).toMatchObject([
+    { kind: 'write', value: '1', answer: { outcome: 'ok' } },
+    { at: 'A', kind: 'read', value: null, answer: { outcome: 'ok' } },
+  ]);
+  expect(violation.detail).toContain('misses the write in entry 5 of term 3');
 });
+
+it.each(['campaign,read', 'campaign,change,read'])(
+  'a read that misses no write is not stale: %s',
+  (operations) => {
+    const { status, output } = command(
+      `--protocol lab --operations ${operations} --mutant read-without-quorum`,
+    );
+    expect(status, output).toBe(0);
+  },
+);
 
 it('a step says when a member refuses its vote', () => {
   const { model } = transitionsOf({ protocol: 'room', members: '3' }, null);

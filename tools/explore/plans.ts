@@ -1,4 +1,4 @@
-import { PROTOCOLS, type Bounds } from './explore.ts';
+import { PROTOCOLS, scenariosOf, type Bounds } from './explore.ts';
 import type { OperationKind } from './search/model.ts';
 import { kindsOf, type Walks } from './walk/walks.ts';
 
@@ -7,7 +7,7 @@ const BASIC: readonly OperationKind[] = ['campaign', 'write', 'read', 'crash'];
 
 type Row = readonly [
   members: string,
-  operations: number,
+  operations: Bounds['operations'],
   slow: number,
   links: 'ordered' | 'unordered',
   among?: readonly OperationKind[],
@@ -18,7 +18,8 @@ function planOf(rows: readonly Row[]): Bounds[] {
     const common = { operations, slow, isOrdered: links === 'ordered', ...(among && { among }) };
     return topologies
       .split(' ')
-      .flatMap((members) => PROTOCOLS.map((protocol) => ({ protocol, members, ...common })));
+      .flatMap((members) => PROTOCOLS.map((protocol) => ({ protocol, members, ...common })))
+      .filter((bounds) => scenariosOf(bounds).length > 0);
   });
 }
 
@@ -46,6 +47,9 @@ export const DEEP = planOf([
   ['3', 3, 2, 'ordered', BASIC],
   ['1+2', 3, 1, 'ordered'],
   ['1+1 2', 4, 1, 'ordered', BASIC],
+  // A stale read at a deposed leader needs an election and a write. A learner or another read may then confirm it.
+  ['3+1', ['campaign', 'write', 'read'], 2, 'ordered'],
+  ['3', ['campaign', 'write', 'read', 'read'], 2, 'ordered'],
 ]);
 
 export const WALK_STEPS = 300;

@@ -50,12 +50,12 @@ const isReadConfirmed: Task<[MemberId[], MemberId[]], boolean> = {
   safety: 'the basis of linearizable reads: a majority of the voters confirms the leader for each read',
   liveness: 'a leader that a majority has confirmed must answer the read',
   searches: [
-    { members: '3', operations: ['campaign', 'read'], slow: 1 },
+    { members: '3', operations: ['campaign', 'write', 'read'], slow: 1 },
     {
       members: '3+1',
-      operations: ['campaign', 'read'],
+      operations: ['campaign', 'write', 'read'],
       slow: Infinity,
-      only: /^(A read|B campaign|[AD]>[AD]|[BC]>[BC])/,
+      only: /^(A read|B campaign|B command|[AD]>[AD]|[BC]>[BC])/,
     },
   ],
   scenarios: ['deposed-leader'],

@@ -24,7 +24,7 @@ export interface History {
   readonly committed: { readonly entry: LogEntry; readonly inTerm: number }[];
   /** By term. */
   readonly leaders: Record<number, MemberId>;
-  /** By request. An open read is the index that it must see. */
+  /** By request. An open read is the index of the write that it must see, or 0. */
   readonly calls: Record<number, number | 'write' | 'failed write' | 'finished read'>;
 }
 
@@ -32,7 +32,7 @@ export function record(history: History, fact: Fact): void {
   const { committed, calls } = history;
   switch (fact.kind) {
     case 'called':
-      calls[fact.request] = fact.isRead ? committed.length : 'write';
+      calls[fact.request] = fact.isRead ? lastWriteIn(committed) : 'write';
       break;
     case 'replied':
       recordReply(history, fact);
@@ -78,6 +78,11 @@ export function nameOf({ index, term }: Pick<LogEntry, 'index' | 'term'>): strin
   return `entry ${index} of term ${term}`;
 }
 
+/** The index of the latest applied write, or 0. Other entries change no value, so a read may miss them. */
+function lastWriteIn(committed: History['committed']): number {
+  return committed.findLastIndex(({ entry }) => entry.payload.kind === 'command') + 1;
+}
+
 function recordReply(
   { committed, calls }: History,
   { at, request, result, appliedIndex }: FactOf<'replied'>,
@@ -87,7 +92,7 @@ function recordReply(
     calls[request] = 'finished read';
     if (result.outcome !== 'ok' || appliedIndex >= call) return;
     const missed = nameOf({ index: call, term: committed[call - 1]?.entry.term ?? 0 });
-    const detail = `${at}'s read misses ${missed}, which was applied before it began`;
+    const detail = `${at}'s read misses the write in ${missed}, which was applied before the read began`;
     throw new Violation('linearizable reads', detail, { index: call });
   }
   if (call !== 'write') return;
