@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { RULES } from '../../src/core/raft/rules.ts';
 import { linkedIn } from '../explore/support.ts';
 import { filledIn, TEMPLATE, UNUSUAL } from './answers.ts';
 import { command, fileWith, temporaryFolder } from './support.ts';
@@ -78,4 +79,24 @@ test('the report for a rule with two mistakes explains the one that its countere
   const { output } = await check(filledIn({ commitIndexAfterAppend: 'leaderCommit' }), 'commits');
   const [, from] = /The commit index would decrease from (\d+)/.exec(output) ?? [];
   expect(output).toContain(`lowers its commit index from ${String(from)}`);
+});
+
+test('a leftover edit of the core’s rules changes neither the verdict nor the counterexample', async () => {
+  const source = filledIn({ hasVoteToGive: 'true' });
+  const reportOf = async (): Promise<string> =>
+    (await check(source, 'elections')).output.replace(/^Rules from .*/, '');
+  const expected = await reportOf();
+  const original = { ...RULES };
+  onTestFinished(() => void Object.assign(RULES, original));
+  Object.assign(RULES, { hasVoteToGive: () => true, mayCommit: () => false });
+  expect(await reportOf()).toBe(expected);
+  expect(expected).toMatch(
+    /Mistake in step \d+: \w calls hasVoteToGive\(votedFor = '\w', candidate = '\w'\)/,
+  );
+});
+
+test('a choice that Raft leaves open is not marked as the mistake', async () => {
+  const durableBefore = "response === 'vote' ? 'log' : 'term'";
+  const { output } = await check(filledIn({ durableBefore }), 'replication');
+  expect(output).toContain("calls durableBefore(response = 'acknowledgement')");
 });

@@ -1,7 +1,6 @@
 import { failedClaims } from './evidence/claims.ts';
-import { findCounterexample, findWithCalls } from './evidence/counterexample.ts';
+import { findCounterexample } from './evidence/counterexample.ts';
 import { grade, type Grade } from './grade.ts';
-import { rulesOf } from './solution/adapter.ts';
 import { compile, load, type Program } from './solution/file.ts';
 import type { Stage } from './tasks/stages.ts';
 import type { Search, Task } from './tasks/task.ts';
@@ -40,7 +39,7 @@ export async function check(
       grades.push({ ...result, task });
       print(`${(at === 0 ? stage.name : '').padEnd(13)}${LABELS[result.kind].padEnd(7)}${task.name}`);
     }
-  const correct = grades.filter(({ kind }) => kind === 'correct').map(({ task }) => task.name);
+  const correct = grades.filter(({ kind }) => kind === 'correct').map(({ task }) => task);
   print(`\nPassed: ${correct.length} of ${grades.length} rules.\n`);
 
   const mistake = grades.find((each) => 'report' in each);
@@ -53,7 +52,7 @@ export async function check(
     print(`Next, write ${next.name} (${next.section}).`);
     return false;
   }
-  const finding = findCounterexample(rulesOf(load(program.code), correct), TOGETHER);
+  const finding = findCounterexample(load(program.code), correct, TOGETHER);
   if (finding.verdict !== 'passed') {
     print(
       `However, a cluster fails with these rules. Does each depend only on its arguments?\n\n${finding.report}`,
@@ -80,14 +79,14 @@ function explain(file: string, program: Program, mistake: Mistake, print: Print)
 
 /**
  * Shows what the mistake does to a cluster whose other rules are the built-in ones. A rule can have several mistakes, so
- * `call` reports a wrong call from this very run.
+ * `call` explains the one that this run marks.
  */
 function failingRun(
   program: Program,
   { kind, task }: Mistake,
 ): { call: string | null; report: string } | null {
-  const finding = findWithCalls(load(program.code), task.name, kind === 'unsafe' ? task.searches : 'walks');
+  const finding = findCounterexample(load(program.code), [task], kind === 'unsafe' ? task.searches : 'walks');
   if (finding.verdict !== 'violated') return null;
-  const inRun = grade(program, task, finding.calls);
-  return { call: 'report' in inRun ? inRun.report : null, report: finding.report };
+  const inRun = finding.args && grade(program, task, [finding.args]);
+  return { call: inRun !== null && 'report' in inRun ? inRun.report : null, report: finding.report };
 }

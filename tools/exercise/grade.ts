@@ -1,7 +1,7 @@
 import { inspect } from 'node:util';
 import { callRule, describeResult, ENDLESS, type CallResult } from './solution/calls.ts';
 import type { Program } from './solution/file.ts';
-import type { Task } from './tasks/task.ts';
+import { judge, type Task } from './tasks/task.ts';
 
 export type Grade =
   | { readonly kind: 'correct' | 'blank' }
@@ -33,7 +33,7 @@ export function grade(program: Program, task: Task, cases = task.cases): Grade {
     if (result.kind !== 'returned') return { kind: 'broken', report: call(), canRun };
     if (!returns.matches(result.value))
       return { kind: 'broken', report: `${call()}\n\nIt must return ${returns.description}.`, canRun };
-    const kind = task.judge(result.value, args);
+    const kind = judge(task, result.value, args);
     if (kind === 'correct' || kind === worst.kind || worst.kind === 'unsafe') continue;
     const property: string = kind === 'unsafe' ? task.safety : `liveness: ${task.liveness}`;
     const explanation = task.explain(result.value, args);

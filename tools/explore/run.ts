@@ -2,6 +2,7 @@ import type { Mutant } from '../../src/sim/common/mutant.ts';
 import { plural } from '../../src/shared/text/plural.ts';
 import { shellWord } from '../../src/shared/text/shell.mjs';
 import { explore, scenariosOf, transitionsOf, type Bounds } from './explore.ts';
+import { editOf } from './mistake/edit.ts';
 import type { Options } from './options.ts';
 import { OUT_OF_REACH } from './plans.ts';
 import { reportOf } from './report/report.ts';
@@ -187,7 +188,7 @@ function printReplay(
 ): number {
   const transitions = transitionsOf(bounds, mutant);
   const replayed = replay(transitions, scenariosOf(bounds).flat(), codes);
-  const { text, invitation } = reportOf(transitions.model, bounds, replayed);
+  const { text, invitation } = reportOf(transitions.model, bounds, replayed, editOf(mutant));
   terminal.print(text);
   if (invitation !== null) {
     terminal.print(`\n${invitation}`);

@@ -10,6 +10,9 @@ const MAX_MEMBERS = 9;
 const MAX_MESSAGES = 50_000;
 /** Bounds terms and indexes too, because the stage loops over indexes. */
 export const MAX_NUMBER = 100_000;
+/** The length of a rule's argument or result, as text. */
+export const MAX_VALUE_LENGTH = 300;
+const MAX_ARGUMENTS = 8;
 
 const Count = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(MAX_NUMBER));
 const Word = v.pipe(v.string(), v.maxLength(40));
@@ -97,6 +100,26 @@ const CallSchema = v.object({
   answer: v.nullable(v.object({ outcome: v.picklist(['ok', 'failed', 'unknown']), at: Count })),
 });
 
+const Value = v.pipe(v.string(), v.maxLength(MAX_VALUE_LENGTH));
+
+/** A call in which an edited rule differs from the shipped one. */
+const RuleCallSchema = v.object({
+  rule: Word,
+  arguments: listOf(v.object({ name: Word, value: Value }), MAX_ARGUMENTS),
+  /** The edited rule's result, or its error if it `throws`. */
+  edited: Value,
+  throws: v.boolean(),
+  shipped: Value,
+});
+
+const MistakeSchema = v.object({
+  ...RuleCallSchema.entries,
+  /** 0 if the call happened while the cluster started. */
+  step: Count,
+  /** The caller. Null if the call belongs to the election that would follow if all nodes crashed after the step. */
+  member: v.nullable(Word),
+});
+
 export const RecordingSchema = v.object({
   /** Describes the state before the first step. */
   start: Sentence,
@@ -105,6 +128,8 @@ export const RecordingSchema = v.object({
   steps: listOf(v.object({ text: Sentence, member: v.nullable(MemberSchema) }), MAX_STEPS),
   messages: listOf(MessageSchema, MAX_MESSAGES),
   calls: listOf(CallSchema, MAX_STEPS),
+  /** The call that the violation depends on, or null if it is unknown. Links of 0.9.0 lack this field. */
+  mistake: v.exactOptional(v.nullable(MistakeSchema)),
   /** Holds after the last step. */
   violation: v.object({
     invariant: Word,
@@ -120,6 +145,8 @@ export type RecordedMember = v.InferOutput<typeof MemberSchema>;
 export type RaftMember = v.InferOutput<typeof RaftMemberSchema>;
 export type AbdMember = v.InferOutput<typeof AbdMemberSchema>;
 export type RecordedMessage = v.InferOutput<typeof MessageSchema>;
+export type RuleCall = v.InferOutput<typeof RuleCallSchema>;
+export type RecordedMistake = v.InferOutput<typeof MistakeSchema>;
 export type RecordedCall = v.InferOutput<typeof CallSchema>;
 
 /** The members' states after `step` steps. */

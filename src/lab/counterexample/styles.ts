@@ -39,12 +39,25 @@ export const styles = css`
     position: relative;
     overflow: hidden auto;
   }
-  /* Reserves space for the violation, so that the stage stays in place. */
+  /* Hidden copies reserve space for the mistake and the violation, so that the stage stays in place. */
   .narration {
+    display: grid;
     flex: none;
     min-block-size: 4lh;
     font-size: clamp(0.9375rem, 1.4vw, 1.75rem);
     line-height: 1.3;
+  }
+  .narration > div {
+    grid-area: 1 / 1;
+  }
+  .spacer {
+    visibility: hidden;
+  }
+  .mistake {
+    margin-block: var(--gap-1);
+    padding-inline-start: var(--gap-2);
+    border-inline-start: 3px solid currentColor;
+    color: var(--doubt);
   }
   .narration .bad {
     font-weight: 650;
@@ -89,6 +102,9 @@ export const styles = css`
     font: inherit;
     text-align: start;
     cursor: pointer;
+  }
+  ol b {
+    white-space: nowrap;
   }
   ol button:not(.bad) {
     color: inherit;

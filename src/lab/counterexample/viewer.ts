@@ -10,6 +10,7 @@ import type { StageDetails } from '../model/view.ts';
 import { violated } from '../simulated/texts/player.ts';
 import { pathTo } from '../site/address-bar.ts';
 import { detailsOf, flightsIn, messagesAfter, pictureAfter } from './frame.ts';
+import { describeMistake } from './mistake.ts';
 import { membersAfter, type RecordedMessage, type Recording } from './recording.ts';
 import { styles } from './styles.ts';
 import * as text from './texts/counterexample.ts';
@@ -76,9 +77,9 @@ export class CounterexampleViewer extends LitElement {
         <a href=${pathTo(null)}>${text.openLab}</a>
       </header>
       <div class="picture">
-        <div class="narration" role="status" aria-label=${text.whatHappens}>
-          <p>${sentence}</p>
-          ${step === steps.length ? html`<p class="bad">${violated(violation.invariant, violation.detail)}</p>` : nothing}
+        <div class="narration">
+          <div role="status" aria-label=${text.whatHappens}>${this.#narration(step)}</div>
+          ${[recording.mistake?.step ?? 0, steps.length].map((at) => html`<div class="spacer">${this.#narration(at)}</div>`)}
         </div>
         <tabraft-stage
           told
@@ -94,11 +95,21 @@ export class CounterexampleViewer extends LitElement {
     </main>`;
   }
 
+  #narration(step: number): unknown {
+    const { start, steps, mistake, violation } = this.recording;
+    const isOver = step === steps.length;
+    return html`<p>${steps[step - 1]?.text ?? start}</p>
+      ${step === mistake?.step ? html`<p class="mistake">${describeMistake(mistake).join(' ')}</p>` : nothing}
+      ${isOver ? html`<p class="bad">${violated(violation.invariant, violation.detail)}</p>` : nothing}
+      ${isOver && mistake === null ? html`<p class="mistake">${text.unknownMistake}</p>` : nothing}`;
+  }
+
   /** The buttons stay enabled at both ends, because a disabled button would lose the keyboard focus. */
   #controls(): unknown {
     const { step } = this;
     const { length } = this.recording.steps;
     const isOver = step === length;
+    const [target, label] = this.#nextStop();
     return html`<div class="controls row" role="group" aria-label=${text.controls}>
       <wa-button size="s" appearance="outlined" @click=${() => this.#go(step - 1)}>${text.back}</wa-button>
       <wa-button
@@ -109,10 +120,17 @@ export class CounterexampleViewer extends LitElement {
         >${text.next}</wa-button
       >
       <span class="small soft number">${text.progress(step, length)}</span>
-      <button class="text-button" @click=${() => this.#go(isOver ? 0 : length)}>
-        ${isOver ? text.toStart : text.toViolation}
-      </button>
+      <button class="text-button" @click=${() => this.#go(target)}>${label}</button>
     </div>`;
+  }
+
+  /** One button leads to the mistake, then to the violation, and then back to the start. */
+  #nextStop(): [step: number, label: string] {
+    const { steps, mistake } = this.recording;
+    if (this.step === steps.length) return [0, text.toStart];
+    if (mistake && this.step < mistake.step && mistake.step < steps.length)
+      return [mistake.step, text.toMistake];
+    return [steps.length, text.toViolation];
   }
 
   /** Only the current step is a tab stop. The arrow keys reach the others. */
@@ -120,6 +138,7 @@ export class CounterexampleViewer extends LitElement {
     const lines = [text.start, ...this.recording.steps.map((step) => step.text)];
     const item = (line: string, at: number): unknown => {
       const isLast = at === lines.length - 1;
+      const label = html`<b class="doubt">${icon('warning')} ${text.mistake}</b>`;
       return html`<li>
         <button
           class=${isLast ? 'bad' : ''}
@@ -127,7 +146,11 @@ export class CounterexampleViewer extends LitElement {
           aria-current=${at === this.step ? 'step' : nothing}
           @click=${() => this.#go(at)}
         >
-          <span class="number">${at}</span> <span>${line} ${isLast ? icon('failed') : nothing}</span>
+          <span class="number">${at}</span>
+          <span
+            >${line} ${at === this.recording.mistake?.step ? label : nothing}
+            ${isLast ? icon('failed') : nothing}</span
+          >
         </button>
       </li>`;
     };

@@ -7,7 +7,7 @@ import { invitationTo } from '../../../tools/explore/report/link.ts';
 import { exploreDoubleVoting } from '../../../scripts/screenshots/counterexample.ts';
 import { filledIn } from '../../exercise/answers.ts';
 import { fragmentOf } from '../../unit/lab/counterexample/fragment.ts';
-import { TWO_STEPS } from '../../unit/lab/counterexample/support.ts';
+import { MISTAKE, TWO_STEPS } from '../../unit/lab/counterexample/support.ts';
 import { expect, ROOT, Tab, test } from '../support/fixtures.ts';
 
 const LAB = 'http://localhost:5173/';
@@ -69,6 +69,38 @@ test('the counterexample link for the README’s edit steps forward to two leade
   expect(await page.evaluate(() => indexedDB.databases())).toEqual([]);
 });
 
+test('one button leads to the mistake and then to the violation, and the stage stays in place', async ({
+  page,
+}) => {
+  await open(page, exploreDoubleVoting());
+  const stageTop = async () => (await page.locator('tabraft-stage').boundingBox())?.y;
+  const top = await stageTop();
+  await expect(narration(page)).not.toContainText('Mistake');
+  await button(page, 'Skip to the mistake').focus();
+  await page.keyboard.press('Enter');
+  await expect(narration(page)).toContainText(
+    /Mistake in step \d+: A calls hasVoteToGive\(votedFor = '\w', candidate = '\w'\)\. The edited rule returns true, but the shipped rule returns false\./,
+  );
+  await expect(region(page, 'Steps').locator('[aria-current]')).toContainText('Mistake');
+  expect(await stageTop()).toBe(top);
+  await expect(button(page, 'Skip to the violation')).toBeFocused();
+  await page.keyboard.press('Enter');
+  await expect(narration(page)).toContainText('is violated');
+  expect(await stageTop()).toBe(top);
+});
+
+test('the last step says if the mistake is unknown, but not for a link of 0.9.0', async ({ page }) => {
+  await open(page, LAB + fragmentOf({ ...TWO_STEPS, mistake: null }));
+  await button(page, 'Skip to the violation').click();
+  await expect(narration(page)).toContainText('The step of the mistake is unknown');
+
+  await page.goto('about:blank');
+  await open(page, await readFile(`${ROOT}/tests/fixtures/counterexamples/0.9.0-raft.txt`, 'utf8'));
+  await button(page, 'Skip to the violation').click();
+  await expect(narration(page)).toContainText('B and C both lead term 3');
+  await expect(page.getByText(/mistake/i)).toHaveCount(0);
+});
+
 test('the Figure 8 link can be stepped by keyboard to two conflicting entries at index 4', async ({
   page,
 }) => {
@@ -111,9 +143,12 @@ test('the file that replaces an overlong link opens the whole run', async ({ pag
 
 test('markup in a link is shown as text, and a truncated link is rejected', async ({ page }) => {
   const markup = '<img src="x">';
-  const fragment = fragmentOf({ ...TWO_STEPS, start: markup });
+  const mistake = { ...MISTAKE, member: markup, rule: markup, edited: markup };
+  const fragment = fragmentOf({ ...TWO_STEPS, start: markup, mistake });
   await open(page, LAB + fragment);
   await expect(narration(page)).toHaveText(markup);
+  await button(page, 'Skip to the mistake').click();
+  await expect(narration(page)).toContainText(`${markup} calls ${markup}(`);
   await expect(page.locator('img')).toHaveCount(0);
   await page.evaluate((half) => (location.hash = half), fragment.slice(0, fragment.length / 2));
   await expect(page.getByRole('alert')).toContainText('The link is incomplete or damaged.');

@@ -1,16 +1,18 @@
 import { runInNewContext } from 'node:vm';
 import { scenariosOf, transitionsOf, type Bounds } from '../../explore/explore.ts';
+import { compare, type Corrector, type Edit, type Reference, type Rule } from '../../explore/mistake/edit.ts';
 import type { NodeEvent } from '../../explore/raft/driver.ts';
 import { reportOf } from '../../explore/report/report.ts';
 import { replay, shorten } from '../../explore/search/counterexample.ts';
 import { withNames } from '../../explore/search/model.ts';
-import { eventOf, Scheduler, type Step } from '../../explore/search/scheduler.ts';
+import { eventOf, Scheduler, UNRESTRICTED, type Step } from '../../explore/search/scheduler.ts';
 import { search } from '../../explore/search/search.ts';
+import { SHIPPED_RULES } from '../../explore/shipped/raft.ts';
 import { runWalks, scenarioOf, type Walks } from '../../explore/walk/walks.ts';
 import type { Rules } from '../../../src/core/raft/rules.ts';
 import type { Mutant } from '../../../src/sim/common/mutant.ts';
-import { rulesOf, type RuleName, type Solution } from '../solution/adapter.ts';
-import type { Search } from '../tasks/task.ts';
+import { rulesOf, type Solution } from '../solution/adapter.ts';
+import { judge, type Search, type Task } from '../tasks/task.ts';
 
 /** Searches are limited by states, so that a slow computer prints the same report. */
 const MAX_STATES = 60_000;
@@ -23,7 +25,9 @@ const WALKS: Walks = { protocol: 'lab', members: '3', count: 40, steps: 60, seed
 
 export type Finding =
   | { readonly verdict: 'passed' }
-  | { readonly verdict: 'violated' | 'unfinished'; readonly report: string };
+  | { readonly verdict: 'unfinished'; readonly report: string }
+  /** `args` are those of the call that the report marks as the mistake. */
+  | { readonly verdict: 'violated'; readonly report: string; readonly args: unknown[] | null };
 
 type Result =
   | { readonly verdict: 'passed' }
@@ -32,32 +36,44 @@ type Result =
       readonly verdict: 'violated';
       readonly invariant: string;
       readonly members: string;
+      readonly sendsSingleEntries?: boolean | undefined;
+      readonly skipsSetup?: boolean;
       readonly scheduler: Scheduler;
       readonly steps: readonly Step[];
     };
 
-/**
- * Runs the explorer with the student's rules, until it finds a violation. After `onFound`, the rules are called only by
- * the steps of the counterexample.
- */
+/** Runs the explorer with the student's rules for these tasks, until it finds a violation. The others are the shipped ones. */
 export function findCounterexample(
-  rules: Partial<Rules>,
+  solution: Solution,
+  tasks: readonly Task[],
   plan: readonly Search[] | 'walks',
-  onFound?: () => void,
 ): Finding {
+  const names = tasks.map(({ name }) => name);
+  const rules = rulesOf(solution, names);
   const run = (): Finding => {
     const result = plan === 'walks' ? walk(rules) : searchAll(rules, plan);
     if (result.verdict === 'passed') return result;
     if (result.verdict === 'unfinished')
       return { verdict: 'unfinished', report: `The search stopped because ${result.reason}.` };
-    const { scheduler, steps, members } = result;
+    const { scheduler, steps, members, sendsSingleEntries, skipsSetup = false } = result;
     const { transitions, operations } = scheduler;
     // A walk is shrunk already.
     const { codes } = shorten(scheduler, steps, plan === 'walks' ? 0 : MAX_SHORTENING_STATES);
-    onFound?.();
+    const edit: Edit = {
+      skipsSetup,
+      mutantWith(corrects) {
+        const compared = rulesOf(withComparisons(solution, tasks, corrects), names);
+        return mutantOf(() => compared, sendsSingleEntries);
+      },
+    };
+    const bounds: Bounds = { protocol: 'lab', members, operations, ...UNRESTRICTED };
     const replayed = replay(transitions, operations, codes);
-    const { text, invitation } = reportOf(transitions.model, { protocol: 'lab', members }, replayed);
-    return { verdict: 'violated', report: [text, invitation ?? []].flat().join('\n\n') };
+    const { text, invitation, call } = reportOf(transitions.model, bounds, replayed, edit);
+    return {
+      verdict: 'violated',
+      report: [text, invitation ?? []].flat().join('\n\n'),
+      args: call && (JSON.parse(withNames(JSON.stringify(call.args))) as unknown[]),
+    };
   };
   try {
     return runInNewContext('run()', { run }, { timeout: TIME_LIMIT_MS }) as Finding;
@@ -67,26 +83,32 @@ export function findCounterexample(
   }
 }
 
-/** Searches with one of the student's rules. `calls` has its arguments in the counterexample, latest first. */
-export function findWithCalls(
-  solution: Solution,
-  name: RuleName,
-  plan: readonly Search[] | 'walks',
-): Finding & { calls: unknown[][] } {
-  const calls: string[] = [];
-  let isFound = false;
-  const rule = solution[name] as (...args: unknown[]) => unknown;
-  const watched = (...args: unknown[]): unknown => {
-    if (isFound) calls.push(withNames(JSON.stringify(args)));
-    return rule(...args);
-  };
-  const rules = rulesOf({ ...solution, [name]: watched }, [name]);
-  const finding = findCounterexample(rules, plan, () => (isFound = true));
-  return { ...finding, calls: Array.from(new Set(calls.reverse()), (call) => JSON.parse(call) as unknown[]) };
+/** Compares the student's own functions, so that a mistake has the template's parameters, and a free choice is none. */
+function withComparisons(solution: Solution, tasks: readonly Task[], corrects: Corrector): Solution {
+  const rules = tasks.map((task): [string, Rule] => {
+    const reference: Reference = {
+      rule: task.name,
+      parameters: task.parameters,
+      shipped: (...args) => task.shipped(...args),
+      accepts: (result, _, args) => task.returns.matches(result) && judge(task, result, args) === 'correct',
+    };
+    // The rule may modify its arguments.
+    const edited: Rule = (...args) => (solution[task.name] as Rule)(...structuredClone(args));
+    return [task.name, compare(edited, reference, corrects)];
+  });
+  return { ...solution, ...Object.fromEntries(rules) };
 }
 
-function mutantOf(rules: () => Partial<Rules>): Mutant {
-  return { name: 'exercise', breaks: 'any invariant', bug: "A student's rules.", rules };
+function mutantOf(rules: () => Partial<Rules>, sendsSingleEntries = false): Mutant {
+  return {
+    name: 'exercise',
+    breaks: 'any invariant',
+    bug: "A student's rules.",
+    rules: () => ({ ...SHIPPED_RULES, ...rules() }),
+    prepare: (raft) => {
+      if (sendsSingleEntries) Object.assign(raft, { options: { ...raft.options, maxAppendBytes: 1 } });
+    },
+  };
 }
 
 function walk(rules: Partial<Rules>): Result {
@@ -115,12 +137,7 @@ function searchOne(rules: Partial<Rules>, plan: Search, setupRules = rules): Res
   const { only, sendsSingleEntries, ...scenario } = plan;
   let activeRules = setupRules;
   const bounds: Bounds = { ...scenario, protocol: 'lab', isOrdered: false };
-  const mutant: Mutant = {
-    ...mutantOf(() => activeRules),
-    prepare: (raft) => {
-      if (sendsSingleEntries) Object.assign(raft, { options: { ...raft.options, maxAppendBytes: 1 } });
-    },
-  };
+  const mutant = mutantOf(() => activeRules, sendsSingleEntries);
   const transitions = transitionsOf(bounds, mutant);
   // The transitions are cached, so the search starts with the same ones.
   if (setupRules !== rules) transitions.start();
@@ -137,7 +154,13 @@ function searchOne(rules: Partial<Rules>, plan: Search, setupRules = rules): Res
     const later = searchOne(rules, plan, {});
     if (isUnsafe(later)) return later;
   }
-  return { ...result, scheduler, members: plan.members };
+  return {
+    ...result,
+    scheduler,
+    members: plan.members,
+    sendsSingleEntries,
+    skipsSetup: setupRules !== rules,
+  };
 }
 
 /** Examples: "A crash", "B campaign", "A command", "A change CD" (of C and D), and "A>B voteRequest 3" (of term 3). */

@@ -1,6 +1,7 @@
 import type { MemberId } from '../../../src/core/common/ids.ts';
 import { allMembers } from '../../../src/core/raft/configuration.ts';
-import { RULES, type LogEnd, type Rules, type Vote } from '../../../src/core/raft/rules.ts';
+import type { LogEnd, Rules, Vote } from '../../../src/core/raft/rules.ts';
+import { SHIPPED_RULES } from '../../explore/shipped/raft.ts';
 
 /** The functions of template.txt. Unlike the core's rules, they take only plain values, and one set of voters. */
 export interface Solution {
@@ -20,9 +21,6 @@ export interface Solution {
 
 export type RuleName = keyof Solution;
 
-/** A copy, because the run of the paper tests overwrites `RULES`. */
-const BUILT_IN = { ...RULES };
-
 const endOf = ({ lastIndex, lastTerm }: LogEnd): LogEnd => ({ lastIndex, lastTerm });
 
 /** Turns the named functions into rules for the core. They receive copies, so they may modify their arguments. */
@@ -38,7 +36,7 @@ export function rulesOf(solution: Solution, names: readonly RuleName[]): Partial
       if (message.type === 'voteResponse') return solution.durableBefore('vote');
       if (message.type === 'appendResponse' && message.result.kind === 'accepted')
         return solution.durableBefore('acknowledgement');
-      return BUILT_IN.durableBefore(message);
+      return SHIPPED_RULES.durableBefore(message);
     },
     nextIndexAfterRejection: (matchIndex, rejectedIndex, hint) =>
       solution.nextIndexAfterRejection(matchIndex, rejectedIndex, Math.min(hint, rejectedIndex - 1)),
@@ -56,7 +54,7 @@ export function rulesOf(solution: Solution, names: readonly RuleName[]): Partial
       );
     },
     electorates(configuration) {
-      const [newVoters = [], oldVoters] = BUILT_IN.electorates(configuration);
+      const [newVoters = [], oldVoters] = SHIPPED_RULES.electorates(configuration);
       return oldVoters === undefined ? [newVoters] : solution.electorates([...oldVoters], [...newVoters]);
     },
     mayChangeConfiguration: (committedTerm, ...rest) =>

@@ -1,4 +1,4 @@
-import { RULES } from '../../../src/core/raft/rules.ts';
+import { SHIPPED_RULES } from '../../explore/shipped/raft.ts';
 import {
   BOOLEAN,
   CLUSTERS,
@@ -16,7 +16,7 @@ const INDEXES = [3, 4, 10, 0];
 
 function storedByMajority(matchIndexes: number[]): number {
   const voters = idsOf('ABCDE').slice(0, matchIndexes.length);
-  return RULES.quorumIndex(configurationOf(voters), (id) => matchIndexes[voters.indexOf(id)] ?? 0);
+  return SHIPPED_RULES.quorumIndex(configurationOf(voters), (id) => matchIndexes[voters.indexOf(id)] ?? 0);
 }
 
 const quorumIndex: Task<[number[]], number> = {
@@ -28,7 +28,7 @@ const quorumIndex: Task<[number[]], number> = {
     const choices = voters.length <= 3 ? INDEXES : INDEXES.slice(0, 3);
     return combinations(combinations<number[]>(...voters.map(() => choices)));
   }),
-  judge: (result, [matchIndexes]) => compare(result, storedByMajority(matchIndexes)),
+  shipped: storedByMajority,
   explain(result, [matchIndexes]) {
     const index = Math.max(result, storedByMajority(matchIndexes));
     const { length } = matchIndexes.filter((stored) => stored >= index);
@@ -49,10 +49,11 @@ const mayCommit: Task<[number, number, number, number], boolean> = {
   cases: combinations([4, 3, 10], [2, 1, 3, 4], INDEXES, [4, 2, 1]).filter(
     ([, entryTerm, , currentTerm]) => entryTerm <= currentTerm,
   ),
+  shipped: (...args) => SHIPPED_RULES.mayCommit(...args),
   judge(result, args) {
     const [index, , commitIndex] = args;
     // Committing the same index again changes nothing.
-    return index === commitIndex ? 'correct' : compare(result, RULES.mayCommit(...args));
+    return index === commitIndex ? 'correct' : compare(result, SHIPPED_RULES.mayCommit(...args));
   },
   explain(_, [index, entryTerm, commitIndex, currentTerm]) {
     if (index < commitIndex) return `The commit index would decrease from ${commitIndex} to ${index}.`;
@@ -83,8 +84,9 @@ const commitIndexAfterAppend: Task<[number, number, number], number> = {
   parameters: ['commitIndex', 'leaderCommit', 'lastMatched'],
   returns: INDEX,
   cases: combinations(INDEXES, INDEXES, INDEXES),
+  shipped: (...args) => SHIPPED_RULES.commitIndexAfterAppend(...args),
   judge: (result, args) =>
-    result < args[0] ? 'unsafe' : compare(result, RULES.commitIndexAfterAppend(...args)),
+    result < args[0] ? 'unsafe' : compare(result, SHIPPED_RULES.commitIndexAfterAppend(...args)),
   explain(result, [commitIndex, leaderCommit, lastMatched]) {
     if (result < commitIndex) return `The commit index would decrease from ${commitIndex} to ${result}.`;
     if (result > lastMatched)

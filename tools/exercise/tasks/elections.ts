@@ -1,15 +1,7 @@
 import type { MemberId } from '../../../src/core/common/ids.ts';
-import { RULES, type LogEnd, type Vote } from '../../../src/core/raft/rules.ts';
-import {
-  BOOLEAN,
-  CLUSTERS,
-  combinations,
-  compare,
-  configurationOf,
-  idsOf,
-  tallyOf,
-  type Task,
-} from './task.ts';
+import type { LogEnd, Vote } from '../../../src/core/raft/rules.ts';
+import { SHIPPED_RULES } from '../../explore/shipped/raft.ts';
+import { BOOLEAN, CLUSTERS, combinations, configurationOf, idsOf, tallyOf, type Task } from './task.ts';
 
 const hasVoteToGive: Task<[MemberId | null, MemberId], boolean> = {
   name: 'hasVoteToGive',
@@ -17,7 +9,7 @@ const hasVoteToGive: Task<[MemberId | null, MemberId], boolean> = {
   parameters: ['votedFor', 'candidate'],
   returns: BOOLEAN,
   cases: combinations([null, ...idsOf('ABC')], idsOf('ABC')),
-  judge: (result, args) => compare(result, RULES.hasVoteToGive(...args)),
+  shipped: (...args) => SHIPPED_RULES.hasVoteToGive(...args),
   explain(_, [votedFor, candidate]) {
     if (votedFor === null) return 'This server has not voted in this term, so its vote is available.';
     if (votedFor === candidate)
@@ -42,7 +34,7 @@ const isUpToDate: Task<[LogEnd, LogEnd], boolean> = {
   parameters: ['candidate', 'own'],
   returns: BOOLEAN,
   cases: combinations(LOG_ENDS, LOG_ENDS),
-  judge: (result, args) => compare(result, RULES.isUpToDate(...args)),
+  shipped: (...args) => SHIPPED_RULES.isUpToDate(...args),
   explain(_, [candidate, own]) {
     if (candidate.lastTerm !== own.lastTerm) {
       const [when, how] = candidate.lastTerm > own.lastTerm ? ['a later', 'more'] : ['an earlier', 'less'];
@@ -85,7 +77,7 @@ const isElected: Task<[MemberId[], Vote[]], boolean> = {
     ...CLUSTERS.flatMap((voters) => combinations([voters], ballotsOf(voters.join('')))),
     ...combinations([idsOf('ABC'), idsOf('BCD')], ballotsOf('ABCD')),
   ],
-  judge: (result, [voters, votes]) => compare(result, RULES.isElected(configurationOf(voters), votes)),
+  shipped: (voters, votes) => SHIPPED_RULES.isElected(configurationOf(voters), votes),
   explain(_, [voters, votes]) {
     const supporters = votes.filter(({ granted }) => granted).map(({ voter }) => voter);
     return tallyOf(supporters, voters, 'granted a vote');

@@ -1,6 +1,6 @@
 import type { MemberId } from '../../../src/core/common/ids.ts';
 import { isQuorum } from '../../../src/core/raft/configuration.ts';
-import { RULES } from '../../../src/core/raft/rules.ts';
+import { SHIPPED_RULES } from '../../explore/shipped/raft.ts';
 import {
   BOOLEAN,
   combinations,
@@ -26,7 +26,7 @@ function compareQuorums(
   groups: MemberId[][],
   [oldVoters, newVoters]: Change,
 ): { readonly judgement: Judgement; readonly servers: MemberId[] } {
-  const expected = RULES.electorates(configurationOf(newVoters, oldVoters));
+  const expected = SHIPPED_RULES.electorates(configurationOf(newVoters, oldVoters));
   const all = subsetsOf([...new Set([...oldVoters, ...newVoters])]).map((servers) => {
     const agrees = (id: MemberId): boolean => servers.includes(id);
     return { servers, judgement: compare(isQuorum(groups, agrees), isQuorum(expected, agrees)) };
@@ -47,6 +47,8 @@ const electorates: Task<Change, MemberId[][]> = {
     matches: (result) => Array.isArray(result) && result.every(isGroup),
   },
   cases: combinations(['ABC', 'A'].map(idsOf), ['CDE', 'DEF', 'ABD', 'ABCDE', 'B'].map(idsOf)),
+  shipped: (oldVoters, newVoters) =>
+    SHIPPED_RULES.electorates(configurationOf(newVoters, oldVoters)).map((group) => [...group]),
   judge: (groups, change) => compareQuorums(groups, change).judgement,
   explain(groups, change) {
     const { judgement, servers } = compareQuorums(groups, change);
@@ -78,7 +80,7 @@ const mayChangeConfiguration: Task<[number, number, number, number], boolean> = 
   cases: combinations([2, 1, 3], [2, 3, 1], [1, 3, 4, 10], [3, 4, 10]).filter(
     ([committedTerm, currentTerm]) => committedTerm <= currentTerm,
   ),
-  judge: (result, args) => compare(result, RULES.mayChangeConfiguration(...args)),
+  shipped: (...args) => SHIPPED_RULES.mayChangeConfiguration(...args),
   explain(result, [, currentTerm, configurationIndex, commitIndex]) {
     if (!result) return "The previous change is committed, and so is an entry of the leader's own term.";
     if (configurationIndex > commitIndex)

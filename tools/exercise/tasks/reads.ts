@@ -1,10 +1,9 @@
 import type { MemberId } from '../../../src/core/common/ids.ts';
-import { RULES } from '../../../src/core/raft/rules.ts';
+import { SHIPPED_RULES } from '../../explore/shipped/raft.ts';
 import {
   BOOLEAN,
   CLUSTERS,
   combinations,
-  compare,
   configurationOf,
   idsOf,
   subsetsOf,
@@ -20,7 +19,7 @@ const mayServeReads: Task<[number, number], boolean> = {
   cases: combinations([2, 1, 3, 10, 0], [3, 2, 10, 1]).filter(
     ([committedTerm, currentTerm]) => committedTerm <= currentTerm,
   ),
-  judge: (result, args) => compare(result, RULES.mayServeReads(...args)),
+  shipped: (...args) => SHIPPED_RULES.mayServeReads(...args),
   explain: (result, [, currentTerm]) =>
     result
       ? `The leader has committed no entry of its term ${currentTerm}, so its commit index may miss earlier leaders' commits.`
@@ -41,11 +40,8 @@ const isReadConfirmed: Task<[MemberId[], MemberId[]], boolean> = {
     ...CLUSTERS.flatMap((voters) => combinations([voters], subsetsOf(voters))),
     ...combinations([idsOf('ABC'), idsOf('BCD')], subsetsOf(idsOf('ABCDE'))),
   ].filter(([, confirmedBy]) => confirmedBy[0] === 'A'),
-  judge: (result, [voters, confirmedBy]) =>
-    compare(
-      result,
-      RULES.isReadConfirmed(configurationOf(voters), (id) => confirmedBy.includes(id)),
-    ),
+  shipped: (voters, confirmedBy) =>
+    SHIPPED_RULES.isReadConfirmed(configurationOf(voters), (id) => confirmedBy.includes(id)),
   explain: (_, [voters, confirmedBy]) => tallyOf(confirmedBy, voters, 'confirmed the leader'),
   safety: 'the basis of linearizable reads: a majority of the voters confirms the leader for each read',
   liveness: 'a leader that a majority has confirmed must answer the read',

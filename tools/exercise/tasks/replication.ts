@@ -1,6 +1,6 @@
 import type { MemberId } from '../../../src/core/common/ids.ts';
 import type { RaftMessage } from '../../../src/core/raft/message.ts';
-import { RULES } from '../../../src/core/raft/rules.ts';
+import { SHIPPED_RULES } from '../../explore/shipped/raft.ts';
 import { combinations, INDEX, type Task } from './task.ts';
 
 type Response = 'acknowledgement' | 'vote';
@@ -19,8 +19,9 @@ const durableBefore: Task<[Response], string> = {
   parameters: ['response'],
   returns: { description: "'nothing', 'term' or 'log'", matches: (result) => DURABILITY.includes(result) },
   cases: [['acknowledgement'], ['vote']],
+  shipped: (response) => SHIPPED_RULES.durableBefore(RESPONSES[response]),
   judge: (result, [response]) =>
-    DURABILITY.indexOf(result) < DURABILITY.indexOf(RULES.durableBefore(RESPONSES[response]))
+    DURABILITY.indexOf(result) < DURABILITY.indexOf(SHIPPED_RULES.durableBefore(RESPONSES[response]))
       ? 'unsafe'
       : 'correct',
   explain: (_, [response]) =>
@@ -50,10 +51,13 @@ const nextIndexAfterRejection: Task<[number, number, number], number> = {
   cases: combinations([0, 3, 4, 10], [4, 5, 10, 1], [3, 4, 9, 0]).filter(
     ([matchIndex, rejectedIndex, hint]) => matchIndex <= rejectedIndex && hint < rejectedIndex,
   ),
+  shipped: (...args) => SHIPPED_RULES.nextIndexAfterRejection(...args),
   // The hint is optional, so a result is correct if the built-in rule returns it for any hint.
   judge(result, [matchIndex, rejectedIndex]) {
-    if (result < RULES.nextIndexAfterRejection(matchIndex, rejectedIndex, 0)) return 'unsafe';
-    return result > RULES.nextIndexAfterRejection(matchIndex, rejectedIndex, Infinity) ? 'stalls' : 'correct';
+    if (result < SHIPPED_RULES.nextIndexAfterRejection(matchIndex, rejectedIndex, 0)) return 'unsafe';
+    return result > SHIPPED_RULES.nextIndexAfterRejection(matchIndex, rejectedIndex, Infinity)
+      ? 'stalls'
+      : 'correct';
   },
   explain(result, [matchIndex, rejectedIndex]) {
     if (result < 1) return 'A log starts at index 1.';

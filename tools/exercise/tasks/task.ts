@@ -28,7 +28,10 @@ export interface Task<Args extends unknown[] = unknown[], Result = unknown> {
   readonly returns: ResultType;
   /** The arguments to try. They omit those that Raft never produces, because correct rules can differ there. */
   readonly cases: readonly Args[];
-  judge(result: Result, args: Args): Judgement;
+  /** The built-in rule, with the template's parameters. */
+  shipped(...args: Args): Result;
+  /** Needed only if `compare` with the built-in rule's result is not the whole verdict. */
+  judge?(result: Result, args: Args): Judgement;
   /** Says what is wrong with this call, given that `judge` has rejected its result. */
   explain(result: Result, args: Args): string;
   /** The property that an unsafe result violates. */
@@ -52,6 +55,11 @@ export const INDEX: ResultType = { description: 'an integer', matches: Number.is
 export function compare<Result extends number | boolean>(result: Result, expected: Result): Judgement {
   if (result === expected) return 'correct';
   return result > expected ? 'unsafe' : 'stalls';
+}
+
+/** `result` must have the task's result type. */
+export function judge(task: Task, result: unknown, args: unknown[]): Judgement {
+  return task.judge?.(result, args) ?? compare(result as number, task.shipped(...args) as number);
 }
 
 export const listOf = (items: readonly string[]): string => new Intl.ListFormat('en').format(items);

@@ -8,23 +8,27 @@ export const MAX_FAULTLESS_STEPS = 50;
 
 /**
  * A cluster that makes no progress runs for thousands of steps. After step `from`, this omits the steps that show nothing
- * new, and all that exceed the limit. `events` has each step's event. Steps are numbered from 1.
+ * new, and all that exceed the limit, except for the mistake.
+ * `events` has each step's event. Steps are numbered from 1.
  */
 export function condense(recording: Recording, events: readonly Event[], from: number): Recording {
+  const { mistake } = recording;
   const news = withoutRepeats(recording, exchangesOf(recording, events, from));
   const kept = [...Array.from({ length: from }, (_, at) => at + 1), ...news.slice(0, MAX_FAULTLESS_STEPS)];
+  if (mistake && mistake.step > (kept.at(-1) ?? 0)) kept.push(mistake.step);
   const steps = recording.steps.flatMap((step, previous) => {
     if (!kept.includes(previous + 1)) return [];
     return previous === 0 || kept.includes(previous) ? step : { ...step, text: `Later, ${step.text}` };
   });
   const last = kept.at(-1) ?? 0;
-  if (news.length > MAX_FAULTLESS_STEPS) steps.push(...summaryAfter(recording, last));
+  if (news.length > MAX_FAULTLESS_STEPS) steps.push(...summaryAfter(recording, steps, last));
   else if (last < events.length) steps.push({ text: 'The rest of the run shows nothing new.', member: null });
   // The next step that is shown stands for an omitted one.
   const renumber = (step: number): number => kept.filter((each) => each < step).length + 1;
   return {
     ...recording,
     steps,
+    ...(mistake && mistake.step > 0 && { mistake: { ...mistake, step: renumber(mistake.step) } }),
     messages: recording.messages
       .filter(({ sentAt }) => kept.includes(sentAt))
       .map((each) => ({ ...each, sentAt: renumber(each.sentAt), receivedAt: each.receivedAt.map(renumber) })),
@@ -41,6 +45,7 @@ function exchangesOf(recording: Recording, events: readonly Event[], from: numbe
   const active = new Set([
     ...recording.messages.map(({ sentAt }) => sentAt),
     ...recording.calls.flatMap(({ askedAt, answer }) => [askedAt, answer?.at]),
+    recording.mistake?.step,
   ]);
   const isAction = (step: number): boolean => events[step - 1]?.kind === 'action';
   const exchanges: number[][] = [[]];
@@ -56,7 +61,8 @@ function withoutRepeats(recording: Recording, exchanges: readonly number[][]): n
   const seen = new Set<string>();
   return exchanges.flatMap((exchange) => {
     const text = exchange.map((step) => recording.steps[step - 1]?.text).join();
-    if (seen.has(text) && !changesMembers(recording, exchange)) return [];
+    const hasMistake = exchange.includes(recording.mistake?.step ?? 0);
+    if (seen.has(text) && !hasMistake && !changesMembers(recording, exchange)) return [];
     seen.add(text);
     return exchange;
   });
@@ -68,9 +74,9 @@ function changesMembers(recording: Recording, steps: readonly number[]): boolean
 }
 
 /** Replaces the rest of the run. A step changes only one member, so each member that still changes gets its own. */
-function summaryAfter(recording: Recording, step: number): Recording['steps'] {
+function summaryAfter(recording: Recording, shown: Recording['steps'], step: number): Recording['steps'] {
   const { length } = recording.steps;
-  const before = membersAfter(recording, step);
+  const before = membersAfter({ ...recording, steps: shown }, shown.length);
   const changed = membersAfter(recording, length).filter(
     (member, at) => !isDeepStrictEqual(member, before[at]),
   );

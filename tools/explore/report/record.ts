@@ -1,5 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { Recording, RecordedMessage } from '../../../src/lab/counterexample/recording.ts';
+import type {
+  Recording,
+  RecordedMessage,
+  RecordedMistake,
+} from '../../../src/lab/counterexample/recording.ts';
 import type { Protocol } from '../explore.ts';
 import type { Replay } from '../search/counterexample.ts';
 import { Violation, withNames, type Event, type Model, type StoringNode } from '../search/model.ts';
@@ -18,6 +22,7 @@ export function record(
   start: string,
   replay: Replay,
   violation: Violation,
+  mistake: RecordedMistake | null,
 ): Recording {
   const run = replay.start === null ? failedSetup(model) : { ...replay, start: replay.start };
   const observer = (protocol === 'abd' ? new AbdObserver() : new RaftObserver()) as Observer;
@@ -55,6 +60,7 @@ export function record(
     steps,
     messages,
     calls: observer.calls,
+    mistake,
     violation: {
       invariant: violation.invariant,
       detail: violation.message,

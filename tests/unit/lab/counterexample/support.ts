@@ -1,4 +1,9 @@
-import type { RaftMember, RecordedMessage, Recording } from '../../../../src/lab/counterexample/recording.ts';
+import type {
+  RaftMember,
+  RecordedMessage,
+  RecordedMistake,
+  Recording,
+} from '../../../../src/lab/counterexample/recording.ts';
 
 export function server(name: string, change: Partial<RaftMember> = {}): RaftMember {
   return {
@@ -23,6 +28,16 @@ export function server(name: string, change: Partial<RaftMember> = {}): RaftMemb
 export function message(sentAt: number, ...receivedAt: number[]): RecordedMessage {
   return { from: 'B', to: 'A', type: 'voteRequest', text: 'vote request', facts: {}, sentAt, receivedAt };
 }
+
+export const MISTAKE: RecordedMistake = {
+  step: 1,
+  member: 'B',
+  rule: 'isElected',
+  arguments: [{ name: 'votes', value: '[]' }],
+  edited: 'true',
+  throws: false,
+  shipped: 'false',
+};
 
 export const TWO_STEPS: Recording = {
   start: 'A leads.',
