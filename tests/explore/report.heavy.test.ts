@@ -5,6 +5,8 @@ import { transitionsOf } from '../../tools/explore/explore.ts';
 import { finalState } from '../../tools/explore/report/grid.ts';
 import { invitationTo } from '../../tools/explore/report/link.ts';
 import { Cluster } from '../../tools/explore/walk/cluster.ts';
+import { pictureAfter } from '../../src/lab/counterexample/frame.ts';
+import { tag } from '../../src/lab/diagram/texts/ring/registers.ts';
 import { MAX_STEPS, membersAfter, type Recording } from '../../src/lab/counterexample/recording.ts';
 import { temporaryFolder } from '../exercise/support.ts';
 import { server, TWO_STEPS } from '../unit/lab/counterexample/support.ts';
@@ -80,7 +82,7 @@ it('a duplicated ABD message arrives twice', async () => {
   const phases = steps.flatMap(({ member }) => (member?.algorithm === 'abd' ? (member.operation ?? []) : []));
   expect(phases.at(-1)).toMatchObject({ kind: 'write', storing: { counter: 1 } });
   expect(phases.at(-1)?.queried).toEqual(['A', 'B']);
-  expect(output).toMatch(/Final disks:[^]*B {2}value \d+ with tag 1·A, ready for epoch 1\n/);
+  expect(output).toMatch(/Final disks:[^]*B {2}value \d+ with tag 1·A·\d+, ready for epoch 1\n/);
 });
 
 it('an ABD counterexample shows the values in its steps and its violation', () => {
@@ -89,10 +91,23 @@ it('an ABD counterexample shows the values in its steps and its violation', () =
   );
   expect(output.match(/(?<=^ +\d+\. ).*/gm)?.slice(-3)).toEqual([
     'B stores its readiness for epoch 2 on disk.',
-    'B is asked to write 11. It starts to write value 11 with tag 1·B.',
-    'B stores value 11 with tag 1·B on disk. It tells its client "ok" with the value 11.',
+    'B is asked to write 11. It starts to write value 11 with tag 1·B·11.',
+    'B stores value 11 with tag 1·B·11 on disk. It tells its client "ok" with the value 11.',
   ]);
   expect(output).toContain('would miss an acknowledged value (11).');
+});
+
+it('concurrent writes of one member have different tags in the text and on the stage', async () => {
+  const { output } = command('--members 2 --operations write,write --mutant abd-overwrites');
+  const expected = new Set(['11 with tag 1·A·11', '12 with tag 1·A·12']);
+  expect(new Set(output.match(/\d+ with tag [\w·]+/g))).toEqual(expected);
+  const recording = await linkedIn(output);
+  const drawn = recording.steps
+    .flatMap((_, at) => pictureAfter(recording, at + 1).live.nodes)
+    .flatMap(({ detail: { registers } }) =>
+      [registers?.held ?? [], registers?.operation?.storing ?? []].flat(),
+    );
+  expect(new Set(drawn.map((each) => `${String(each.value)} with tag ${tag(each)}`))).toEqual(expected);
 });
 
 it('the crash step of an ABD replica shows the value that it loses', () => {
@@ -100,7 +115,7 @@ it('the crash step of an ABD replica shows the value that it loses', () => {
   const node = cluster.nodes[0] ?? expect.fail();
   cluster.perform(node, 'write');
   expect(cluster.model.narrate(node, cluster.choices(node, 'crash')[0] ?? expect.fail())).toBe(
-    'A crashes and restarts. It loses value 11 with tag 1·A.',
+    'A crashes and restarts. It loses value 11 with tag 1·A·11.',
   );
 });
 

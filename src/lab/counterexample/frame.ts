@@ -2,7 +2,7 @@ import type { MemberId } from '../../core/common/ids.ts';
 import { callsUntil } from '../diagram/stage/common/scene.ts';
 import type { LogEntryView } from '../model/api.ts';
 import type { ClientCall, LiveNode, Picture, StageDetails } from '../model/view.ts';
-import type { LogSummary } from '../node/contract.ts';
+import type { LogSummary, Tagged } from '../node/contract.ts';
 import type { Flight } from '../playback/flights.ts';
 import {
   membersAfter,
@@ -133,9 +133,14 @@ function logOf({ first, log, commitIndex, durableIndex }: RaftMember): LogSummar
 
 function replicaOf({ name, isReplica, register, operation }: AbdMember): LiveNode {
   const registers = {
-    held: register === null ? [] : [{ ...register, key: KEY }],
+    held: register === null ? [] : [{ ...taggedOf(register), key: KEY }],
     hasMore: false,
-    operation: operation && { ...operation, key: KEY, outcome: null },
+    operation: operation && {
+      ...operation,
+      storing: operation.storing && taggedOf(operation.storing),
+      key: KEY,
+      outcome: null,
+    },
   };
   return {
     memberId: name,
@@ -146,4 +151,9 @@ function replicaOf({ name, isReplica, register, operation }: AbdMember): LiveNod
     seq: 0,
     detail: { votedFor: null, timer: null, progress: [], log: NO_LOG, registers },
   };
+}
+
+/** The stage draws a tag as its counter and its writer, so the operation follows the writer. */
+function taggedOf({ value, counter, writer, operation }: NonNullable<AbdMember['register']>): Tagged {
+  return { value, counter, writer: operation === undefined ? writer : `${writer}·${operation}` };
 }

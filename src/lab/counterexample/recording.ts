@@ -50,7 +50,13 @@ const RaftMemberSchema = v.object({
   value: v.nullable(Count),
 });
 
-const TaggedSchema = v.object({ value: v.nullable(Word), counter: Count, writer: Word });
+const TaggedSchema = v.object({
+  value: v.nullable(Word),
+  counter: Count,
+  writer: Word,
+  /** Orders a writer's concurrent writes. Links of 0.9.0 lack this field. */
+  operation: v.exactOptional(Count),
+});
 
 const AbdMemberSchema = v.object({
   algorithm: v.literal('abd'),

@@ -128,7 +128,7 @@ test('the link for an ABD bug shows the registers', async ({ page }) => {
   await watch(page, outputOf('tools/explore/main.ts', ...flags.split(' ')), () =>
     page.keyboard.press('ArrowRight'),
   );
-  await expect(card(page, 'B')).toHaveAccessibleName(/x is \d+, with tag 1·B/);
+  await expect(card(page, 'B')).toHaveAccessibleName(/x is \d+, with tag 1·B·11/);
   await expect(page.locator('.card.marked')).toHaveAttribute('data-name', 'A');
 });
 

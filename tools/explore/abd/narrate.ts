@@ -88,5 +88,6 @@ export function describeMessage(message: RegisterMessage): string {
 
 export function describeValue(found: Found | null): string {
   if (found === null) return 'no value';
-  return `value ${String(found.value)} with tag ${found.tag.counter}·${found.tag.writer}`;
+  const { counter, writer, operation } = found.tag;
+  return `value ${String(found.value)} with tag ${counter}·${writer}·${operation}`;
 }

@@ -88,7 +88,12 @@ function respondersIn(answers: ReadonlyMap<string, unknown>): string[] {
 }
 
 function taggedOf({ tag, value }: Found): NonNullable<AbdMember['register']> {
-  return { value, counter: drawable(tag.counter), writer: withNames(tag.writer) };
+  return {
+    value,
+    counter: drawable(tag.counter),
+    writer: withNames(tag.writer),
+    operation: drawable(tag.operation),
+  };
 }
 
 function describeDisk({ registers: [register], state: { ready, sealed } }: StoredRegisters): string {

@@ -47,7 +47,9 @@ function describeStart(
 ): string {
   const { voters, learners } = topologyOf(members);
   const healthy =
-    protocol === 'abd' ? 'The register is empty.' : 'A leads term 2, and entries 1 to 3 are committed.';
+    protocol === 'abd'
+      ? 'The register is empty. Tags are compared in the order counter·writer·operation.'
+      : 'A leads term 2, and entries 1 to 3 are committed.';
   const state = hasStarted ? healthy : 'This happens while the cluster starts.';
   return withNames(`Voters: ${voters.join(', ')}. Learners: ${learners.join(', ') || 'none'}. ${state}`);
 }
