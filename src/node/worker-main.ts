@@ -163,8 +163,9 @@ export class WorkerMain<
   }
 
   async #claimMember({ clusterId, storage, ...wanted }: ClaimOptions): Promise<MemberClaim> {
+    const expected = wanted.isSameMember ? wanted.preferredMember : null;
     const claim = await claimMember(this.platform, clusterId, wanted, () =>
-      this.platform.listMembers(clusterId, storage),
+      this.platform.listMembers(clusterId, storage, expected),
     );
     this.#claim = claim;
     this.#identity = { clusterId, memberId: claim.memberId };

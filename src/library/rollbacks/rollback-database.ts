@@ -1,4 +1,5 @@
 import { openDB, type DBSchema, type IDBPDatabase } from 'idb';
+import { listDatabases } from '../../node/storage/common/databases.ts';
 import type { RollbackEntry, RollbackStore } from './rollbacks.ts';
 
 const DATABASE = 'tabraft-rollbacks';
@@ -16,7 +17,7 @@ interface Schema extends DBSchema {
  */
 export const rollbackDatabase: RollbackStore = {
   async index() {
-    if (!(await indexedDB.databases()).some(({ name }) => name === DATABASE)) return [];
+    if (!(await listDatabases()).includes(DATABASE)) return [];
     return (await withDatabase((db) => db.get('index', 'entries'))) ?? [];
   },
 

@@ -1,6 +1,7 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import {
   deleteStoredMember,
+  hasStoredMember,
   listStoredMembers,
   openIndexedDbStorage,
 } from '../storage/indexeddb/indexeddb.ts';
@@ -34,10 +35,19 @@ export interface StoreHandlers {
 
 const NAMES = { indexeddb: 'IndexedDB', opfs: 'private files (OPFS)' } as const;
 
-/** Lists the stored members that this browser can run again. In-memory members are never included. */
-export async function listMembers(clusterId: string, configured: StorageKind): Promise<string[]> {
+/**
+ * Lists the stored members that this browser can run again. In-memory members are never included. `expected` is a member
+ * that has been stored before. It is omitted only if `open()` confirms that it is gone.
+ */
+export async function listMembers(
+  clusterId: string,
+  configured: StorageKind,
+  expected: string | null = null,
+): Promise<string[]> {
   if (configured === 'memory') return [];
-  return (await Promise.all([listStoredMembers(clusterId), listOpfsMembers(clusterId)])).flat();
+  const listed = (await Promise.all([listStoredMembers(clusterId), listOpfsMembers(clusterId)])).flat();
+  if (expected === null || listed.includes(expected)) return listed;
+  return (await hasStoredMember({ clusterId, memberId: expected })) ? [...listed, expected] : listed;
 }
 
 export async function openMember(

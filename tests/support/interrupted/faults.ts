@@ -1,4 +1,4 @@
-import { corrupt, databaseError } from '../../../src/node/storage/common/errors.ts';
+import { corrupt, unreadable } from '../../../src/node/storage/common/errors.ts';
 import type { StorageError } from '../../../src/node/storage/common/storage.ts';
 import type { Operation } from './operations.ts';
 import type { Scene } from './scene.ts';
@@ -30,7 +30,7 @@ export const FAULTS = {
     );
   },
   'an unreadable value': (scene: Scene): undefined =>
-    damage(scene, databaseError(new DOMException('The file is missing.', 'NotReadableError'))),
+    damage(scene, unreadable(new DOMException('The file is empty.', 'UnknownError'))),
   'a corrupt value': (scene: Scene): undefined => damage(scene, corrupt('a checksum is wrong')),
   /** The operation continues meanwhile. */
   'a sign-out'(scene: Scene): undefined {

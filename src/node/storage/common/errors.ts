@@ -8,6 +8,11 @@ export function corrupt(what: string, options?: ErrorOptions): StorageError {
   return new StorageError('corrupt', `This tab’s stored log is damaged (${what}).`, options);
 }
 
+/** The error for a read that has failed repeatedly, although the storage is open. */
+export function unreadable(cause: unknown): StorageError {
+  return corrupt('the browser cannot read a part of it', { cause });
+}
+
 export function anotherMembers(): StorageError {
   return new StorageError('corrupt', 'This tab’s storage belongs to another member.');
 }
@@ -74,8 +79,6 @@ export function storageError(error: unknown): StorageError {
   const name = error instanceof DOMException ? error.name : '';
   if (name === 'VersionError') return newerVersion(options);
   if (name === 'QuotaExceededError') return noSpace(options);
-  // IndexedDB reports a permanently lost value this way, and a read that may succeed later as `UnknownError`.
-  if (name === 'NotReadableError') return corrupt('the browser cannot read one of its values', options);
   const text = `This tab’s storage has failed: ${messageOf(error)}. Reload the page.`;
   return new StorageError('io', text, options);
 }

@@ -1,4 +1,5 @@
 import { openDB, type DBSchema, type IDBPDatabase } from 'idb';
+import { listDatabases } from './databases.ts';
 import { databaseError, takenAway } from './errors.ts';
 
 /**
@@ -25,8 +26,7 @@ const PART_BYTES = 256 * 1024;
 
 /** Whether the reserve was released, and has not been refilled since. */
 export async function isReserveSpent(): Promise<boolean> {
-  const databases = await indexedDB.databases();
-  if (!databases.some(({ name }) => name === DATABASE)) return false;
+  if (!(await listDatabases()).includes(DATABASE)) return false;
   return withDatabase(async (db) => (await db.count('reserve', 'spent')) > 0);
 }
 

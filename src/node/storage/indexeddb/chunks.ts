@@ -75,7 +75,8 @@ export class DatabaseChunks {
   ): Promise<Uint8Array[] | null> {
     const ranges = this.known.find(index, offset, length);
     if (ranges === null) return null;
-    const { store } = db.transaction('pieces');
+    const { store, done } = db.transaction('pieces');
+    done.catch(() => undefined); // the failed request reports the error
     return Promise.all(
       ranges.map(async ({ chunk, from }) => (await this.#readChunk(store, chunk)).subarray(from)),
     );

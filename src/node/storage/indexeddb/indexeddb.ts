@@ -1,20 +1,24 @@
-import { deleteDB, unwrap, wrap, type IDBPObjectStore } from 'idb';
+import { deleteDB, unwrap, wrap } from 'idb';
 import { encodeRegister } from '../../../core/abd/codec.ts';
 import { NO_REGISTERS, type StoredRegisters } from '../../../core/abd/register.ts';
-import { encodeEntries, encodeSnapshotMetadata } from '../../../core/raft/entry-codec.ts';
+import { encodeSnapshotMetadata } from '../../../core/raft/entry-codec.ts';
 import { FIRST_CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
 import { storedVersion } from '../../../core/raft/cluster-versions.ts';
 import type { LogEntry, HardState, HeldSnapshot } from '../../../core/raft/log-entry.ts';
+import { hasDatabase, listDatabases } from '../common/databases.ts';
 import { corrupt, databaseError, isTakenAway, noSpace } from '../common/errors.ts';
 import { checkBatch, type LogExtent } from '../common/extent.ts';
 import { stageWithSpace, writeWithSpace, type SpaceSources } from '../common/full-disk.ts';
 import { DatabaseChunks, type ChunkDatabase } from './chunks.ts';
 import { reclaimSpace } from './reclaim.ts';
+import { checkRecord, runRecordOf, type RunRecord } from './records.ts';
+import { repeatedRead } from './repeated-read.ts';
 import {
   databaseName,
   UPGRADED_FORMAT_VERSION,
   NAME_PREFIX,
   openDatabase,
+  readIdentity,
   CHUNKED_FORMAT_VERSION,
   type NodeDatabase,
   type NodeSchema,
@@ -34,7 +38,6 @@ import {
 import { decodeRun, decodeSnapshot, decodeStoredRegister, extentOf, hardStateOf } from '../common/stored.ts';
 import { inShortTasks } from '../common/tasks.ts';
 
-type LogStore = IDBPObjectStore<NodeSchema, StoreName[], 'log', 'readwrite'>;
 type StoreName = 'state' | 'snapshot' | 'pieces' | 'log' | 'replica' | 'registers';
 
 const DELETIONS_AT_ONCE = 64;
@@ -42,12 +45,14 @@ const DELETIONS_AT_ONCE = 64;
 /** The members of a cluster whose databases this browser holds. */
 export async function listStoredMembers(clusterId: string): Promise<string[]> {
   const prefix = `${NAME_PREFIX}/${clusterId}/`;
-  const databases = await indexedDB.databases().catch((error: unknown) => {
-    throw databaseError(error);
-  });
-  return databases.flatMap(({ name }) =>
-    name?.startsWith(prefix) === true ? [name.slice(prefix.length)] : [],
+  return (await listDatabases()).flatMap((name) =>
+    name.startsWith(prefix) ? name.slice(prefix.length) : [],
   );
+}
+
+/** Whether `open()` finds the database of a member that has been stored before. */
+export function hasStoredMember(identity: StoreIdentity): Promise<boolean> {
+  return hasDatabase(databaseName(identity));
 }
 
 export async function deleteStoredMember(identity: StoreIdentity): Promise<void> {
@@ -112,16 +117,16 @@ class IndexedDbStorage implements Storage {
         ),
       ),
     read: (index, offset, length) =>
-      this.#inOrder(() => this.#chunks.readRange(this.#chunkDatabase, index, offset, length)),
-    readChunks: (...range) => this.#inOrder(() => this.#chunks.readChunks(this.#chunkDatabase, ...range)),
+      this.#readInOrder(() => this.#chunks.readRange(this.#chunkDatabase, index, offset, length)),
+    readChunks: (...range) => this.#readInOrder(() => this.#chunks.readChunks(this.#chunkDatabase, ...range)),
   };
 
   async load(): Promise<StoredState> {
-    return this.#inOrder(() => this.#load());
+    return this.#readInOrder(() => this.#load());
   }
 
   async loadRegisters(): Promise<StoredRegisters> {
-    return this.#inOrder(() => this.#loadRegisters());
+    return this.#readInOrder(() => this.#loadRegisters());
   }
 
   async write(batch: WriteBatch): Promise<void> {
@@ -166,20 +171,21 @@ class IndexedDbStorage implements Storage {
 
   async #load(): Promise<StoredState> {
     const transaction = this.db.transaction(['state', 'log'], 'readonly');
-    const [state, runs] = await Promise.all([
-      transaction.objectStore('state').get('hardState'),
+    const [states, runs] = await Promise.all([
+      transaction.objectStore('state').getAll('hardState'),
       transaction.objectStore('log').getAll(),
       transaction.done,
     ]);
-    checkRecords([state, ...runs]);
+    for (const state of states) checkRecord('state', state);
     const snapshot = await this.#loadSnapshot();
     const entries: LogEntry[] = [];
     await inShortTasks(runs, (run) => {
+      checkRecord('log', run);
       for (const entry of decodeRun(run)) entries.push(entry);
     });
     this.#extent = extentOf(snapshot, entries);
     this.#runs = runs.map(({ first, last }) => ({ first, last }));
-    this.#hardState = hardStateOf(state, runs);
+    this.#hardState = hardStateOf(states[0], runs);
     this.#isLoaded = true;
     return { hardState: this.#hardState, snapshot, entries };
   }
@@ -189,12 +195,13 @@ class IndexedDbStorage implements Storage {
     const hasChunks = this.db.version >= CHUNKED_FORMAT_VERSION;
     const stores: StoreName[] = hasChunks ? ['snapshot', 'pieces'] : ['snapshot'];
     const transaction = this.db.transaction(stores, 'readonly');
-    const [stored, ids] = await Promise.all([
-      transaction.objectStore('snapshot').get('snapshot'),
+    const [snapshots, ids] = await Promise.all([
+      transaction.objectStore('snapshot').getAll('snapshot'),
       hasChunks ? transaction.objectStore('pieces').getAllKeys() : [],
       transaction.done,
     ]);
-    checkRecords([stored]);
+    for (const snapshot of snapshots) checkRecord('snapshot', snapshot);
+    const [stored] = snapshots;
     if (stored !== undefined && 'pieces' in stored) return this.#chunks.load(stored, ids);
     this.#chunks.known.load(0, [], ids);
     return stored === undefined ? null : decodeSnapshot(stored);
@@ -202,14 +209,16 @@ class IndexedDbStorage implements Storage {
 
   async #loadRegisters(): Promise<StoredRegisters> {
     const transaction = this.db.transaction(['replica', 'registers'], 'readonly');
-    const [state, keys, stored] = await Promise.all([
-      transaction.objectStore('replica').get('replica'),
+    const [states, keys, stored] = await Promise.all([
+      transaction.objectStore('replica').getAll('replica'),
       transaction.objectStore('registers').getAllKeys(),
       transaction.objectStore('registers').getAll(),
       transaction.done,
     ]);
+    for (const state of states) checkRecord('replica', state);
+    for (const bytes of stored) checkRecord('registers', bytes);
     const registers = stored.map((bytes, at) => decodeStoredRegister(keys[at] ?? '', bytes));
-    return { state: state ?? NO_REGISTERS.state, registers };
+    return { state: states[0] ?? NO_REGISTERS.state, registers };
   }
 
   /**
@@ -256,12 +265,13 @@ class IndexedDbStorage implements Storage {
     const stores = storesOf(batch, state, this.db.version);
     if (stores.length === 0) return;
     if (storedVersion(batch) > FIRST_CLUSTER_VERSION) await this.#upgradeTo(UPGRADED_FORMAT_VERSION);
+    const shortened = batch.truncateFrom === null ? null : await this.#shortenedRun(batch.truncateFrom);
     // Use the native IndexedDB API, because the promises that `idb` adds cost more than a small write itself.
     const transaction = unwrap(this.db).transaction(stores, 'readwrite', { durability: 'strict' });
     const done = ended(transaction);
     done.catch(() => undefined); // if something else fails first, that error is reported
     try {
-      if (batch.truncateFrom !== null) await this.#truncate(transaction, batch.truncateFrom);
+      if (batch.truncateFrom !== null) this.#truncate(transaction, batch.truncateFrom, shortened);
       if (batch.snapshot !== null) await this.#removeChunks(transaction, batch.snapshot, batch.inTransfer);
       this.#put(transaction, batch, state);
       if (batch.compactTo !== null) this.#compact(transaction, batch.compactTo);
@@ -355,8 +365,7 @@ class IndexedDbStorage implements Storage {
       const run = { first: first.index, last: last.index };
       const isCommitInRun = hardState !== null && state === null;
       const stored = {
-        ...run,
-        bytes: encodeEntries(entries),
+        ...runRecordOf(run.first, entries),
         ...(isCommitInRun ? { commitIndex: hardState.commitIndex } : {}),
       };
       put('log', stored, run.first);
@@ -398,18 +407,33 @@ class IndexedDbStorage implements Storage {
     transaction.objectStore('log').delete(IDBKeyRange.upperBound(first.first));
   }
 
-  /** Deletes all entries from index `from` on. If `from` is in the middle of a run, that run is rewritten. */
-  async #truncate(transaction: IDBTransaction, from: number): Promise<void> {
-    const log = wrap(transaction.objectStore('log')) as unknown as LogStore;
+  /** If index `from` is in the middle of a run, returns that run without the entries from `from` on. */
+  async #shortenedRun(from: number): Promise<RunRecord | null> {
     const cut = this.#runs.find((run) => run.first < from && run.last >= from);
-    this.#runs = this.#runs.filter((run) => run.last < from);
-    await log.delete(IDBKeyRange.lowerBound(from));
-    if (cut === undefined) return;
-    const stored = await log.get(cut.first);
+    if (cut === undefined) return null;
+    const stored = await this.#read(() => this.db.get('log', cut.first));
     if (stored === undefined) throw corrupt(`the run from entry ${cut.first} is missing`);
-    const kept = decodeRun(stored).filter((entry) => entry.index < from);
-    await log.put({ first: cut.first, last: from - 1, bytes: encodeEntries(kept) }, cut.first);
-    this.#runs.push({ first: cut.first, last: from - 1 });
+    checkRecord('log', stored);
+    return runRecordOf(cut.first, decodeRun(stored).slice(0, from - cut.first));
+  }
+
+  /** Deletes all entries from index `from` on. `shortened` replaces the run that has entries on both sides of it. */
+  #truncate(transaction: IDBTransaction, from: number, shortened: RunRecord | null): void {
+    const log = transaction.objectStore('log');
+    this.#runs = this.#runs.filter((run) => run.last < from);
+    log.delete(IDBKeyRange.lowerBound(from));
+    if (shortened === null) return;
+    const { first, last } = shortened;
+    log.put(shortened, first);
+    this.#runs.push({ first, last });
+  }
+
+  #read<T>(read: () => Promise<T>): Promise<T> {
+    return repeatedRead(read, () => readIdentity(this.db));
+  }
+
+  #readInOrder<T>(read: () => Promise<T>): Promise<T> {
+    return this.#inOrder(() => this.#read(read));
   }
 
   /**
@@ -439,12 +463,6 @@ class IndexedDbStorage implements Storage {
       this.#rejectRunningCall = null;
     }
   }
-}
-
-/** Throws if a value that was read is not a record. Undefined stands for a key that was never written. */
-function checkRecords(values: readonly unknown[]): void {
-  if (values.some((value) => value === null || (value !== undefined && typeof value !== 'object')))
-    throw corrupt('one of its records cannot be decoded');
 }
 
 /** The stores that the batch changes. The transaction locks no others. */

@@ -1,10 +1,13 @@
 import { openDB, type DBSchema, type IDBPDatabase, type IDBPTransaction, type OpenDBCallbacks } from 'idb';
 import type { ReplicaState } from '../../../core/abd/register.ts';
 import type { HardState } from '../../../core/raft/log-entry.ts';
+import { removeUncreated } from '../common/databases.ts';
 import { anotherMembers, databaseError, deleted, olderVersion, takenAway } from '../common/errors.ts';
 import type { ChunkedSnapshot } from './chunks.ts';
 import { StorageError, type StoreIdentity } from '../common/storage.ts';
-import type { StoredRun, StoredSnapshot } from '../common/stored.ts';
+import type { StoredSnapshot } from '../common/stored.ts';
+import type { RunRecord } from './records.ts';
+import { repeatedRead } from './repeated-read.ts';
 
 /** The database of a member: its layout, its versions, and how it is opened. */
 
@@ -34,7 +37,7 @@ export interface NodeSchema extends DBSchema {
   /** The chunks of large snapshots. Exists from version 5 on. */
   pieces: { key: number; value: Uint8Array };
   /** The runs of entries, by the index of their first entry. */
-  log: { key: number; value: StoredRun };
+  log: { key: number; value: RunRecord };
 }
 
 export type NodeDatabase = IDBPDatabase<NodeSchema>;
@@ -72,14 +75,20 @@ export async function openDatabase(
         onLost(new StorageError('lost', 'Another tab is deleting or upgrading this tab’s storage.')),
       terminated: () => onLost(takenAway()),
     });
-  const fail = (error: unknown): never => {
-    if (found.isMissing) throw deleted();
+  const fail = async (error: unknown): Promise<never> => {
+    if (found.isMissing) {
+      await removeUncreated(databaseName(identity));
+      throw deleted();
+    }
     if (found.isOld) throw olderVersion();
     throw databaseError(error);
   };
   try {
     const db = await openOldest(openVersion);
-    await checkIdentity(db, identity);
+    await checkIdentity(db, identity).catch((error: unknown) => {
+      db.close();
+      throw error;
+    });
     // Never recreate the database from now on. It could be deleted unnoticed while it is closed for an upgrade.
     isExpected = true;
     return [db, (version) => openVersion(version).catch(fail)];
@@ -147,8 +156,15 @@ async function openUnblocked(
 }
 
 async function checkIdentity(db: NodeDatabase, { clusterId, memberId }: StoreIdentity): Promise<void> {
-  const stored = await db.get('identity', 'identity');
-  if (stored?.clusterId === clusterId && stored.memberId === memberId) return;
-  db.close();
-  throw anotherMembers();
+  if (!db.objectStoreNames.contains('identity')) throw anotherMembers();
+  const stored = await repeatedRead(
+    () => readIdentity(db),
+    () => db.transaction('identity').done,
+  );
+  if (stored?.clusterId !== clusterId || stored.memberId !== memberId) throw anotherMembers();
+}
+
+/** Reads a small record that never changes. If this succeeds, the connection works. */
+export function readIdentity(db: NodeDatabase): Promise<StoreIdentity | undefined> {
+  return db.get('identity', 'identity');
 }

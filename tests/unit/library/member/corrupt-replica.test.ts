@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it, vi } from 'vitest';
-import { corrupt, databaseError, takenAway } from '../../../../src/node/storage/common/errors.ts';
+import { corrupt, takenAway, unreadable } from '../../../../src/node/storage/common/errors.ts';
 import type { Storage } from '../../../../src/node/storage/common/storage.ts';
 import { SimDisk } from '../../../../src/sim/disk/disk.ts';
 import { hasReleases } from '../../../support/release-sources.ts';
@@ -15,7 +15,7 @@ type Damage = (storage: Storage) => Storage;
 const failingLoad =
   (error: Error): Damage =>
   (storage) => ({ ...storage, load: () => Promise.reject(error) });
-const LOST_VALUE = failingLoad(databaseError(new DOMException('Data lost', 'NotReadableError')));
+const LOST_VALUE = failingLoad(unreadable(new DOMException('Data lost', 'UnknownError')));
 const LOST_VOTE: Damage = (storage) => ({
   ...storage,
   load: async () => ({ ...(await storage.load()), hardState: null }),
