@@ -1,10 +1,15 @@
 import { deleted, storageError } from './common/errors.ts';
 import { deleteOpfsMember, explained, ROOT } from './opfs.ts';
-import { isPrivateFileThere, openPrivateFiles, privateDirectory } from './common/private-files.ts';
+import {
+  existingDirectory,
+  isPrivateFileThere,
+  openPrivateFiles,
+  privateDirectory,
+} from './common/private-files.ts';
 import { StorageError, type FreeSpace, type Storage, type StoreIdentity } from './common/storage.ts';
 import { openLogStorage } from './wal/storage.ts';
 
-const FILES = ['0', '1'] as const;
+const FILES = ['0', '1', 'end'] as const;
 const MAX_DEAD_BYTES = 4_194_304;
 const WATCH_PERIOD_MS = 1000;
 
@@ -20,11 +25,13 @@ export async function openOpfsStorage(
   freeSpace: FreeSpace = () => Promise.resolve(),
 ): Promise<Storage> {
   const { clusterId, memberId } = identity;
-  const directory = await explained(() => privateDirectory(ROOT, clusterId, memberId));
-  const files = await explained(() => openPrivateFiles(directory, FILES));
+  const path = [ROOT, clusterId, memberId];
+  const directory = await explained(() => (mustExist ? existingDirectory(path) : privateDirectory(...path)));
+  if (directory === null) throw deleted();
   let unwatch = (): void => undefined;
   const findLoss = async (): Promise<StorageError | null> => whyLost(directory);
   try {
+    const files = await explained(() => openPrivateFiles(directory, FILES));
     const storage = openLogStorage(
       files,
       { identity, mustExist, maxDeadBytes },
@@ -36,8 +43,9 @@ export async function openOpfsStorage(
     });
     return storage;
   } catch (error) {
-    // The log was deleted, and opening it has created empty files. Remove them, so that the member is not listed.
-    if (error instanceof StorageError && error.kind === 'deleted') await deleteOpfsMember(identity);
+    // Remove a new log that did not fit. Its empty files would later look like a damaged log.
+    if (!mustExist && error instanceof StorageError && error.kind === 'quota')
+      await deleteOpfsMember(identity);
     throw error;
   }
 }

@@ -2,7 +2,7 @@ import { storageError } from './common/errors.ts';
 import { hasPrivateEntry, isHeld, privateEntries, removePrivateEntry } from './common/private-files.ts';
 import { StorageError, type StoreIdentity } from './common/storage.ts';
 
-/** Lists and deletes the members stored in OPFS. Each member has a directory with two log files. */
+/** Lists and deletes the members stored in OPFS. Each member has a directory with the files of its log. */
 
 export const ROOT = 'tabraft-log';
 

@@ -53,7 +53,7 @@ export async function hasPrivateEntry(...path: readonly string[]): Promise<boole
 }
 
 /** Returns the directory at `path`, or null if it does not exist or OPFS is unavailable. Also works in a page. */
-async function existingDirectory(path: readonly string[]): Promise<FileSystemDirectoryHandle | null> {
+export async function existingDirectory(path: readonly string[]): Promise<FileSystemDirectoryHandle | null> {
   let directory: FileSystemDirectoryHandle;
   try {
     directory = await navigator.storage.getDirectory();

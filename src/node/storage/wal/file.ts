@@ -1,4 +1,4 @@
-import { storageError } from '../common/errors.ts';
+import { unreadable } from '../common/errors.ts';
 import type { FilePlace } from './live.ts';
 import type { ByteSource } from './format.ts';
 
@@ -6,6 +6,7 @@ import type { ByteSource } from './format.ts';
 export type LogFile = FileSystemSyncAccessHandle;
 
 const WINDOW_BYTES = 1_048_576;
+const READ_ATTEMPTS = 2;
 
 /**
  * A buffered file reader. It reads large blocks, because most records are small and each read call is slow. The file
@@ -35,9 +36,17 @@ export class FileReader implements ByteSource {
   }
 }
 
+/** Reads bytes that the log has written. If that fails twice although the file is open, the log is corrupt. */
 export function readExactly(file: LogFile, at: number, length: number): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(length);
-  const count = file.read(bytes, { at });
-  if (count < length) throw storageError(new Error(`byte ${at + count} of its file cannot be read`));
-  return bytes;
+  let cause: unknown;
+  for (let attempt = 0; attempt < READ_ATTEMPTS; attempt += 1) {
+    try {
+      if (file.read(bytes, { at }) === length) return bytes;
+    } catch (error) {
+      cause = error;
+    }
+  }
+  file.getSize(); // Throws if the browser has closed the file, which says nothing about its data.
+  throw unreadable(cause);
 }

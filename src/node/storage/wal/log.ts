@@ -4,12 +4,13 @@ import { FIRST_CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
 import { crc32 } from '../../../core/raft/checksum.ts';
 import { storedVersion } from '../../../core/raft/cluster-versions.ts';
 import type { HeldSnapshot } from '../../../core/raft/log-entry.ts';
-import { anotherMembers, corrupt, deleted, newerVersion, noSpace, olderVersion } from '../common/errors.ts';
+import { anotherMembers, corrupt, newerVersion, noSpace, olderVersion } from '../common/errors.ts';
 import { checkBatch } from '../common/extent.ts';
 import { checkChunks, corruptChunk, missingChunk, StoredChunks, type StoredChunk } from '../common/chunks.ts';
 import { StorageError, type StoredState, type StoreIdentity, type WriteBatch } from '../common/storage.ts';
 import { decodeMetadata, decodeSnapshot, decodeStoredRegister, extentOf } from '../common/stored.ts';
 import { writeAll } from '../common/private-files.ts';
+import { EndFile, GUARDED_GENERATION } from './end-file.ts';
 import { FileReader, readExactly, type LogFile } from './file.ts';
 import {
   encodeHead,
@@ -34,7 +35,8 @@ export interface LogOptions {
   readonly copiedBytes?: number;
 }
 
-export type LogFiles = readonly [LogFile, LogFile];
+/** The log's two files, and its `EndFile`. The simulator omits the latter, because its disks never lose flushed data. */
+export type LogFiles = readonly [LogFile, LogFile, LogFile?];
 
 /** The default for `copiedBytes`. Copying this much takes a few milliseconds. */
 const COPIED_BYTES = 262_144;
@@ -63,35 +65,43 @@ export class WriteAheadLog {
 
   /** Opens the log, or creates it. */
   static open(files: LogFiles, options: LogOptions): WriteAheadLog {
-    const heads = files.map((file) => readHead(new FileReader(file)));
+    const [first, second, third] = files;
+    const endFile = third === undefined ? null : new EndFile(third);
+    const heads = [first, second].map((file) => readHead(new FileReader(file)));
     const found = heads.flatMap((head, at) => (typeof head === 'object' ? [{ ...head, at }] : []));
     for (const { head } of found) checkHead(head, options.identity);
     const [newest, older] = found.sort((a, b) => b.head.generation - a.head.generation);
     if (newest === undefined) {
       if (heads.includes('damaged')) throw corrupt('its head cannot be decoded');
-      if (options.mustExist) throw deleted();
-      return WriteAheadLog.#create(files, options);
+      if (options.mustExist) throw corrupt('its file is missing or empty');
+      return WriteAheadLog.#create(files, endFile, options);
     }
     if (newest.head.generation === older?.head.generation)
       throw corrupt('both of its files have the same generation');
-    const [current, spare] = newest.at === 0 ? files : [files[1], files[0]];
-    return new WriteAheadLog(options, current, spare, newest.head, newest.end);
+    const [current, spare] = newest.at === 0 ? files : [second, first];
+    return new WriteAheadLog(options, current, spare, endFile, newest.head, newest.end);
   }
 
-  static #create(files: LogFiles, options: LogOptions): WriteAheadLog {
+  static #create(files: LogFiles, endFile: EndFile | null, options: LogOptions): WriteAheadLog {
     const [current, spare] = files;
-    const head = { version: LOG_VERSION, generation: 1, identity: options.identity };
+    const head = {
+      version: LOG_VERSION,
+      generation: generationAfter(0, endFile),
+      identity: options.identity,
+    };
     const bytes = encodeHead(head);
+    endFile?.begin(head.generation, 0);
     empty(current);
     writeAll(current, bytes, 0);
     current.flush();
-    return new WriteAheadLog(options, current, spare, head, bytes.length);
+    return new WriteAheadLog(options, current, spare, endFile, head, bytes.length);
   }
 
   private constructor(
     private readonly options: LogOptions,
     private current: LogFile,
     private spare: LogFile,
+    private readonly endFile: EndFile | null,
     { version, generation }: Head,
     private headBytes: number,
   ) {
@@ -101,12 +111,15 @@ export class WriteAheadLog {
     this.#end = readRecords(source, headBytes, generation, (payload, at) => {
       applyTo(this.#live, payload, at);
     });
+    // Check before anything is changed, so that a damaged log is kept as it is.
+    endFile?.check(generation, this.#end, source.size);
     if (this.#end < source.size) current.truncate(this.#end);
     // Flush before the node relies on the data, because the previous worker may have ended without flushing its last
     // record.
     current.flush();
     // Discard anything in the spare file: it is an incomplete rewrite, or the log that a rewrite replaced.
     if (spare.getSize() > 0) empty(spare);
+    endFile?.begin(generation, this.#end);
     const { snapshot, chunks } = this.#live;
     const named = snapshot?.chunks ?? [];
     const ids = [...chunks.keys()];
@@ -213,6 +226,8 @@ export class WriteAheadLog {
     else this.#lastChunks.push({ id: content.chunk.id, at: this.#end });
     this.#end += length;
     this.current.flush();
+    // Chunks at the end do not count, because `discard` may truncate them.
+    if (content.chunk === null) this.endFile?.advance(this.#generation, this.#end);
     return length;
   }
 
@@ -245,7 +260,8 @@ export class WriteAheadLog {
   }
 
   #begin(): Rewriting {
-    this.#rewriting ??= new Rewriting(this.spare, this.#generation + 1, this.options.identity);
+    const generation = generationAfter(this.#generation, this.endFile);
+    this.#rewriting ??= new Rewriting(this.spare, generation, this.options.identity);
     return this.#rewriting;
   }
 
@@ -269,7 +285,12 @@ export class WriteAheadLog {
     this.#rewriting = null;
     this.#rewriteFrom = 0;
     this.#lastChunks = [];
+    this.endFile?.advance(this.#generation, this.#end);
   }
+}
+
+function generationAfter(generation: number, endFile: EndFile | null): number {
+  return Math.max(generation + 1, endFile === null ? 1 : GUARDED_GENERATION);
 }
 
 /** Decodes the stored snapshot. For a chunked snapshot, only the metadata is read. */

@@ -40,7 +40,7 @@ export function openLogStorage(
   try {
     return new LogStorage(WriteAheadLog.open(files, options), files, { ...NO_HOST, ...host });
   } catch (error) {
-    for (const file of files) file.close();
+    for (const file of files) file?.close();
     throw storageError(error);
   }
 }
@@ -141,7 +141,7 @@ export class LogStorage implements Storage {
    */
   #hasLostFiles(): boolean {
     try {
-      for (const file of this.files) file.getSize();
+      for (const file of this.files) file?.getSize();
       return false;
     } catch {
       return true;
@@ -149,12 +149,12 @@ export class LogStorage implements Storage {
   }
 
   /** Marks the storage as failed, and closes the files so that they can be deleted. Returns the first failure. */
-  #end(failure: StorageError, files: readonly LogFile[] = this.files): StorageError {
+  #end(failure: StorageError, files: readonly (LogFile | undefined)[] = this.files): StorageError {
     if (this.#failure !== null) return this.#failure;
     this.#failure = failure;
     this.#tasks.close();
     this.host.onEnd();
-    for (const file of files) file.close();
+    for (const file of files) file?.close();
     return failure;
   }
 }
