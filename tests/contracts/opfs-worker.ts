@@ -49,17 +49,19 @@ async function handleOf({ clusterId, memberId }: StoreIdentity, name: string): P
   return directory.getFileHandle(name, { create: true });
 }
 
-/** Both files of a member, while it is not open. */
+const FILES = ['0', '1', 'end'];
+
+/** The files of a member, while it is not open. */
 async function readFiles(identity: StoreIdentity): Promise<Uint8Array<ArrayBuffer>[]> {
-  const files = ['0', '1'].map(async (name) => (await handleOf(identity, name)).getFile());
+  const files = FILES.map(async (name) => (await handleOf(identity, name)).getFile());
   return Promise.all(files.map(async (file) => new Uint8Array(await (await file).arrayBuffer())));
 }
 
 async function writeFiles(identity: StoreIdentity, files: readonly Uint8Array<ArrayBuffer>[]): Promise<void> {
-  for (const [name, bytes] of files.entries()) {
-    const handle = await (await handleOf(identity, String(name))).createSyncAccessHandle();
+  for (const [at, name] of FILES.entries()) {
+    const handle = await (await handleOf(identity, name)).createSyncAccessHandle();
     handle.truncate(0);
-    handle.write(bytes, { at: 0 });
+    handle.write(files[at] ?? new Uint8Array(), { at: 0 });
     handle.close();
   }
 }

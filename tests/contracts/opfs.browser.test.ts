@@ -77,19 +77,19 @@ const NEXT_OF_NOTHING = batch({ entries: entries(1, 3) });
 type Bytes = Uint8Array<ArrayBuffer>;
 const NOTHING = new Uint8Array();
 
-/** A closed store, and its first file before and after `NEXT`. The second is empty. */
-async function written(): Promise<{ identity: StoreIdentity; before: Bytes; after: Bytes }> {
+/** A closed store, and its first file before and after `NEXT`. The second is empty. `end` is the end file before `NEXT`. */
+async function written(): Promise<{ identity: StoreIdentity; before: Bytes; after: Bytes; end: Bytes }> {
   const identity = newIdentity();
   const first = await open(identity);
   await first.write(batch({ entries: entries(1, 6), replica: { ready: 1, sealed: 0 } }));
   await first.write(batch({ snapshot: snapshotAt(4), compactTo: 2 }));
   await first.close();
-  const [before = NOTHING] = await api.readFiles(identity);
+  const [before = NOTHING, , end = NOTHING] = await api.readFiles(identity);
   const second = await open(identity, { mustExist: true });
   await second.write(NEXT);
   await second.close();
   const [after = NOTHING] = await api.readFiles(identity);
-  return { identity, before, after };
+  return { identity, before, after, end };
 }
 
 const BEFORE = {
@@ -109,23 +109,29 @@ const flipped = (bytes: Bytes, at: number): Bytes =>
   bytes.map((byte, position) => (position === at ? byte ^ (1 << (at % 8)) : byte));
 
 describe('a log in OPFS', () => {
-  it('discards a truncated last write, and keeps a complete one', async () => {
-    const { identity, before, after } = await written();
+  it('discards a torn last write, and keeps a complete one', async () => {
+    const { identity, before, after, end } = await written();
     const sizes = Array.from({ length: after.length - before.length }, (_, cut) => before.length + cut);
     const cut = await api.loadCopies(
       identity,
-      sizes.map((size) => [after.slice(0, size), NOTHING]),
+      sizes.map((size) => [after.slice(0, size), NOTHING, end]),
     );
     expect(cut).toEqual(sizes.map(() => BEFORE));
     expect(await api.loadCopies(identity, [[after, NOTHING]])).toEqual([AFTER]);
   });
 
-  it('is rejected if a bit flips before the last write, and discards the last write if a bit flips in it', async () => {
-    const { identity, before, after } = await written();
-    const copies = Array.from(after, (_, at) => [flipped(after, at), NOTHING]);
+  it('is rejected if a bit flips before the last write, and discards an unfinished write if a bit flips in it', async () => {
+    const { identity, before, after, end } = await written();
+    const copies = Array.from(after, (_, at) => [flipped(after, at), NOTHING, end]);
     const found = await api.loadCopies(identity, copies);
     const rejected: unknown = expect.objectContaining({ kind: 'corrupt' });
     expect(found).toEqual(Array.from(after, (_, at) => (at < before.length ? rejected : BEFORE)));
+  });
+
+  it('is rejected if it has lost an acknowledged write', async () => {
+    const { identity, before } = await written();
+    const [, , end = NOTHING] = await api.readFiles(identity);
+    expect(await api.loadCopies(identity, [[before, NOTHING, end]])).toMatchObject([{ kind: 'corrupt' }]);
   });
 
   it('applies a write atomically wherever it is interrupted, even if the write rewrites the log', async () => {
@@ -133,8 +139,8 @@ describe('a log in OPFS', () => {
     // So little of the log counts afterwards that it is rewritten at once.
     const shrinking = batch({ hardState: VOTE, snapshot: snapshotAt(6), compactTo: 6 });
     const { failures, found } = await api.interrupted(identity, [before, NOTHING], shrinking);
-    // Record, flush; new file: empty it, two records, flush; its head, flush; old file: empty it, flush.
-    expect(failures).toHaveLength(10);
+    // Record, flush, end; new file: empty it, two records, flush; its head, flush; old file: empty it, flush; end.
+    expect(failures).toHaveLength(12);
     for (const failure of failures) expect(failure).toMatchObject({ kind: 'io' });
     const state = { hardState: VOTE, snapshot: snapshotAt(6), entries: [] };
     const after = { value: [state, { state: { ready: 1, sealed: 0 }, registers: [] }] };
@@ -203,7 +209,7 @@ describe('a log in OPFS', () => {
     const head = encodeHead({ version, generation: 1, identity });
     await api.writeFiles(identity, [head, NOTHING]);
     await expect(open(identity, { mustExist: true })).rejects.toMatchObject({ kind });
-    expect(await api.readFiles(identity)).toEqual([head, NOTHING]);
+    expect(await api.readFiles(identity)).toEqual([head, NOTHING, NOTHING]);
   });
 
   it('releases its files if it is corrupt, so that it can be wiped', async () => {
@@ -229,13 +235,17 @@ describe('members in OPFS', () => {
     expect(await valueOf(api.list(clusterId))).toEqual([other.memberId]);
   });
 
-  it('are reported as deleted, not recreated, if their files were wiped or never completed', async () => {
+  it('are reported as deleted, not recreated, if their directory is gone', async () => {
     const identity = newIdentity();
     await expect(open(identity, { mustExist: true })).rejects.toMatchObject({ kind: 'deleted' });
-    await api.writeFiles(identity, [NOTHING, NOTHING]);
-    expect(await valueOf(api.list(CLUSTER))).toContain(identity.memberId);
-    await expect(open(identity, { mustExist: true })).rejects.toMatchObject({ kind: 'deleted' });
     expect(await valueOf(api.list(CLUSTER))).not.toContain(identity.memberId);
+  });
+
+  it('are reported as corrupt, and kept, if their files are empty', async () => {
+    const identity = newIdentity();
+    await api.writeFiles(identity, [NOTHING, NOTHING]);
+    await expect(open(identity, { mustExist: true })).rejects.toMatchObject({ kind: 'corrupt' });
+    expect(await valueOf(api.list(CLUSTER))).toContain(identity.memberId);
   });
 });
 

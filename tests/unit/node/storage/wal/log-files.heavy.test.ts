@@ -110,15 +110,14 @@ describe('a truncated log', () => {
   it('is not recognised as a log if its header is truncated', () => {
     const [headEnd = 0] = written.ends;
     for (let size = 0; size < headEnd; size += 1) {
-      const kind = size < 20 ? 'deleted' : 'corrupt';
       const bytes = [written.bytes.slice(0, size)];
-      expect(() => reopened(bytes)).toThrow(expect.objectContaining({ kind }) as Error);
+      expect(() => reopened(bytes)).toThrow(expect.objectContaining({ kind: 'corrupt' }) as Error);
     }
   });
 
   it('is created for a new member, but not for a member whose log must already exist', () => {
     expect(contentOf(reopened([], options))[0]).toEqual({ hardState: null, snapshot: null, entries: [] });
-    expect(() => reopened([])).toThrow('has been deleted');
+    expect(() => reopened([])).toThrow('missing or empty');
   });
 });
 
