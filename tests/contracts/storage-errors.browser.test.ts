@@ -47,7 +47,10 @@ function failReads(
   let left = times;
   for (const method of ['get', 'getAll'] as const) {
     const read = IDBObjectStore.prototype[method] as (...given: unknown[]) => IDBRequest;
-    vi.spyOn(IDBObjectStore.prototype, method).mockImplementation(function (this: IDBObjectStore, ...given) {
+    vi.spyOn(IDBObjectStore.prototype, method).mockImplementation(function (
+      this: IDBObjectStore,
+      ...given: unknown[]
+    ) {
       if (this.name !== store || left === 0) return read.apply(this, given);
       left -= 1;
       onFailure?.(this.transaction.db);
