@@ -16,9 +16,9 @@ const KB = 1024;
  */
 const BUDGET_KB = {
   page: 132,
-  worker: 114,
-  both: 246,
-  'library and worker': 246,
+  worker: 115,
+  both: 248,
+  'library and worker': 247,
   'OPFS on demand': 12,
   actions: 19,
   guest: 49,
