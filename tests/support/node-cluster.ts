@@ -74,8 +74,9 @@ export class NodeCluster implements ClusterPort {
   /** `seat`: whose tab it is seen from. */
   private constructor(private readonly seat: number) {}
 
-  static async start(seat = 0): Promise<NodeCluster> {
+  static async start(seat = 0, rules: readonly FaultRule[] = []): Promise<NodeCluster> {
     const cluster = new NodeCluster(seat);
+    cluster.rules = rules;
     const [first] = cluster.#seats;
     if (first !== undefined) await bootstrapCluster(first.storage, first.id, cluster.config);
     for (const each of cluster.#seats) {
@@ -161,6 +162,10 @@ export class NodeCluster implements ClusterPort {
         );
         return read.outcome === 'ok' ? { outcome: 'ok', value: read.items[0]?.value ?? null } : read;
       }
+      case 'abd.get':
+        return new Promise((done) =>
+          node.operations.readRegister(done, { method: 'readRegister', key }, timeoutMs),
+        );
       case 'abd.put':
         return new Promise((done) => {
           const value = String(second);

@@ -47,6 +47,12 @@ export interface RegisterTransferRequest extends Envelope {
   readonly after: string | null;
 }
 
+/**
+ * A transfer whose `epoch` is `COPY_EPOCHS + n` is a copy: any member that is ready for epoch n responds, and seals
+ * nothing. Releases up to 0.9.0 ignore such a request, whereas they would report a new type of message as an error.
+ */
+export const COPY_EPOCHS = 1_000_000_000;
+
 export interface RegisterTransferResponse extends Envelope {
   readonly type: 'registerTransferResponse';
   readonly after: string | null;

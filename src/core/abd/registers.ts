@@ -8,12 +8,15 @@ import type {
   RegisterOptions,
   RegisterResult,
 } from './interface.ts';
-import type {
-  RegisterMessage,
-  RegisterQuery,
-  RegisterQueryResponse,
-  RegisterStore,
-  RegisterStoreResponse,
+import {
+  COPY_EPOCHS,
+  type RegisterMessage,
+  type RegisterQuery,
+  type RegisterQueryResponse,
+  type RegisterStore,
+  type RegisterStoreResponse,
+  type RegisterTransferRequest,
+  type RegisterTransferResponse,
 } from './message.ts';
 import { Operations, type OperationsImage } from './operations.ts';
 import type { Register, ReplicaState, StoredRegisters } from './register.ts';
@@ -34,6 +37,8 @@ export interface RegistersImage {
   readonly operations: OperationsImage;
   /** The progress of copying registers from each replica of the previous epoch, or null if no transfer is running. */
   readonly transfer: ReadonlyMap<MemberId, TransferProgress> | null;
+  /** The progress of catching up from each member. Absent if no copy is running. */
+  readonly copy?: ReadonlyMap<MemberId, TransferProgress>;
   readonly sequence: number;
   readonly durableSequence: number;
   readonly stateSequence: number;
@@ -55,6 +60,8 @@ export class Registers {
   #keysInOrder: string[] | null = null;
   readonly #operations: Operations;
   #transfer: RegisterTransfer | null = null;
+  /** The copy for `#missedEpoch`. It is discarded whenever that may change. */
+  #copy: RegisterTransfer | null = null;
   /** The sequence number of the last `persist` effect. This turn's changes will be written with `#sequence + 1`. */
   #sequence = 0;
   #durableSequence = 0;
@@ -86,6 +93,7 @@ export class Registers {
       held: [...this.#held.values()],
       operations: this.#operations.image(),
       transfer: this.#transfer?.image() ?? null,
+      ...(this.#copy !== null && { copy: this.#copy.image() }),
       sequence: this.#sequence,
       durableSequence: this.#durableSequence,
       stateSequence: this.#stateSequence,
@@ -110,6 +118,7 @@ export class Registers {
     registers.#stateSequence = image.stateSequence;
     registers.#ticks = image.ticks;
     if (image.transfer !== null) registers.#transfer = registers.#createTransfer(image.transfer);
+    if (image.copy !== undefined) registers.#copy = registers.#createCopy(image.copy);
     return registers;
   }
 
@@ -173,11 +182,11 @@ export class Registers {
         this.#operations.onResponse(message);
         return;
       case 'registerTransferRequest':
-        this.#onTransferRequest(message.from, message.epoch, message.after);
+        if (message.epoch > COPY_EPOCHS) this.#onCopyRequest(message);
+        else this.#onTransferRequest(message);
         return;
       case 'registerTransferResponse':
-        for (const register of this.#transfer?.receive(message) ?? []) this.#hold(register);
-        this.#finishTransfer();
+        this.#onPage(message);
         return;
       default:
         unreachable(message);
@@ -233,6 +242,7 @@ export class Registers {
     this.#epoch = epoch;
     if (!isNew) return;
     this.#transfer = null;
+    this.#copy = null;
     this.#operations.moveTo(epoch);
     if (!epoch.replicas.includes(this.options.id) || this.#state.ready >= epoch.number) return;
     if (epoch.previous === null) {
@@ -245,14 +255,45 @@ export class Registers {
 
   /**
    * Creates the transfer that copies the registers from the previous epoch's replicas. `sources` is the saved progress
-   * to resume from, or null to start from the beginning.
+   * to resume from, or null to start from the beginning. Every completed write was stored by a majority, so at least
+   * one replica in a transfer quorum has it.
    */
   #createTransfer(sources: RegistersImage['transfer']): RegisterTransfer {
-    const { id } = this.options;
-    const { number: epoch, previous } = this.#epoch;
-    const ask = (to: MemberId, after: string | null): void =>
-      this.#send({ type: 'registerTransferRequest', from: id, to, epoch, after }, 0);
-    return new RegisterTransfer(epoch, previous ?? [], this.rules, ask, sources);
+    const { number } = this.#epoch;
+    const previous = this.#epoch.previous ?? [];
+    const quorum = (): number => this.rules.transferQuorum(previous);
+    return new RegisterTransfer(number, previous, quorum, this.#pageRequester(number), sources);
+  }
+
+  /**
+   * The epoch for which this member must catch up, or null if there is none. The previous epoch comes first, because
+   * the current one may be waiting for this member's handover.
+   */
+  get #missedEpoch(): number | null {
+    const { id, catchesUp = false } = this.options;
+    const { number, replicas, previous } = this.#epoch;
+    const { ready } = this.#state;
+    if (!catchesUp) return null;
+    if (ready < number - 1 && previous?.includes(id) === true) return number - 1;
+    return ready < number && replicas.includes(id) ? number : null;
+  }
+
+  /**
+   * Creates the copy for `#missedEpoch`. One source is enough, because a member responds only if it is ready for that
+   * epoch, and so holds every write of the earlier ones (docs/decisions/registers.md).
+   */
+  #createCopy(sources: RegistersImage['transfer']): RegisterTransfer | null {
+    const missed = this.#missedEpoch;
+    if (missed === null) return null;
+    const { replicas, previous } = this.#epoch;
+    const others = [...new Set([...replicas, ...(previous ?? [])])].filter((id) => id !== this.options.id);
+    const epoch = COPY_EPOCHS + missed;
+    return new RegisterTransfer(epoch, others, () => 1, this.#pageRequester(epoch), sources);
+  }
+
+  #pageRequester(epoch: number): (to: MemberId, after: string | null) => void {
+    const from = this.options.id;
+    return (to, after) => this.#send({ type: 'registerTransferRequest', from, to, epoch, after }, 0);
   }
 
   /**
@@ -260,11 +301,21 @@ export class Registers {
    * this replica accepts no more writes in it. Once `handoverQuorumOf` replicas have done so, their registers include
    * every completed write, and the remaining replicas are too few to complete another.
    */
-  #onTransferRequest(from: MemberId, epoch: number, after: string | null): void {
-    const ended = epoch - 1;
+  #onTransferRequest(request: RegisterTransferRequest): void {
+    const ended = request.epoch - 1;
     if (ended < 1 || this.#state.ready < ended) return;
     const sealed = this.rules.sealedOnTransfer(this.#state.sealed, ended);
     if (sealed !== this.#state.sealed) this.#setState({ ...this.#state, sealed });
+    this.#sendPage(request);
+  }
+
+  #onCopyRequest(request: RegisterTransferRequest): void {
+    const isReady = this.#state.ready >= request.epoch - COPY_EPOCHS;
+    if (isReady && this.options.catchesUp === true) this.#sendPage(request);
+  }
+
+  /** Sends the page once its registers and this replica's state are durable. */
+  #sendPage({ from, epoch, after }: RegisterTransferRequest): void {
     const registers: Register[] = [];
     let bytes = 0;
     let sequence = this.#stateSequence;
@@ -297,10 +348,16 @@ export class Registers {
     return this.#keysInOrder.slice(low);
   }
 
-  #finishTransfer(): void {
-    if (this.#transfer?.isDone !== true) return;
-    this.#transfer = null;
-    this.#setState({ ...this.#state, ready: this.#epoch.number });
+  #onPage(page: RegisterTransferResponse): void {
+    const isCopy = page.epoch > COPY_EPOCHS;
+    const transfer = isCopy ? this.#copy : this.#transfer;
+    if (transfer === null) return;
+    for (const register of transfer.receive(page)) this.#hold(register);
+    if (!transfer.isDone) return;
+    const ready = isCopy ? transfer.epoch - COPY_EPOCHS : transfer.epoch;
+    this.#copy = null;
+    if (ready === this.#epoch.number) this.#transfer = null;
+    this.#setState({ ...this.#state, ready });
   }
 
   #setState(state: ReplicaState): void {
@@ -324,7 +381,8 @@ export class Registers {
 
   /** Whether no operation, transfer or announcement needs a tick. */
   get isIdle(): boolean {
-    return this.#operations.count === 0 && this.#transfer === null && !this.#isAwaited;
+    const isFetching = this.#transfer !== null || this.#missedEpoch !== null;
+    return this.#operations.count === 0 && !isFetching && !this.#isAwaited;
   }
 
   // ── Turns ─────────────────────────────────────────────────────────────────────────────────────
@@ -334,6 +392,8 @@ export class Registers {
     if (this.#ticks % this.options.resendTicks !== 0) return;
     this.#operations.resend();
     this.#transfer?.ask();
+    this.#copy ??= this.#createCopy(null);
+    this.#copy?.ask();
     this.#announce();
   }
 

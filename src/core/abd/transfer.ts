@@ -1,30 +1,29 @@
 import type { MemberId } from '../common/ids.ts';
 import type { RegisterTransferResponse } from './message.ts';
 import type { Register } from './register.ts';
-import type { RegisterRules } from './rules.ts';
 
-/** The progress of copying the registers from one replica of the previous epoch. `after` is the last key received. */
+/** The progress of copying the registers from one member. `after` is the last key received. */
 export interface TransferProgress {
   after: string | null;
   isDone: boolean;
 }
 
 /**
- * Copies all registers, page by page, from the replicas of the previous epoch until `transferQuorum` of them have
- * finished. Every completed write was stored by a majority, so at least one of those replicas has it.
+ * Fetches all registers, page by page, from each of `members` until `quorum()` of them have finished. `epoch` is the
+ * epoch field of its messages.
  */
 export class RegisterTransfer {
   readonly #sources: Map<MemberId, TransferProgress>;
 
   constructor(
-    private readonly epoch: number,
-    private readonly previous: readonly MemberId[],
-    private readonly rules: RegisterRules,
+    readonly epoch: number,
+    members: readonly MemberId[],
+    private readonly quorum: () => number,
     private readonly request: (to: MemberId, after: string | null) => void,
     sources: ReadonlyMap<MemberId, TransferProgress> | null = null,
   ) {
     this.#sources = new Map(
-      previous.map((id) => [id, { ...(sources?.get(id) ?? { after: null, isDone: false }) }]),
+      members.map((id) => [id, { ...(sources?.get(id) ?? { after: null, isDone: false }) }]),
     );
   }
 
@@ -34,7 +33,7 @@ export class RegisterTransfer {
 
   get isDone(): boolean {
     const done = [...this.#sources.values()].filter((source) => source.isDone).length;
-    return done >= this.rules.transferQuorum(this.previous);
+    return done >= this.quorum();
   }
 
   /** Asks every source for its next page. */

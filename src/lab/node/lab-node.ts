@@ -362,5 +362,6 @@ function registerOptions(id: MemberId, { timing, limits }: PageConfig): Register
     resendTicks: ticksOf(2 * timing.heartbeatMs, timing.tickMs),
     maxStateBytes: MAX_STATE_BYTES,
     maxTransferBytes: limits.appendBytes,
+    catchesUp: true,
   };
 }
