@@ -9,6 +9,7 @@ import { runUplink } from './scenarios/uplink/run.ts';
 import { runWaits } from './scenarios/waits/run.ts';
 import { checkIdleWorld } from './world/idle-world.ts';
 import { withNames } from './world/world.ts';
+import { checkRegisterRecovery } from './world/register-recovery.ts';
 import { createWorld, playWorld } from './world/world-run.ts';
 
 /** Runs one seed. */
@@ -25,6 +26,8 @@ export async function run(options: SeedOptions): Promise<RunResult> {
   const world = createWorld({ ...options, algorithm });
   // Take the result and its hash before the idle check, because a lab link to the seed replays only this part.
   const result = await playWorld(world, seed);
-  const violation = result.violation ?? (result.isLost ? null : await checkIdleWorld(world));
+  let violation = result.violation ?? (result.isLost ? null : await checkIdleWorld(world));
+  // This phase comes last, so that the seeds of earlier releases keep their hashes and their failures.
+  if (algorithm === 'abd' && !result.isLost) violation ??= await checkRegisterRecovery(world, seed);
   return { ...result, violation: violation && { ...violation, detail: withNames(violation.detail) } };
 }

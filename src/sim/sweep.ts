@@ -25,6 +25,7 @@ import { profileOf, type SweepProfile } from './common/seed-profiles.ts';
 import type { SeedOptions, RunResult } from './invariants/result.ts';
 import { mustHappenOnUplinks } from './scenarios/uplink/run.ts';
 import { MUST_HAPPEN_IN_WAITS } from './scenarios/waits/run.ts';
+import { REMOVAL_IN_TRANSFER } from './world/register-recovery.ts';
 
 /** Whether to continue. A promise lets the caller return to the event loop, which a run never does. */
 type GoOn = boolean | Promise<boolean>;
@@ -89,7 +90,7 @@ const MUST_HAPPEN = [
 ];
 const MUST_HAPPEN_TO: Record<Exclude<SimAlgorithm, TabAlgorithm>, readonly string[]> = {
   raft: ['client retry', 'session expired'],
-  abd: [...REGISTER_FAULT_KINDS, 'epoch opened'],
+  abd: [...REGISTER_FAULT_KINDS, 'epoch opened', REMOVAL_IN_TRANSFER, 'registers copied'],
   coordination: ['revisions begin', 'lock granted', 'session ended'],
 };
 

@@ -128,3 +128,16 @@ it.each([
 ] as const)('a seed of the %s profile has the same hash as in release 0.8.0', async (profile, hash) => {
   expect((await run({ seed: 3, nodes: null, algorithm: 'raft', profile, mutant: null })).hash).toBe(hash);
 });
+
+// Without catching up, the registers of these seeds never recover from the removals in their last phase.
+it.each([
+  [1, 'a110807f172a9030'],
+  [6, 'b2abf0e9cc9a6d22'],
+])(
+  'abd seed %i recovers from removals during transfers, and keeps its hash of release 0.9.0',
+  async (seed, hash) => {
+    const result = await run({ seed, nodes: null, algorithm: 'abd', profile: 'lab', mutant: null });
+    expect(result).toMatchObject({ violation: null, hash });
+    expect(result.faults.get('remove-in-transfer')).toBeGreaterThan(0);
+  },
+);

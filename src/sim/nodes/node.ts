@@ -40,8 +40,8 @@ export interface SimNodeParts {
   /** The cluster version from which the state has a field that older nodes do not know. */
   readonly laterLevel: number;
   readonly mutant: Mutant | null;
-  /** The register options, or null if the cluster has no registers. */
-  readonly registers: RegisterOptions | null;
+  /** Returns the register options for the node's next start, or null if the cluster has no registers. */
+  registers(): RegisterOptions | null;
   /** Chooses the members that hold the registers. */
   readonly replicasFor: (voters: readonly MemberId[]) => readonly MemberId[];
   nameOf(id: MemberId): string | null;
@@ -284,7 +284,8 @@ export class SimNode {
 
   /** Creates the node's register component, or returns null if the cluster has no registers. */
   #registers(): RegisterPart | null {
-    const { registers: options, disk, mutant, replicasFor } = this.parts;
+    const { disk, mutant, replicasFor } = this.parts;
+    const options = this.parts.registers();
     if (options === null) return null;
     const stored = mutant?.storedRegisters?.(disk.storedRegisters) ?? disk.storedRegisters;
     return withRegisters({

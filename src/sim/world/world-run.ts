@@ -78,7 +78,7 @@ function sum(values: readonly number[]): number {
   return values.reduce((total, value) => total + value, 0);
 }
 
-function hasQuorum(world: World, there: readonly SimNode[]): boolean {
+export function hasQuorum(world: World, there: readonly SimNode[]): boolean {
   const ids = new Set<MemberId>(there.map(({ id }) => id));
   const configurations = [
     world.configuration(),

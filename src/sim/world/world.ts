@@ -2,7 +2,7 @@ import type { HistoryEvent } from '../../instruments/check/history/history.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { handoverQuorumOf, majorityOf, type Epoch } from '../../core/abd/epochs.ts';
 import type { RegisterOptions } from '../../core/abd/interface.ts';
-import type { RegisterTransferResponse } from '../../core/abd/message.ts';
+import { COPY_EPOCHS, type RegisterTransferResponse } from '../../core/abd/message.ts';
 import { compareTags, type Tag } from '../../core/abd/register.ts';
 import { isRaftMessage, MESSAGE_TYPES, type Message } from '../../core/message.ts';
 import { ORDER_VERSION } from '../../core/common/cluster-version.ts';
@@ -92,6 +92,8 @@ export class World {
   readonly #voterLinks: VoterLinks | null;
   /** If set, the members that hold the registers instead of the voters. Production code always uses the voters. */
   #replicas: readonly MemberId[] | null = null;
+  /** Whether the nodes that start from now on have the register option `catchesUp`. */
+  registersCatchUp = false;
   #openEpoch = 0;
   #hasSettledPromises = false;
   #nextMember = 0;
@@ -125,17 +127,17 @@ export class World {
         relink: () => this.#relink(),
         wipe: (node) => this.wipe(node),
         onResult: (operation, result) => this.#onResult(operation, result),
-        moveRegisters: (pick) => this.#moveRegisters(pick),
+        moveRegisters: (pick) => this.moveRegisters(pick),
         canLoseReplicas: (gone) => this.canLoseReplicas(gone),
         canRemoveReplicas: (gone) => this.canRemoveReplicas(gone),
-        onFault: (kind) => this.#onFault(kind),
+        onFault: (kind) => this.onFault(kind),
       },
       faults,
     );
     this.coordination = mix.algorithm === 'coordination' ? this.#coordinate() : null;
     this.#voterLinks = mix.learners === 0 ? null : this.#linkVoters();
     this.#create();
-    for (let count = 1; count <= mix.clients; count += 1) this.#addClient(`c${count}`);
+    for (let count = 1; count <= mix.clients; count += 1) this.addClient(`c${count}`);
     this.#bursts = mix.hasBursts ? this.#addBurstClient() : null;
   }
 
@@ -255,7 +257,7 @@ export class World {
       laterLevel: mix.laterLevel ?? Infinity,
       disk,
       mutant,
-      registers: this.hasRegisters ? registerOptions(id, mix) : null,
+      registers: () => (this.hasRegisters ? registerOptions(id, mix, this.registersCatchUp) : null),
       replicasFor: (voters) => this.#replicasFor(voters),
       nameOf: (other) => nameOf(other),
       send: (parcel) => this.#send(parcel),
@@ -341,7 +343,7 @@ export class World {
     return client;
   }
 
-  #addClient(name: string): void {
+  addClient(name: string): void {
     const { mix } = this.options;
     const common = {
       name,
@@ -391,7 +393,7 @@ export class World {
     this.#replicas = null;
   }
 
-  #moveRegisters(pick: number): void {
+  moveRegisters(pick: number): void {
     const ids = this.members()
       .filter((node) => this.isMember(node) && !node.raft.membership.isRemoved)
       .map(({ id }) => id);
@@ -413,7 +415,7 @@ export class World {
   }
 
   /** The newest epoch that any member knows. */
-  #newestEpoch(): Epoch {
+  newestEpoch(): Epoch {
     const epochs = this.members().map(({ machine }) => machine.epochs.epoch);
     return epochs.reduce((newest, epoch) => (epoch.number > newest.number ? epoch : newest));
   }
@@ -422,7 +424,7 @@ export class World {
   canLoseReplicas(gone: ReadonlySet<MemberId>): boolean {
     if (!this.hasRegisters) return true;
     if (this.#replicas?.some((id) => gone.has(id)) === true) return false;
-    const { replicas, ready } = this.#newestEpoch();
+    const { replicas, ready } = this.newestEpoch();
     return ready.length >= majorityOf(replicas) && this.#readyWithout(gone) >= majorityOf(replicas);
   }
 
@@ -432,12 +434,12 @@ export class World {
     const next = this.#replicas ?? [];
     const left = next.filter((id) => this.#nodes.has(id) && !gone.has(id));
     if (next.length > 0 && left.length < handoverQuorumOf(next)) return false;
-    return this.#readyWithout(gone) >= handoverQuorumOf(this.#newestEpoch().replicas);
+    return this.#readyWithout(gone) >= handoverQuorumOf(this.newestEpoch().replicas);
   }
 
   /** How many replicas of the newest epoch are ready, if these members are gone. */
   #readyWithout(gone: ReadonlySet<MemberId>): number {
-    const { number, replicas } = this.#newestEpoch();
+    const { number, replicas } = this.newestEpoch();
     const isReady = (id: MemberId): boolean => (this.#nodes.get(id)?.disk.image.replica.ready ?? 0) >= number;
     return replicas.filter((id) => !gone.has(id) && isReady(id)).length;
   }
@@ -467,17 +469,19 @@ export class World {
       );
   }
 
-  /** A replica hands over only what is durable, and only after it has durably sealed the old epoch. */
+  /** A replica sends only what is durable. A handover needs a durable seal, and a copy needs durable readiness. */
   #checkHandover({ from, epoch, registers }: RegisterTransferResponse): void {
     const image = this.#everyone.get(from)?.disk.image;
     if (image === undefined) return;
-    const isSealed = image.replica.sealed >= epoch - 1;
+    const isCopy = epoch > COPY_EPOCHS;
+    if (isCopy) this.#count(this.coverage, 'registers copied');
+    const maySend = isCopy ? image.replica.ready >= epoch - COPY_EPOCHS : image.replica.sealed >= epoch - 1;
     const isHeld = registers.every(({ key, tag }) => {
       const held = image.registers.get(key);
       return held !== undefined && compareTags(held.tag, tag) >= 0;
     });
-    if (isSealed && isHeld) return;
-    const what = isSealed ? 'registers that it does not have' : 'without a seal';
+    if (maySend && isHeld) return;
+    const what = maySend ? 'registers that it does not have' : `without ${isCopy ? 'readiness' : 'a seal'}`;
     this.invariants.violate(
       'what is handed over is durable',
       `${nameOf(from)} hands over to epoch ${epoch} ${what} on disk`,
@@ -595,7 +599,7 @@ export class World {
       this.invariants.machines.onFailed(operation.command);
   }
 
-  #onFault(kind: string): void {
+  onFault(kind: string): void {
     this.hash.text(kind);
     this.#count(this.faults, kind);
     this.narrate(`fault: ${kind}`);
@@ -690,9 +694,15 @@ function raftOptions(id: MemberId, mix: Mix, clusterVersion: number): RaftOption
   };
 }
 
-function registerOptions(id: MemberId, mix: Mix): RegisterOptions {
+function registerOptions(id: MemberId, mix: Mix, catchesUp: boolean): RegisterOptions {
   const resendTicks = mix.isForPeople === true ? 12 : 4;
-  return { id, maxOperations: 256, resendTicks, maxTransferBytes: mix.appendBytes };
+  return {
+    id,
+    maxOperations: 256,
+    resendTicks,
+    maxTransferBytes: mix.appendBytes,
+    ...(catchesUp && { catchesUp }),
+  };
 }
 
 function coverageOf(event: DriverEvent): string {
