@@ -53,16 +53,13 @@ export function drawKey(
   const x = (event: number): number => start + MARGIN + (offsets.get(event) ?? length);
   const y = (process: string): number => MARGIN + processes.indexOf(process) * LANE_HEIGHT;
   const drawn = new Set(operations.map(({ id }) => id));
-  const replayed = replay(key, order);
-  const explained = new Map(
-    order.map(({ id }, position) => {
-      const { found, left } = replayed[position] ?? { found: '', left: '' };
-      return [id, `Position ${position + 1} in the order. Before: ${found}. After: ${left}.`];
-    }),
-  );
-  const end = replayed.at(-1)?.left ?? 'nothing';
+  const last = order.at(-1);
+  const replayed = replay(key, order, ({ id }) => drawn.has(id) || id === last?.id);
+  const end = last === undefined ? null : `Final state of this order: ${replayed.get(last.id)?.left}.`;
   const bars = operations.map((operation) => {
-    const state = explained.get(operation.id);
+    const step = replayed.get(operation.id);
+    const state =
+      step && `Position ${step.position + 1} in the order. Before: ${step.found}. After: ${step.left}.`;
     const isError = key.failure?.error.id === operation.id;
     const kind = isError
       ? 'error'
@@ -75,7 +72,7 @@ export function drawKey(
     const barWidth = x(operation.return) - left;
     const what = describeOperation(operation, key.key);
     const label = `${operation.process}: ${what}`;
-    const why = `${label}. ${state ?? reasonFor(operation, isError, order.length === 0 ? null : `Final state of this order: ${end}.`)}${timesOf(operation, clock)}`;
+    const why = `${label}. ${state ?? reasonFor(operation, isError, end)}${timesOf(operation, clock)}`;
     return `<g tabindex="0" role="img" class="bar ${kind}" data-operation="${operation.id}" data-why="${escapeHtml(why)}"${isError ? ' data-error' : ''} aria-label="${escapeHtml(why)}"><rect x="${left}" y="${y(operation.process) + 4}" width="${barWidth}" height="${BAR_HEIGHT}" rx="4"/><text x="${left + TEXT_PADDING}" y="${y(operation.process) + 18}">${escapeHtml(abbreviate(what, barWidth))}</text></g>`;
   });
   const lanes = processes.map(
@@ -143,7 +140,7 @@ function path(
   const line = points.map((point) => `${point.x},${point.y}`).join(' ');
   const dots = points.map(
     (point) =>
-      `<g class="dot"><circle cx="${point.x}" cy="${point.y}" r="7"/><text x="${point.x}" y="${point.y + 3}">${point.position + 1}</text></g>`,
+      `<g class="dot"><ellipse cx="${point.x}" cy="${point.y}" rx="${Math.max(7, 1 + 3 * String(point.position + 1).length)}" ry="7"/><text x="${point.x}" y="${point.y + 3}">${point.position + 1}</text></g>`,
   );
   return `<g aria-hidden="true"><polyline class="order" points="${line}"/>${dots.join('')}</g>`;
 }
@@ -186,5 +183,5 @@ export const PICTURE_STYLE = `
 .picture { overflow-x: auto; border: 1px solid var(--line); border-radius: 6px; } svg { display: block; font: 11px system-ui, sans-serif; }
 svg text { fill: var(--text); pointer-events: none; } .lane { font-weight: 600; }
 .bar rect { fill: var(--open); stroke: var(--line); } .bar.placed rect { fill: var(--placed); } .bar.info rect, .bar.fail rect { fill: var(--info); stroke-dasharray: 4 3; stroke: var(--soft); } .bar.error rect { fill: var(--error); stroke: var(--bad); stroke-width: 2; } .bar:focus { outline: none; } .bar:focus rect, .bar:hover rect { stroke: var(--mark); stroke-width: 2; }
-.order { fill: none; stroke: var(--mark); stroke-width: 1.5; opacity: .6; } .dot circle { fill: var(--mark); } .dot text { fill: var(--ground); text-anchor: middle; font-size: 8px; font-weight: 700; }
+.order { fill: none; stroke: var(--mark); stroke-width: 1.5; opacity: .6; } .dot ellipse { fill: var(--mark); } .dot text { fill: var(--ground); text-anchor: middle; font-size: 8px; font-weight: 700; }
 `;

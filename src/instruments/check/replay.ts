@@ -1,5 +1,5 @@
 import { show } from './describe.ts';
-import { isOfRegister, type HistoryOperation, type RegisterCall } from './history/history.ts';
+import { isOfRegister, type HistoryOperation } from './history/history.ts';
 import type { KeyResult } from './linearizability.ts';
 import { INITIAL, transition } from './history/models.ts';
 import { namesIn } from './history/parts.ts';
@@ -8,30 +8,59 @@ import { EMPTY, step, type ModelState } from './store/state.ts';
 
 /** Describes the state before and after one operation of an order. */
 export interface Replayed {
+  /** The operation's place in the order, from 0. */
+  readonly position: number;
   readonly found: string;
   readonly left: string;
 }
 
-/** Applies the operations of an order one by one, as the checker did. */
-export function replay({ operations }: KeyResult, order: readonly HistoryOperation[]): Replayed[] {
-  return operations.every(isOfRegister) ? replayRegister(order.filter(isOfRegister)) : replayStore(order);
+/** A value of more than twice this length is shown by its start and its end. */
+const END_LENGTH = 40;
+/** The maximum number of keys, and of holders of a lock, in one description. */
+const MAX_LISTED = 10;
+
+/**
+ * Applies the operations of an order one by one, as the checker did, and describes those for which `isWanted` is true,
+ * by id. Descriptions have a bounded length, because the state can grow with every operation.
+ */
+export function replay(
+  { operations }: KeyResult,
+  order: readonly HistoryOperation[],
+  isWanted: (operation: HistoryOperation) => boolean,
+): Map<number, Replayed> {
+  const replayed = new Map<number, Replayed>();
+  if (operations.every(isOfRegister)) {
+    let value = INITIAL;
+    for (const [position, operation] of order.filter(isOfRegister).entries()) {
+      const found = value;
+      value = transition(found, operation).next;
+      if (isWanted(operation))
+        replayed.set(operation.id, { position, found: showEnds(found), left: showEnds(value) });
+    }
+    return replayed;
+  }
+  // Drop each state after use. Showing an appended value makes a flat copy of it, which the state would keep.
+  const states = statesAlong(order).reverse();
+  for (const [position, operation] of order.entries()) {
+    const before = states.pop() ?? EMPTY;
+    if (!isWanted(operation)) continue;
+    const found = describeState(before, operation);
+    replayed.set(operation.id, { position, found, left: describeState(states.at(-1) ?? EMPTY, operation) });
+  }
+  return replayed;
 }
 
-function replayRegister(order: readonly RegisterCall[]): Replayed[] {
-  let value = INITIAL;
-  return order.map((operation) => {
-    const found = value;
-    value = transition(found, operation).next;
-    return { found: show(found), left: show(value) };
-  });
+function showEnds(value: string | null): string {
+  if (value === null || value.length <= 2 * END_LENGTH) return show(value);
+  // Do not show half of a surrogate pair.
+  const start = value.slice(0, END_LENGTH).replace(/\p{Surrogate}$/u, '');
+  const end = value.slice(-END_LENGTH).replace(/^\p{Surrogate}/u, '');
+  return `${show(start)}…${show(end)} (length ${value.length})`;
 }
 
-function replayStore(order: readonly HistoryOperation[]): Replayed[] {
-  const states = statesAlong(order);
-  return order.map((operation, position) => ({
-    found: describeState(states[position] ?? EMPTY, operation),
-    left: describeState(states[position + 1] ?? EMPTY, operation),
-  }));
+function listed<T>(items: readonly T[], describe: (item: T) => string): string[] {
+  const shown = items.slice(0, MAX_LISTED).map((item) => describe(item));
+  return items.length > MAX_LISTED ? [...shown, `and ${items.length - MAX_LISTED} more`] : shown;
 }
 
 /**
@@ -63,13 +92,14 @@ function describeState({ items, locks }: ModelState, operation: HistoryOperation
   const { keys, locks: named } = namesIn(operation);
   const read =
     operation.f === 'entries' ? [...items.keys()].filter((key) => key.startsWith(operation.key)) : [];
-  const parts = [...new Set([...keys, ...read])].map(
-    (key) => `${show(key)}: ${show(items.get(key)?.value ?? null)}`,
+  const parts = listed(
+    [...new Set([...keys, ...read])],
+    (key) => `${showEnds(key)}: ${showEnds(items.get(key)?.value ?? null)}`,
   );
   for (const name of new Set(named)) {
     const holders = locks.get(name)?.holders ?? [];
-    const tokens = holders.map(({ token }) => token ?? 'unknown').join(', ');
-    parts.push(`${show(name)} ${holders.length === 0 ? 'free' : `held with token ${tokens}`}`);
+    const tokens = listed(holders, ({ token }) => String(token ?? 'unknown')).join(', ');
+    parts.push(`${showEnds(name)} ${holders.length === 0 ? 'free' : `held with token ${tokens}`}`);
   }
   return parts.length === 0 ? 'nothing' : parts.join(', ');
 }

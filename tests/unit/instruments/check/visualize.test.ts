@@ -81,3 +81,64 @@ it('shows the state before and after each operation, including lock and multi-ke
   expect(html).toContain('Before: "job" free. After: "job" held with token 7.');
   expect(html).toContain('Before: "report": nothing, "job" held with token 7. After: "report": "1", ');
 });
+
+type Call = Pick<HistoryEvent, 'f' | 'key' | 'value'> & { readonly result?: HistoryEvent['value'] };
+
+function pageOf(calls: readonly Call[]): string {
+  const events = calls.flatMap(({ result = null, ...call }) => [
+    { index: 0, time: 0, process: 'c1', type: 'invoke', ...call },
+    { index: 0, time: 0, process: 'c1', type: 'ok', ...call, value: result },
+  ]);
+  return page('history.jsonl', events as HistoryEvent[]).replaceAll('&#34;', '"');
+}
+
+const times = (count: number, call: (at: number) => Call): Call[] =>
+  Array.from({ length: count }, (_, at) => call(at));
+const appends = (count: number): Call[] =>
+  times(count, (at) => ({ f: 'append', key: 'x', value: `<${1000 + at}>` }));
+const TRANSACTION: Call = {
+  f: 'transact',
+  key: '',
+  value: {
+    if: [],
+    then: [
+      { put: 'x', value: '' },
+      { put: 'y', value: '' },
+    ],
+    else: [],
+  },
+};
+
+it.each<[string, (count: number) => Call[]]>([
+  ['appends', appends],
+  ['appends after a transaction', (count) => [TRANSACTION, ...appends(count)]],
+  [
+    'calls after a wrong read',
+    (count) => [...appends(count), { f: 'get', key: 'x', value: null }, ...appends(count)],
+  ],
+  [
+    'holders of a shared lock',
+    (count) =>
+      times(count, (at) => ({
+        f: 'acquire',
+        key: 'x',
+        value: { mode: 'shared', ifAvailable: false, steal: false },
+        result: at + 1,
+      })),
+  ],
+])('the page grows linearly with the number of %s', (_, calls) => {
+  expect(pageOf(calls(800)).length).toBeLessThan(4.4 * pageOf(calls(200)).length);
+});
+
+it('shows the start, the end and the length of a long state, but the whole result of a read', () => {
+  const start = 'a'.repeat(39);
+  const end = 'z'.repeat(39);
+  const value = `${start}🙂 middle 🙂${end}`;
+  const html = pageOf([
+    { f: 'put', key: 'x', value },
+    { f: 'get', key: 'x', value: null, result: value },
+  ]);
+  expect(html).toContain(
+    `get, read "${value}". Position 2 in the order. Before: "${start}"…"${end}" (length 90).`,
+  );
+});
