@@ -132,12 +132,15 @@ it('a call that only the check of durability makes is reported as such', async (
   );
 });
 
-it('a rule that throws is marked with its error', () => {
-  const isElected = (): never => {
+it.each(['isElected', 'isQuorumOfTwo'])('a rule that throws is marked with its error: %s', (rule) => {
+  const fail = (): never => {
     throw new Error('oops');
   };
-  expect(withRules('--protocol room --operations write', { isElected }).output).toContain(
-    "The edited rule throws 'oops', but the shipped rule returns false.",
+  // A leader calls `isQuorumOfTwo` once for each follower, so the step also fails if only the first call is corrected.
+  expect(withRules('--protocol room --operations write', { [rule]: fail }).output).toMatch(
+    new RegExp(
+      `calls ${rule}\\(.*\nThe edited rule throws 'oops', but the shipped rule returns (true|false)\\.`,
+    ),
   );
 });
 

@@ -126,12 +126,14 @@ class Locator {
     };
     const original = effectOf();
     const corrected = new Set<string>();
-    this.#corrects = (difference) => corrected.has(JSON.stringify(describeCall(difference)));
+    // A correction can lead to new differences, which count as part of the last one.
+    this.#corrects = (difference) =>
+      corrected.size === calls.size || corrected.has(JSON.stringify(describeCall(difference)));
     const first = [...calls].find(([key]) => {
       corrected.add(key);
       return effectOf() !== original;
     });
-    corrected.clear();
+    this.#corrects = () => false;
     return first?.[1];
   }
 }
