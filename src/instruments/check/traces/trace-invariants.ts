@@ -86,6 +86,7 @@ const KEPT_TAIL = 1000;
 
 /** A node's state, as reconstructed from its trace events. */
 interface NodeState {
+  name: string | null;
   run: number;
   count: number;
   /** The term of each entry in the node's log, by index. */
@@ -231,11 +232,11 @@ export class TraceInvariants {
    * Returns the state of the event's node, after discarding any parts that a restart or a gap in its events has
    * invalidated.
    */
-  #follow({ node: id, seq }: TraceEvent): NodeState {
+  #follow({ node: id, name, seq }: TraceEvent): NodeState {
     let node = this.#nodes.get(id);
     if (node === undefined) {
       const terms = new Column();
-      node = { run: 0, count: 0, terms, lastIndex: null, commitIndex: null, resignedIn: null };
+      node = { name, run: 0, count: 0, terms, lastIndex: null, commitIndex: null, resignedIn: null };
       this.#nodes.set(id, node);
     }
     const run = runOf(seq);
@@ -246,6 +247,7 @@ export class TraceInvariants {
     }
     const isWhole = run === node.run ? count === node.count + 1 : count === 1;
     if (!isWhole && !this.isSampled) forgetLog(node);
+    node.name = name;
     node.run = run;
     node.count = count;
     return node;
@@ -320,10 +322,16 @@ export class TraceInvariants {
     else if (earlier.candidate !== candidate)
       this.#violate(
         'oneVote',
-        `${nameOf(event)} votes for two candidates in term ${term}`,
+        `${nameOf(event)} votes for two candidates in term ${term}${this.#inTurn(earlier.candidate, candidate)}`,
         [earlier.by, referenceTo(event)],
         { term },
       );
+  }
+
+  /** Names both candidates, because a node's state shows only its last vote. Empty if a name is unknown. */
+  #inTurn(first: MemberId, second: MemberId): string {
+    const [one = null, other = null] = [first, second].map((id) => this.#nodes.get(id)?.name);
+    return one === null || other === null ? '' : `, first ${one} and then ${other}`;
   }
 
   #onVoteTold(node: MemberId, term: unknown): void {

@@ -89,7 +89,7 @@ describe('a violation of each invariant is detected', () => {
     ['electionSafety', 'B and A are both leaders in term 2', [['B', leads(2)]]],
     [
       'oneVote',
-      'C votes for two candidates in term 3',
+      'C votes for two candidates in term 3, first A and then B',
       [
         ['C', votes('A', 3)],
         ['C', votes('B', 3)],
@@ -97,7 +97,7 @@ describe('a violation of each invariant is detected', () => {
     ],
     [
       'oneVote',
-      'B votes for two candidates in term 3',
+      'B votes for two candidates in term 3, first B and then A',
       [
         ['B', { kind: 'role', role: 'candidate', term: 3 }],
         ['B', votes('A', 3)],
@@ -105,7 +105,7 @@ describe('a violation of each invariant is detected', () => {
     ],
     [
       'oneVote',
-      'C votes for two candidates in term 3',
+      'C votes for two candidates in term 3, first A and then B',
       [
         ['C', votes('A', 3)],
         ['C', tells('A', 3)],
