@@ -55,6 +55,13 @@ test('a tab that was hidden during an election shows the current state, and mark
   await expect(b.page.getByText('5 of 5 done')).toBeVisible({ timeout: 90_000 });
   await page.bringToFront();
   await expect(page.getByText('5 of 5 done')).toBeVisible();
+
+  // A was hidden through all of these faults, and now checks them in the stored traces.
+  await a.page.bringToFront();
+  await goTo(a.page, 'Inspect', 'Invariants');
+  const completeness = a.page.getByRole('listitem').filter({ hasText: 'leader completeness' });
+  await expect(completeness).toContainText('holds');
+  await expect(a.page.locator('tabraft-promises')).not.toContainText('violated');
 });
 
 test('a class sees new writes while the teacher’s tab is hidden', async () => {
