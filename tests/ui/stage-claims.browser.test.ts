@@ -69,6 +69,15 @@ test('the Invariants panel names the members whose events are missing', async ()
   await expect.element(page.getByText('This tab lacks some events of A and C')).toBeVisible();
 });
 
+test('a leader is said to step down only if its heartbeats are dropped too', async () => {
+  const footnotes = (): string => all('.footnotes')[0]?.textContent ?? '';
+  await show({ rules: [{ id: 'entries', kind: 'drop', messages: ['appendRequest'] }] });
+  expect(headline()).toContain('Leader A has no quorum.');
+  expect(footnotes()).not.toContain('steps down');
+  await show({ rules: [{ id: 'all', kind: 'drop', from: 'A' }] });
+  expect(footnotes()).toContain('A steps down without a quorum.');
+});
+
 test('a class sees the violation that its teacher sees', () => {
   const scene = sceneOf({ ...readyView(), ...violatedAt(pageTime()) }, 0, null);
   const received = parseToFollower(JSON.parse(JSON.stringify({ ...scene, members: [], live: [] })) as object);

@@ -136,29 +136,46 @@ function leadOf({ figures, algorithm }: Cluster, running: readonly Figure[], out
   return names.length === 0 ? { kind: 'nobody' } : { kind: 'candidates', names };
 }
 
-function outlookOf({ figures, rules, algorithm, seats }: Cluster, running: readonly Figure[]): Outlook {
+/** The running voters that answer this member in an exchange, including the member itself. */
+function reachedBy({ figures, rules }: Cluster, one: Figure, exchange: keyof typeof EXCHANGES): Figure[] {
+  const [request, response] = EXCHANGES[exchange];
+  const answers = ({ name }: Figure): boolean =>
+    passes(rules, one.name, name, request) && passes(rules, name, one.name, response);
+  const awake = figures.filter(({ kind, state }) => kind === 'voter' && state === 'running');
+  return awake.filter((other) => other === one || answers(other));
+}
+
+/** Excludes members in a later term, because they reject this leader. */
+function followersOf(cluster: Cluster, leader: Figure, exchange: 'raft' | 'heartbeat'): Figure[] {
+  const term = leader.live?.term ?? Infinity;
+  return reachedBy(cluster, leader, exchange).filter(({ live }) => (live?.term ?? 0) <= term);
+}
+
+/** Whether a majority answers a leader's heartbeats. That leader keeps its role, even if its entries are dropped. */
+export function isLeaderHeard(cluster: Cluster): boolean {
+  const { figures } = cluster;
+  const voters = figures.filter(({ kind }) => kind === 'voter').length;
+  const leaders = leadersAmong(figures.filter(({ state }) => state === 'running'));
+  return leaders.some((one) => 2 * followersOf(cluster, one, 'heartbeat').length > voters);
+}
+
+function outlookOf(cluster: Cluster, running: readonly Figure[]): Outlook {
+  const { figures, algorithm, seats } = cluster;
   const voters = figures.filter(({ kind }) => kind === 'voter').length;
   const needed = Math.floor(voters / 2) + 1;
   const awake = running.filter(({ kind }) => kind === 'voter');
-  const reachedBy = (one: Figure, exchange: keyof typeof EXCHANGES): Figure[] => {
-    const [request, response] = EXCHANGES[exchange];
-    const answers = ({ name }: Figure): boolean =>
-      passes(rules, one.name, name, request) && passes(rules, name, one.name, response);
-    return awake.filter((other) => other === one || answers(other));
-  };
-  // Exclude members in a later term, because they reject this leader.
-  const followersOf = (leader: Figure, exchange: 'raft' | 'heartbeat'): Figure[] =>
-    reachedBy(leader, exchange).filter(({ live }) => (live?.term ?? 0) <= (leader.live?.term ?? Infinity));
   const groups =
     algorithm === 'abd'
-      ? awake.map((one) => reachedBy(one, 'abd'))
-      : leadersAmong(running).map((one) => followersOf(one, 'raft'));
+      ? awake.map((one) => reachedBy(cluster, one, 'abd'))
+      : leadersAmong(running).map((one) => followersOf(cluster, one, 'raft'));
   const able = Math.max(0, ...groups.map(({ length }) => length));
   if (able < needed) {
     // Followers that receive heartbeats do not start an election, even if they receive no entries.
-    const isHeard = leadersAmong(running).some((one) => followersOf(one, 'heartbeat').length >= needed);
+    const isHeard = isLeaderHeard(cluster);
     const canElect =
-      algorithm === 'raft' && !isHeard && awake.some((one) => reachedBy(one, 'election').length >= needed);
+      algorithm === 'raft' &&
+      !isHeard &&
+      awake.some((one) => reachedBy(cluster, one, 'election').length >= needed);
     return canElect ? { kind: 'electable' } : { kind: 'no-majority', needed, voters };
   }
   if (voters === 1 && seats > figures.length) return { kind: 'few-tabs', seats, members: figures.length };

@@ -4,7 +4,7 @@ import { LESSON_MARK } from '../../../common/entry-label.ts';
 import { scriptOf } from '../../../../shared/base/script-keys.ts';
 import { abd } from '../../../model/texts/algorithms.ts';
 import { extensionIn } from '../../findings/extensions.ts';
-import { summaryOf } from '../../findings/summary.ts';
+import { isLeaderHeard, summaryOf } from '../../findings/summary.ts';
 import { transportOf, type LinkTransport } from '../../findings/transport.ts';
 import { FOLDED } from './logs.ts';
 import type { StageScene } from '../common/scene.ts';
@@ -37,9 +37,10 @@ function remarkView([label, fact, reason]: Remark): unknown {
 
 function aboutPaper({ algorithm, figures, links, moment, host, calls, picture }: StageScene): Remark | null {
   if (algorithm === 'abd' || picture.live.isRecorded === true) return null;
-  const { lead } = summaryOf({ figures, links, rules: moment.rules, algorithm, seats: host.seats });
+  const cluster = { figures, links, rules: moment.rules, algorithm, seats: host.seats };
+  const isUnheard = summaryOf(cluster).lead.kind === 'stranded' && !isLeaderHeard(cluster);
   // Exclude stories and challenges (`plain`): their timers never expire on their own, so the leader won't step down.
-  const isStranded = lead.kind === 'stranded' && picture.simulated?.setup.kind !== 'plain';
+  const isStranded = isUnheard && picture.simulated?.setup.kind !== 'plain';
   const extension = extensionIn({ figures, newestCall: calls.at(-1), isStranded });
   return extension && [text.notInPaper, ...text.extensions[extension.kind](extension.name)];
 }
