@@ -179,7 +179,7 @@ describe('random walks', () => {
     expect([status, output]).toEqual([3, expect.stringContaining('of 100000: the time limit is reached')]);
   });
 
-  it('run after the searches by default, and --all runs ten times as many', () => {
+  it('run with the searches by default, and --all runs ten times as many', () => {
     expect(parseOptions([])).toMatchObject({ walks: WALKS });
     expect(parseOptions(['--all'])).toMatchObject({
       walks: WALKS.map(({ count }) => ({ count: 10 * count })),

@@ -8,7 +8,8 @@ import { OUT_OF_REACH } from './plans.ts';
 import { reportOf } from './report/report.ts';
 import { replay, shorten } from './search/counterexample.ts';
 import { UNRESTRICTED, type Scheduler, type Step } from './search/scheduler.ts';
-import { kindsOf, runWalks, scenarioOf, type Walks, type WalksOutcome } from './walk/walks.ts';
+import { WalkQueue, type Group } from './walk/queue.ts';
+import { kindsOf, scenarioOf, type Walks, type WalksOutcome } from './walk/walks.ts';
 
 const PASSED = 0;
 const VIOLATED = 1;
@@ -18,6 +19,11 @@ const UNFINISHED = 3;
 const MAX_MEMORY_BYTES = 1.4e9;
 /** A shrunk walk is nearly as short as it can be, and its scenario is usually too large to search. */
 const MAX_WALK_SHORTENING_STATES = 50_000;
+/**
+ * The searches visit this many states before the first walk. That is enough for the most common mistakes, for which a
+ * search gives a shorter counterexample than a walk.
+ */
+const HEAD_START_STATES = 200_000;
 
 export interface Terminal {
   print(line: string): void;
@@ -38,17 +44,27 @@ export function run(options: Options, terminal: Terminal): number {
   return command.search() ?? command.walk() ?? command.pass();
 }
 
-/** `search` and `walk` return an exit status if they end the command, and null if they pass. */
+/**
+ * `search` and `walk` return an exit status if they end the command, and null if they pass. The walks run during the
+ * searches, with one step for each state, which costs about the same. The clock has no part in this, so every computer
+ * finds the same counterexample first.
+ */
 class Command {
   readonly #began = performance.now();
   /** These lines wait for the verdict, so that a counterexample comes first. */
   readonly #rows: string[] = [];
   readonly #totals: string[] = [];
+  readonly #walks: WalkQueue;
+  #walkSeconds = 0;
 
   constructor(
     private readonly options: Options,
     private readonly terminal: Terminal,
-  ) {}
+  ) {
+    this.#walks = new WalkQueue(options.walks, options.mutant, (plan, done) =>
+      this.#limit(`${countOf(done)} walks so far: ${walkFlags(plan)}`),
+    );
+  }
 
   search(): number | null {
     const { terminal } = this;
@@ -56,20 +72,25 @@ class Command {
     if (plan.length === 0) return null;
     let total = 0;
     for (const bounds of plan) {
-      const outcome = explore(bounds, mutant, (states) =>
-        this.#limit(`${countOf(states)} states so far: ${flagsOf(bounds)}`),
-      );
+      const outcome = explore(bounds, mutant, (states) => {
+        this.#walkTo(total + states - HEAD_START_STATES);
+        const walked = this.#walks.stopped?.outcome;
+        if (walked !== undefined)
+          return walked.verdict === 'unfinished' ? walked.reason : 'a walk has failed';
+        return this.#limit(`${countOf(states)} states so far: ${flagsOf(bounds)}`);
+      });
       total += outcome.states;
       if (outcome.verdict === 'violated') return printCounterexample(bounds, mutant, outcome, terminal);
       this.#rows.push(
         `${outcome.verdict} ${countOf(outcome.states).padStart(10)} states  ${flagsOf(bounds)}`,
       );
       if (outcome.verdict === 'passed') continue;
+      if (this.#walks.stopped?.outcome.verdict === 'violated') return this.walk();
       const all = scenariosOf(bounds);
       const place = `scenario ${outcome.scenarios + 1} of ${all.length} (${String(all[outcome.scenarios])})`;
       return this.#giveUp(place, outcome.reason);
     }
-    const seconds = secondsSince(this.#began);
+    const seconds = secondsSince(this.#began) - this.#walkSeconds;
     const cost = `${seconds.toFixed(1)} s, ${countOf(total / seconds)} states/s, ${countOf(process.resourceUsage().maxRSS / 1024)} MB`;
     const scenarios = plural(plan.flatMap(scenariosOf).length, 'scenario');
     this.#totals.push(
@@ -78,26 +99,23 @@ class Command {
     return null;
   }
 
+  /** Makes the remaining walks. */
   walk(): number | null {
-    const { walks: plan, mutant } = this.options;
-    if (plan.length === 0) return null;
-    const began = performance.now();
-    let count = 0;
-    let steps = 0;
-    for (const walks of plan) {
-      const outcome = runWalks(walks, mutant, (done) =>
-        this.#limit(`${countOf(done)} walks so far: ${walkFlags(walks)}`),
+    if (this.options.walks.length === 0) return null;
+    this.#walkTo(Infinity);
+    const { groups, stopped, stepsMade } = this.#walks;
+    if (stopped?.outcome.verdict === 'violated')
+      return printWalk(stopped.plan, this.options.mutant, stopped.outcome, this.terminal);
+    this.#rows.push(
+      ...groups.filter(({ outcome }) => outcome.walks > 0 || outcome === stopped?.outcome).map(rowOf),
+    );
+    if (stopped?.outcome.verdict === 'unfinished')
+      return this.#giveUp(
+        `walk ${stopped.outcome.walks + 1} of ${stopped.plan.count}`,
+        stopped.outcome.reason,
       );
-      count += outcome.walks;
-      steps += outcome.stepsMade;
-      if (outcome.verdict === 'violated') return printWalk(walks, mutant, outcome, this.terminal);
-      this.#rows.push(
-        `${outcome.verdict} ${countOf(outcome.stepsMade).padStart(10)} steps   ${walkFlags(walks)}`,
-      );
-      if (outcome.verdict === 'unfinished')
-        return this.#giveUp(`walk ${outcome.walks + 1} of ${walks.count}`, outcome.reason);
-    }
-    const cost = `${countOf(steps)} steps, ${secondsSince(began).toFixed(1)} s`;
+    const count = groups.reduce((sum, { outcome }) => sum + outcome.walks, 0);
+    const cost = `${countOf(stepsMade)} steps, ${this.#walkSeconds.toFixed(1)} s`;
     this.#totals.push(`No violation in ${plural(count, 'random walk')} (${cost}).`);
     return null;
   }
@@ -105,6 +123,12 @@ class Command {
   pass(): number {
     this.terminal.print([...this.#rows, '', ...this.#totals].join('\n'));
     return PASSED;
+  }
+
+  #walkTo(steps: number): void {
+    const began = performance.now();
+    this.#walks.advanceTo(steps);
+    this.#walkSeconds += secondsSince(began);
   }
 
   #limit(progress: string): string | null {
@@ -117,6 +141,11 @@ class Command {
     this.terminal.print(`${this.#rows.join('\n')}\n\nUnfinished in ${place}: ${reason}. This is not a pass.`);
     return UNFINISHED;
   }
+}
+
+function rowOf({ plan, outcome }: Group): string {
+  const verdict = outcome.walks === plan.count ? 'passed' : 'unfinished';
+  return `${verdict} ${countOf(outcome.stepsMade).padStart(10)} steps   ${walkFlags(plan)}`;
 }
 
 export function walkFlags(walks: Walks): string {
