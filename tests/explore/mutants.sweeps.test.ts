@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { explore, scenariosOf } from '../../tools/explore/explore.ts';
+import { EXPLORER_MUTANTS } from '../../tools/explore/mutants.ts';
 import { CORE_MUTANTS } from '../../tools/explore/options.ts';
 import { DEEP, DEEP_WALKS_FACTOR, GATE, OUT_OF_REACH, WALKS } from '../../tools/explore/plans.ts';
+import { WalkQueue } from '../../tools/explore/walk/queue.ts';
 import { runWalks } from '../../tools/explore/walk/walks.ts';
 import { findWorldMutant } from '../../src/sim/mutants/world-mutants.ts';
 
@@ -109,11 +111,45 @@ it.each(IN_WALKS)(
   },
 );
 
+// The docs publish how many of these bugs the defaults find, so the walks of `--all` do not count.
+const IN_DEFAULT_WALKS = [
+  ['counts-stale-ack', 'lab', '3', 'in rounds', 758],
+  ['counts-stale-heartbeat', 'room', '3', 'in rounds', 433],
+  ['takes-stale-entries', 'room', '3', 'in rounds', 6],
+  ['takes-stale-offer', 'room', '3', 'plain', 40],
+  ['takes-stale-read-index', 'room', '3', 'in rounds', 7],
+  ['counts-pre-vote', 'room', '3', 'plain', 17],
+  ['follower-clears-vote', 'room', '3', 'in rounds', 161],
+  ['keeps-match-indexes', 'lab', '3+2', 'plain', 34],
+  ['keeps-lost-configuration', 'lab', '3', 'plain', 124],
+  ['snapshot-of-new-voters', 'room', '1+2', 'plain', 79],
+] as const;
+
+it.each(IN_DEFAULT_WALKS)(
+  'the default walks reveal %s, on a seed that passes without it',
+  (name, protocol, members, style, seed) => {
+    const mutant = EXPLORER_MUTANTS.find((each) => each.name === name) ?? expect.fail('No such mutant.');
+    const rows = WALKS.filter((each) => each.protocol !== 'abd');
+    const row =
+      rows
+        .filter(({ isInRounds }) => style === (isInRounds ? 'in rounds' : 'plain'))
+        .find((each) => each.protocol === protocol && each.members === members) ??
+      expect.fail('There are no such walks.');
+    expect(seed).toBeLessThanOrEqual(row.count);
+    const queue = new WalkQueue([{ ...row, seed, count: 1 }, ...rows], mutant, () => null);
+    queue.advanceTo(Infinity);
+    const { plan, outcome } = queue.stopped ?? expect.fail('The walks found no violation.');
+    expect(outcome.verdict).toBe('violated');
+    expect(runWalks({ ...plan, seed: plan.seed + outcome.walks - 1, count: 1 }).verdict).toBe('passed');
+  },
+);
+
 it('every mutant of the cores is found, unless the docs list it as unreachable', () => {
-  const found = [...IN_GATE, ...IN_DEEP, ...IN_WALKS].map(([name]) => name);
+  const found = [...IN_GATE, ...IN_DEEP, ...IN_WALKS, ...IN_DEFAULT_WALKS].map(([name]) => name);
   const others = Object.keys(OUT_OF_REACH);
   expect([...found, ...others].sort()).toEqual(CORE_MUTANTS.map(({ name }) => name).sort());
   const docs = readFileSync(new URL('../../docs/testing/explorer.md', import.meta.url), 'utf8');
   for (const name of others) expect(docs).toContain(`\`${name}\``);
   expect(docs).toContain(`${found.length} of the ${CORE_MUTANTS.length} mutants`);
+  expect(docs).toContain(`finds ${IN_DEFAULT_WALKS.length} of the ${EXPLORER_MUTANTS.length} bugs`);
 });

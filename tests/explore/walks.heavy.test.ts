@@ -16,9 +16,11 @@ import {
   type OperationKind,
 } from '../../tools/explore/search/model.ts';
 import { Cluster, violationOf } from '../../tools/explore/walk/cluster.ts';
+import { RoundWalker } from '../../tools/explore/walk/round-walker.ts';
 import { shrink } from '../../tools/explore/walk/shrink.ts';
 import { Walker } from '../../tools/explore/walk/walker.ts';
 import { kindsOf, runWalks, scenarioOf } from '../../tools/explore/walk/walks.ts';
+import { step } from '../../src/core/raft/raft.ts';
 import type { Rules } from '../../src/core/raft/rules.ts';
 import type { Mutant } from '../../src/sim/common/mutant.ts';
 import { findWorldMutant } from '../../src/sim/mutants/world-mutants.ts';
@@ -56,6 +58,7 @@ describe('a failed random walk', () => {
   it.each([
     ['--protocol room --members 3 --mutant keeps-tail', 'log matching', 25],
     ['--protocol room --members 3 --mutant pre-vote-deadlock', 'liveness', 12],
+    ['--protocol room --rounds --mutant takes-stale-read-index', 'linearizable reads', 25],
     ['--protocol abd --members 3 --mutant abd-counts-copies', 'durability', 12],
     ['--protocol abd --members 2+1 --mutant abd-majority-hands-over', 'liveness', 1],
   ])('is shrunk, and can be reproduced: %s', (flags, invariant, maxSteps) => {
@@ -119,7 +122,7 @@ describe('a failed random walk', () => {
     cluster.duplicate(cluster.backlog.find(({ event }) => event.kind === 'message') ?? expect.fail());
     const transitions = transitionsOf({ protocol: 'abd', members: '2' }, null);
     const { steps } = scenarioOf(transitions, { moves: cluster.moves, invariant: 'test' });
-    expect(steps.map((step) => step < 0)).toEqual([false, true]);
+    expect(steps.map((each) => each < 0)).toEqual([false, true]);
   });
 
   it('is reported even if the cluster fails while it starts', () => {
@@ -203,11 +206,31 @@ describe('random walks', () => {
     ['--walks 1 --all', '--all cannot be combined with --walks'],
     ['--walks 1 --operations 2', '--operations cannot be combined with --walks'],
     ['--members 3 --seed 2', '--seed needs --walks'],
+    ['--rounds', '--rounds needs --walks'],
     ['--walks 1 --among duplicate', 'an operation other than duplicate'],
     ['--walks 1 --members 6', '--members: expected 1 to 5'],
   ])('reject %s', (flags, message) => {
     expect(() => command(flags)).toThrow(message);
   });
+});
+
+it('walks in rounds give a leader the responses of its earlier terms, and stay within their length', () => {
+  const late = new Set<string>();
+  const mutant = mutantOf({
+    step: (raft, inputs) => {
+      for (const input of inputs)
+        if (input.type === 'message' && raft.role === 'leader' && input.message.term < raft.term)
+          late.add(input.message.type);
+      return step(raft, inputs);
+    },
+  });
+  const { model } = transitionsOf({ protocol: 'room', members: '3' }, mutant);
+  for (let seed = 1; seed <= 60; seed += 1) {
+    const cluster = new Cluster(model);
+    new RoundWalker(cluster, ['campaign', 'write', 'read', 'crash'], seed).walk(600);
+    expect(cluster.moves.length).toBeLessThanOrEqual(600);
+  }
+  expect([...late]).toEqual(expect.arrayContaining(['appendResponse', 'heartbeatResponse', 'voteResponse']));
 });
 
 describe('the model', () => {
@@ -270,7 +293,7 @@ describe('healing', () => {
     let rules: Partial<Rules> = {};
     const { act, heal } = start('lab', '3', mutantOf({ rules: () => rules }));
     rules = broken;
-    for (const step of steps) act(...step);
+    for (const each of steps) act(...each);
     expect(heal()).toBe(`ten election timeouts after the faults end, ${problem}`);
   });
 

@@ -3,6 +3,7 @@ import type { Mutant } from '../../src/sim/common/mutant.ts';
 import { WORLD_MUTANTS } from '../../src/sim/mutants/world-mutants.ts';
 import { durationOf, integerOf, UsageError } from '../../src/cli/commands/usage.ts';
 import { operationsIn, PROTOCOLS, scenariosOf, type Bounds, type Protocol } from './explore.ts';
+import { EXPLORER_MUTANTS } from './mutants.ts';
 import { DEEP, DEEP_WALKS_FACTOR, GATE, WALK_STEPS, WALKS } from './plans.ts';
 import { OPERATIONS, USUAL_OPERATIONS, type OperationKind } from './search/model.ts';
 import { kindsOf, type Walks } from './walk/walks.ts';
@@ -15,7 +16,7 @@ const MAX_SEED = 2 ** 31 - 1;
 
 export const HELP = `Usage: npm run explore -- [--all] [--protocol NAME] [--mutant NAME] [--time-limit TIME]
        npm run explore -- [--members 3] [--operations 2] [--among LIST] [--slow 1] [--ordered]
-       npm run explore -- --walks N [--members 3] [--among LIST] [--steps ${WALK_STEPS}] [--seed 1]
+       npm run explore -- --walks N [--members 3] [--among LIST] [--steps ${WALK_STEPS}] [--seed 1] [--rounds]
 
 Searches every short run of the Raft and ABD cores, and makes long random walks (docs/testing/explorer.md).
 The first form does both within the built-in bounds. The second only searches, and the third only walks.
@@ -32,15 +33,18 @@ They accept the options of the first, except --all.
                      ${OPERATIONS.slice(USUAL_OPERATIONS.length).join()}
   --slow N|all       how many links and disks can have a backlog at a time
   --ordered          links deliver their messages in order
-  --walks N          the number of walks on each built-in cluster, or on the one given by --members or --among
+  --walks N          the number of walks on each built-in cluster, or on the one given by --members, --among or --rounds
   --steps N          the length of each walk
   --seed N           the seed of the first walk
+  --rounds           walk one operation at a time, with late messages from earlier rounds
   --replay STEPS     run only the steps of a counterexample
   --help             print this text
 
 Exit status: 0 passed; 1 an invariant is violated; 2 bad usage; 3 unfinished.`;
 
-export const CORE_MUTANTS = WORLD_MUTANTS.filter((mutant) => protocolsOf(mutant).length > 0);
+export const CORE_MUTANTS = [...WORLD_MUTANTS, ...EXPLORER_MUTANTS].filter(
+  (mutant) => protocolsOf(mutant).length > 0,
+);
 
 export interface Options {
   readonly plan: readonly Bounds[];
@@ -56,7 +60,7 @@ export function parseOptions(args: string[]): Options | string {
   const flag = { type: 'boolean' } as const;
   const ofBounds = { members: text, operations: text, among: text, slow: text, ordered: flag };
   const others = { all: flag, protocol: text, mutant: text, 'time-limit': text, replay: text };
-  const ofWalks = { walks: text, steps: text, seed: text };
+  const ofWalks = { walks: text, steps: text, seed: text, rounds: flag };
   const { values } = parseArgs({
     args,
     options: { ...ofBounds, ...ofWalks, ...others, help: { ...flag, short: 'h' } },
@@ -76,7 +80,7 @@ export function parseOptions(args: string[]): Options | string {
   const given = (...names: string[]): string | undefined => names.find((name) => name in values);
   const ofSearch = isWalking ? given('all', 'operations', 'slow', 'ordered', 'replay') : undefined;
   if (ofSearch !== undefined) throw new UsageError(`--${ofSearch} cannot be combined with --walks`);
-  const ofWalk = isCustom && !isWalking ? given('steps', 'seed') : undefined;
+  const ofWalk = isWalking ? undefined : isCustom ? given('steps', 'seed', 'rounds') : given('rounds');
   if (ofWalk !== undefined) throw new UsageError(`--${ofWalk} needs --walks`);
   const builtIn = [...GATE, ...(values.all ? DEEP : [])].filter(({ protocol }) =>
     protocols.includes(protocol),
@@ -92,14 +96,14 @@ export function parseOptions(args: string[]): Options | string {
   };
 }
 
-function protocolsOf({ rules, prepare, registerRules, storedRegisters }: Mutant): Protocol[] {
+function protocolsOf({ rules, prepare, step, registerRules, storedRegisters }: Mutant): Protocol[] {
   if (registerRules ?? storedRegisters) return ['abd'];
-  return (rules ?? prepare) ? ['room', 'lab'] : [];
+  return (rules ?? prepare ?? step) ? ['room', 'lab'] : [];
 }
 
 type Values = Partial<
   Record<'members' | 'operations' | 'among' | 'slow' | 'walks' | 'steps' | 'seed' | 'replay', string> &
-    Record<'ordered' | 'all', boolean>
+    Record<'ordered' | 'all' | 'rounds', boolean>
 >;
 
 function membersOf({ members = '3' }: Values): string {
@@ -118,15 +122,16 @@ function listOf(option: string, list: string, protocols: readonly Protocol[]): O
 }
 
 function walksOf(protocols: readonly Protocol[], values: Values): Walks[] {
-  const { walks, steps, seed, members, among, all = false } = values;
+  const { walks, steps, seed, members, among, rounds, all = false } = values;
   const given = {
     ...(walks !== undefined && { count: integerOf('--walks', walks, 1, MAX_WALKS) }),
     ...(steps !== undefined && { steps: integerOf('--steps', steps, 1, MAX_STEPS) }),
     ...(seed !== undefined && { seed: integerOf('--seed', seed, 1, MAX_SEED) }),
     ...(among !== undefined && { among: listOf('--among', among, protocols) }),
+    ...(rounds === true && { isInRounds: rounds }),
   };
   const rows =
-    (members ?? among) === undefined
+    (members ?? among ?? rounds) === undefined
       ? WALKS.filter(({ protocol }) => protocols.includes(protocol))
       : protocols.map((protocol) => ({
           protocol,

@@ -65,15 +65,24 @@ function walksOf(rows: readonly WalkRow[]): Walks[] {
 }
 
 /** The default walks. They are counted instead of timed, so that every computer makes the same ones. */
-export const WALKS = walksOf([
-  ['3', 250],
-  ['1+2', 100],
-  ['2+1', 100],
-  ['3+2', 120],
-  ['5', 100],
-  // Changes of single voters conflict only if they start from an even number, which a long walk soon leaves.
-  ['4', 400, 100, ['campaign', 'toggle']],
-]);
+export const WALKS: readonly Walks[] = [
+  ...walksOf([
+    ['3', 250],
+    ['1+2', 100],
+    ['2+1', 100],
+    ['3+2', 120],
+    ['5', 100],
+    // Changes of single voters conflict only if they start from an even number, which a long walk soon leaves.
+    ['4', 400, 100, ['campaign', 'toggle']],
+  ]),
+  // Walks in rounds look for messages of earlier terms, which only Raft has.
+  ...walksOf([
+    ['3', 1000, 600, BASIC],
+    ['3+2', 100, 600],
+  ])
+    .filter(({ protocol }) => protocol !== 'abd')
+    .map((walks) => ({ ...walks, isInRounds: true as const })),
+];
 
 /** `--all` makes this many times as many walks. */
 export const DEEP_WALKS_FACTOR = 10;

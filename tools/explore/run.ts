@@ -149,9 +149,9 @@ function rowOf({ plan, outcome }: Group): string {
 }
 
 export function walkFlags(walks: Walks): string {
-  const { protocol, members, count, steps, seed, among } = walks;
+  const { protocol, members, count, steps, seed, among, isInRounds } = walks;
   const kinds = among === undefined ? '' : ` --among ${shellWord(kindsOf(walks).join())}`;
-  return `--protocol ${protocol} --members ${members} --walks ${count} --steps ${steps} --seed ${seed}${kinds}`;
+  return `--protocol ${protocol} --members ${members} --walks ${count} --steps ${steps} --seed ${seed}${kinds}${isInRounds ? ' --rounds' : ''}`;
 }
 
 function printWalk(

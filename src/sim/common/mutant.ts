@@ -1,5 +1,6 @@
 import type { StoredRegisters } from '../../core/abd/register.ts';
 import type { RegisterRules } from '../../core/abd/rules.ts';
+import type { Effect, Input } from '../../core/raft/interface.ts';
 import type { Rules } from '../../core/raft/rules.ts';
 import type { Raft } from '../../core/raft/state.ts';
 import type { InnerMachine, SessionMachine } from '../../core/session/machine.ts';
@@ -34,6 +35,8 @@ export interface Mutant {
   readonly runs?: TabAlgorithm;
   readonly rules?: (raft: () => Raft) => Partial<Rules>;
   readonly prepare?: (raft: Raft) => void;
+  /** Replaces the Raft core's `step`. Only the explorer supports this. */
+  readonly step?: (raft: Raft, inputs: readonly Input[]) => Effect[];
   readonly storage?: (storage: Storage) => Storage;
   readonly disk?: (disk: Disk) => void;
   /** Changes the behavior of an OPFS log's two files. Only some runs use OPFS logs. */

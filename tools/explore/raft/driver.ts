@@ -174,7 +174,7 @@ export class Turn implements Output<NodeEvent, Fact> {
     const { raft } = this.node;
     for (let next = inputs; next.length > 0; next = this.#inputs.splice(0)) {
       const { commitIndex } = raft;
-      for (const effect of step(raft, next)) this.#carryOut(effect);
+      for (const effect of (this.mutant?.step ?? step)(raft, next)) this.#carryOut(effect);
       // With such an index, the core would never finish applying entries.
       if (!Number.isInteger(raft.commitIndex)) throw new Error(`the commit index is ${raft.commitIndex}`);
       if (raft.commitIndex < commitIndex)

@@ -23,7 +23,7 @@ const SHARES: Record<OperationKind, number> = {
 };
 
 /** Keeps a history small enough to check after every call. */
-const MAX_PER_KIND = 40;
+export const MAX_PER_KIND = 40;
 /** How many times a walk tries to make a step, for each step that it should make. */
 const MAX_TRIES_PER_STEP = 4;
 

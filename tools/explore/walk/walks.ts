@@ -6,6 +6,7 @@ import { Scheduler, UNRESTRICTED, type Step } from '../search/scheduler.ts';
 import type { Limit } from '../search/search.ts';
 import type { Transitions } from '../search/transitions.ts';
 import { Cluster, violationOf, type Move } from './cluster.ts';
+import { RoundWalker } from './round-walker.ts';
 import { shrink } from './shrink.ts';
 import { Walker } from './walker.ts';
 
@@ -16,6 +17,8 @@ export interface Walks extends Pick<Bounds, 'protocol' | 'members' | 'among'> {
   readonly steps: number;
   /** The first walk's seed. Each further walk has the next one. */
   readonly seed: number;
+  /** Selects the `RoundWalker`, whose messages can arrive many terms late. */
+  readonly isInRounds?: true;
 }
 
 /** `walks` includes one that failed, and `stepsMade` includes healing. */
@@ -39,7 +42,8 @@ export function runWalks(plan: Walks, mutant: Mutant | null = null, limit: Limit
     const cluster = new Cluster(transitions.model);
     let walked = 0;
     const violation = violationOf(() => {
-      new Walker(cluster, kinds, mixSeed(plan.seed + walks, plan.protocol + plan.members)).walk(plan.steps);
+      const seed = mixSeed(plan.seed + walks, plan.protocol + plan.members);
+      new (plan.isInRounds ? RoundWalker : Walker)(cluster, kinds, seed).walk(plan.steps);
       walked = cluster.moves.length;
       cluster.heal();
     });
