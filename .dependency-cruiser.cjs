@@ -68,7 +68,7 @@ const LAYERS = {
   'src/lab/lessons': 'texts common scripts',
   'src/lab/model': 'texts',
   'src/lab/play': 'texts',
-  'src/lab/real': 'pairing tabs viewers api',
+  'src/lab/real': 'pairing verdicts tabs viewers api',
   'src/lab/shell': 'texts sections banners frame',
   'src/lab/simulated': 'texts challenges',
   'src/lab/start': 'texts',

@@ -23,6 +23,7 @@ import { concerns } from '../../../instruments/proxy/rules.ts';
 import type { NodeFaults } from './event-gap.ts';
 import { LiveFeed } from './live.ts';
 import type { ClusterVerdicts } from '../verdicts/cluster-verdicts.ts';
+import type { SharedViolation } from '../verdicts/shared-violation.ts';
 import { SavedFaults } from './saved-faults.ts';
 import { observedMembers } from './observed.ts';
 import {
@@ -32,7 +33,6 @@ import {
   type CallMethod,
   type TabDevice,
   type LabMessage,
-  type SharedViolation,
 } from './messages.ts';
 import {
   linkCounters,

@@ -8,8 +8,7 @@ import type { BriefEntry, LogSummary, NodeDetail } from '../../node/contract.ts'
 import type { LiveRole } from '../../node/live-role.ts';
 import { MAX_CHANGES, MAX_KEY_LENGTH, SHOWN_ENTRIES } from '../../node/shorten.ts';
 import { MAX_TIME_MS } from '../../../instruments/trace/events/fields.ts';
-import type { FoundViolation, TraceInvariant } from '../../../instruments/check/traces/trace-invariants.ts';
-import type { MemberId } from '../../../core/common/ids.ts';
+import { ViolationsSchema } from '../verdicts/shared-violation.ts';
 import { IDLE_ROUNDS } from './pace.ts';
 import { VISIBILITIES } from './visibility.ts';
 
@@ -214,44 +213,6 @@ export const LiveNodeSchema = {
   detail: DetailSchema,
   members: v.optional(v.pipe(v.array(MemberSchema), v.maxLength(MAX_LINKS), v.readonly())),
 };
-
-const INVARIANTS = [
-  'electionSafety',
-  'oneVote',
-  'logMatching',
-  'leaderCompleteness',
-  'stateMachineSafety',
-  'commitMonotonic',
-] as const satisfies readonly TraceInvariant[];
-/** What a violation says about the cluster. */
-export const ViolationText = v.pipe(v.string(), v.maxLength(512));
-const NodeId = v.pipe(
-  Id,
-  v.transform((id) => id as MemberId),
-);
-
-/** A violation whose times are on the device's clock of the tab that found it. */
-export type SharedViolation = FoundViolation;
-
-export const ViolationsSchema = v.pipe(
-  v.array(
-    v.object({
-      invariant: v.picklist(INVARIANTS),
-      name: Name,
-      text: ViolationText,
-      events: v.pipe(
-        v.array(v.object({ node: NodeId, name: v.nullable(Name), seq: Version, time: Time })),
-        v.minLength(1),
-        v.maxLength(2),
-        v.readonly(),
-      ),
-      index: v.optional(Index),
-      term: v.optional(Index),
-    }),
-  ),
-  v.maxLength(INVARIANTS.length),
-  v.readonly(),
-) satisfies v.GenericSchema<unknown, readonly SharedViolation[]>;
 
 const LabMessageSchema = v.variant('type', [
   /** The fault rules that the sender knows. The receiver returns `token` once they are in force. */

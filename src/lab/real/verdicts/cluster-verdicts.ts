@@ -3,7 +3,7 @@ import type { MemberStatus } from '../../model/api.ts';
 import { deviceTime, pageTimeOf } from '../../model/page-time.ts';
 import { timeOfViolation } from '../../model/verdicts.ts';
 import type { LiveNodesView, Marks } from '../../model/view.ts';
-import type { SharedViolation } from '../tabs/messages.ts';
+import type { SharedViolation } from './shared-violation.ts';
 import type { Audit, AuditDeps, Batch } from './audit.ts';
 import type { FirstViolations } from './first-violations.ts';
 

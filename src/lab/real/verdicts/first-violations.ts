@@ -1,7 +1,7 @@
 import * as v from 'valibot';
 import { STORAGE_KEYS } from '../../../shared/base/storage-keys.ts';
 import { timeOfViolation } from '../../model/verdicts.ts';
-import { ViolationsSchema, type SharedViolation } from '../tabs/messages.ts';
+import { ViolationsSchema, type SharedViolation } from './shared-violation.ts';
 
 const KEY = STORAGE_KEYS.labViolations.key();
 

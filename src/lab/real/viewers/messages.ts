@@ -2,16 +2,8 @@ import * as v from 'valibot';
 import { Id } from '../../../tab/index.ts';
 import { MAX_MEMBERS } from '../../../core/raft/log-entry.ts';
 import type { ClassScene } from '../../model/classroom.ts';
-import {
-  BriefEntrySchema,
-  Key,
-  NODE_STATES,
-  LiveNodeSchema,
-  Name,
-  Rule,
-  Time,
-  ViolationText,
-} from '../tabs/messages.ts';
+import { BriefEntrySchema, Key, NODE_STATES, LiveNodeSchema, Name, Rule, Time } from '../tabs/messages.ts';
+import { ViolationText } from '../verdicts/shared-violation.ts';
 
 /**
  * The messages between a teacher's page and its followers. Anybody with the link of the class can send them, so both

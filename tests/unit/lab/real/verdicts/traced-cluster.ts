@@ -5,9 +5,10 @@ import { MemoryTrace } from '../../../../../src/instruments/trace/log/store.ts';
 import { Tracer } from '../../../../../src/instruments/trace/log/tracer.ts';
 import type { TracePage } from '../../../../../src/lab/model/api.ts';
 import type { LiveNodesView } from '../../../../../src/lab/model/view.ts';
-import { parseLabMessage, type SharedViolation } from '../../../../../src/lab/real/tabs/messages.ts';
+import { parseLabMessage } from '../../../../../src/lab/real/tabs/messages.ts';
 import { ClusterVerdicts } from '../../../../../src/lab/real/verdicts/cluster-verdicts.ts';
 import { FirstViolations } from '../../../../../src/lab/real/verdicts/first-violations.ts';
+import type { SharedViolation } from '../../../../../src/lab/real/verdicts/shared-violation.ts';
 
 export const NAMES = ['A', 'B', 'C'] as const;
 export type Name = (typeof NAMES)[number];
