@@ -220,10 +220,10 @@ module.exports = {
     ),
     {
       name: 'only-workers-open-replicas',
-      comment: 'A page only finds and deletes the OPFS files of a room.',
+      comment: 'A page only lists databases, and finds and deletes the OPFS files of a room.',
       severity: 'error',
       from: { path: '^src/(tab|library)/', pathNot: '^src/library/worker/' },
-      to: { path: '^src/node/storage/', pathNot: '^src/node/storage/opfs\\.ts$' },
+      to: { path: '^src/node/storage/', pathNot: '^src/node/storage/(opfs|common/databases)\\.ts$' },
     },
     {
       name: 'one-seam',
