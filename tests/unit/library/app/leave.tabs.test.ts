@@ -14,8 +14,15 @@ it.each(['delete a replica', 'forget a room'])(
       await scene.create(scene.host);
       await scene.join(scene.tab);
       const late = scene.tabs.openTab(scene.browser);
-      scene.steps.onStep = ({ name }) => (name === step ? scene.join(late) : undefined);
+      const joins: Promise<void>[] = [];
+      scene.steps.onStep = ({ name }) => {
+        if (name !== step) return undefined;
+        // The joining tab waits if `leave()` holds the room's deletion lock.
+        joins.push(scene.join(late));
+        return Promise.race([...joins, scene.tabs.sleep(4000)]);
+      };
       await scene.roomOf(scene.tab).leave();
+      expect(await Promise.all(joins)).toHaveLength(1);
       await scene.roomOf(late).put('late', '1');
       expect(await scene.listedLinks()).toEqual([scene.link]);
     }),
