@@ -18,7 +18,7 @@ const BUDGET_KB = {
   page: 132,
   worker: 115,
   both: 248,
-  'library and worker': 247,
+  'library and worker': 248,
   'OPFS on demand': 12,
   actions: 19,
   guest: 49,

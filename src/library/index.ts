@@ -4,7 +4,8 @@ import type { Codec, Json } from '../tab/api/codec.ts';
 import type { NoSchemas, Schemas } from '../tab/api/schemas.ts';
 import { open, prepare } from './open/open-cluster.ts';
 import type { ClusterOptions, CreateOptions } from './api/options.ts';
-import { deleteAllRooms, deleteRoom, listRooms } from './app/rooms.ts';
+import { RoomDeletion } from './app/room-deletion.ts';
+import { listRooms } from './app/rooms.ts';
 import type { Cluster, KnownCluster } from './api/types.ts';
 
 /**
@@ -40,8 +41,9 @@ export async function createCluster(options: unknown): Promise<unknown> {
 
 /** Lists the app's clusters that this browser has created or joined, most recently opened first. */
 export async function listClusters(options: { readonly app: string }): Promise<KnownCluster[]> {
-  const [{ app }, platform] = await prepare(options, 'listClusters');
-  return listRooms(platform, app);
+  const { parsed, platform, checkStorage } = prepare(options, 'listClusters');
+  await checkStorage();
+  return listRooms(platform, parsed.app);
 }
 
 /** Closes the cluster in all tabs of this browser, and deletes its data and its secret here. Other browsers keep theirs. */
@@ -49,11 +51,10 @@ export async function deleteCluster(options: {
   readonly app: string;
   readonly invitation: string;
 }): Promise<void> {
-  const [{ app, secret, roomId }, platform] = await prepare(options, 'deleteCluster');
+  const { parsed, platform, checkStorage } = prepare(options, 'deleteCluster');
+  const { app, secret, roomId } = parsed;
   if (secret === null) throw new TypeError('invitation: expected the invitation of the cluster to delete');
-  if (roomId !== undefined && roomId !== (await platform.roomIdOf(secret)))
-    throw new TypeError('deleteCluster: invitation and roomId name different clusters');
-  await deleteRoom(platform, app, secret);
+  await explained(new RoomDeletion(platform, app).deleteRoom(secret, roomId), checkStorage);
 }
 
 /**
@@ -61,8 +62,18 @@ export async function deleteCluster(options: {
  * still creating, restoring or joining.
  */
 export async function deleteAllClusters(options: { readonly app: string }): Promise<void> {
-  const [{ app }, platform] = await prepare(options, 'deleteAllClusters');
-  await deleteAllRooms(platform, app);
+  const { parsed, platform, checkStorage } = prepare(options, 'deleteAllClusters');
+  await explained(new RoomDeletion(platform, parsed.app).deleteAllRooms(), checkStorage);
+}
+
+/** A deletion must take its lock in the task of the call, so the storage is checked only to explain a failure. */
+async function explained(deletion: Promise<void>, checkStorage: () => Promise<void>): Promise<void> {
+  try {
+    await deletion;
+  } catch (error) {
+    await checkStorage();
+    throw error;
+  }
 }
 
 export type { Rollback } from './rollbacks/rollbacks.ts';

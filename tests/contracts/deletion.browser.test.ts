@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { erase, hasReplica } from '../../src/library/browser/deletion.ts';
+import { eraseRoom, hasReplica } from '../../src/library/browser/deletion.ts';
 import {
   deleteStoredMember,
   listStoredMembers,
@@ -37,7 +37,7 @@ it('erasing a room deletes all of its data, and none of a room with a similar id
       for (const room of rooms) await store(room);
       for (const room of rooms) {
         expect(await storedOf(room)).toHaveLength(4);
-        await erase(room);
+        await eraseRoom(room);
         expect(await storedOf(room)).toEqual([]);
       }
     }),
@@ -55,5 +55,5 @@ it.each([
   expect(await hasReplica(identity.clusterId)).toBe(true);
   await deleteLast(identity);
   expect(await hasReplica(identity.clusterId)).toBe(false);
-  await erase(identity.clusterId);
+  await eraseRoom(identity.clusterId);
 });

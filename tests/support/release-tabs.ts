@@ -5,10 +5,17 @@ import { build } from 'esbuild';
 import { ROOT } from '../../scripts/setup/setup.mjs';
 import type { withActions } from '../../src/library/actions/index.ts';
 import type { openGuest } from '../../src/library/guest.ts';
-import type { openCluster } from '../../src/library/index.ts';
+import type {
+  createCluster,
+  deleteAllClusters,
+  deleteCluster,
+  openCluster,
+} from '../../src/library/index.ts';
 import type { Mesh } from '../../src/tab/mesh/mesh.ts';
 import type { AppKind, createRoomWorker } from '../../src/library/worker/app-node.ts';
 import type { RoomWorkerPlatform } from '../../src/library/worker/platform/platform.ts';
+import type { TestHook } from '../../src/library/platform.ts';
+import { roomPrefix } from '../../src/shared/base/storage-keys.ts';
 import { SimBrowser } from '../../src/sim/platform/device/browser.ts';
 import { SimTab } from '../../src/sim/platform/tab.ts';
 import { WITHOUT_WEBRTC } from '../../tools/compare/without-webrtc.ts';
@@ -16,14 +23,14 @@ import { cachedBuild, type Builder } from './release-cache.ts';
 import type { SimTabs } from './sim-tabs.ts';
 
 const ENTRY = `
-  export { openCluster } from './src/library/index.ts';
+  export * from './src/library/index.ts';
   export { openGuest } from './src/library/guest.ts';
   export { withActions } from './src/library/actions/index.ts';
   export { Mesh } from './src/tab/mesh/mesh.ts';
   export { APP_NODE, createRoomWorker } from './src/library/worker/app-node.ts';`;
 
 const ENTRY_UP_TO_0_7_0 = `
-  export { openCluster } from './src/cluster/index.ts';
+  export * from './src/cluster/index.ts';
   export { openGuest } from './src/cluster/guest.ts';
   export { withActions } from './src/actions/index.ts';
   export { Mesh } from './src/cluster/mesh/mesh.ts';
@@ -33,6 +40,10 @@ const ENTRY_UP_TO_0_7_0 = `
 
 export interface ReleaseCode {
   readonly openCluster: typeof openCluster;
+  readonly createCluster: typeof createCluster;
+  readonly deleteCluster: typeof deleteCluster;
+  /** Since 0.9.0. */
+  readonly deleteAllClusters: typeof deleteAllClusters;
   readonly openGuest: typeof openGuest;
   readonly withActions: typeof withActions;
   readonly Mesh: typeof Mesh;
@@ -74,6 +85,33 @@ export class ReleaseTab extends SimTab {
 
   override openGuest(options: unknown): Promise<never> {
     return this.inPage(() => this.code.openGuest(options as never) as Promise<never>);
+  }
+
+  override createCluster(options: unknown): Promise<never> {
+    return this.inPage(() => this.code.createCluster(options as never) as Promise<never>);
+  }
+
+  override deleteCluster(options: { readonly app: string; readonly invitation: string }): Promise<void> {
+    return this.inPage(() => this.code.deleteCluster(options));
+  }
+
+  override deleteAllClusters(options: { readonly app: string }): Promise<void> {
+    return this.inPage(() => this.code.deleteAllClusters(options));
+  }
+
+  /** Adds `erase`, with which the platforms up to 0.9.0 waited eight seconds for a room's nodes and then erased it. */
+  override hook(): TestHook {
+    const hook = super.hook();
+    const { page, browser } = this;
+    const platform = hook.simulated?.platform;
+    const erase = async (clusterId: string): Promise<void> => {
+      const isOwn = (name: string): boolean => name.startsWith(roomPrefix(clusterId));
+      for (const end = page.now() + 8000; page.now() < end && browser.locks.query().held.some(isOwn);)
+        await page.sleep(50);
+      await platform?.eraseRoom(clusterId);
+    };
+    Object.assign(platform ?? {}, { erase });
+    return hook;
   }
 
   protected override createMesh(...parts: ConstructorParameters<typeof Mesh>): Mesh {

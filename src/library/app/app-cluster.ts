@@ -11,7 +11,9 @@ import type { PageNetworkOptions } from '../../tab/supervisor/connections.ts';
 import type { RunOptions } from '../../tab/supervisor/node-handle.ts';
 import { findSelfId } from '../member/identity.ts';
 import { forgetTakenLink } from '../api/taken-link.ts';
-import { allRoomsOf, eraseRoom, forgetLeftRoom, isStoredOrOpen, staysOpen } from './rooms.ts';
+import { DeletionLocks } from '../member/deletion-locks.ts';
+import { allRoomsOf, type OpeningNotices } from './deletion-notices.ts';
+import { RoomDeletion } from './room-deletion.ts';
 import { StatusModel } from './status-model.ts';
 import { TabRoom } from './tab-room.ts';
 import { CatalogRepair } from './catalog-repair.ts';
@@ -27,6 +29,7 @@ import { RecoveryCalls, type CallName } from '../recovery/recovery-calls.ts';
 import type { RecoveryDeps } from '../recovery/recovery-deps.ts';
 import { SuccessorAnnouncer, type Speaker } from '../successors/successor-announcer.ts';
 import { choiceOf, startAnew } from '../recovery/start-anew.ts';
+import { UnlistedRooms } from '../member/unlisted-rooms.ts';
 import { StandIns } from '../member/stand-ins.ts';
 import type { Cluster, JoinOptions, StartAnewOptions } from '../api/types.ts';
 import { ChangeLog } from '../status/change-log.ts';
@@ -58,8 +61,8 @@ export interface AppSetup<V> extends RoomSetup<V> {
   readonly guestNetwork?: GuestNetwork | undefined;
   /** Receives warnings and other notices. If `log` is set, they go to the log instead. */
   readonly onNotice: (notice: NodeNotice) => void;
-  /** Whether the browser has called `deleteAllClusters` while the app was waiting for this room to open. */
-  readonly isSignedOut: () => boolean;
+  /** The deletions that have begun while the app was waiting for this room to open. */
+  readonly notices: Pick<OpeningNotices, 'noticeFor'>;
   /** Called before the tab starts. The test kits attach here. */
   onCreated?(cluster: Cluster<V>, tab: RoomTab<V>): void;
 }
@@ -91,6 +94,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #pageLife: PageLife;
   readonly #stopListening: () => void;
   #isDeleted = false;
+  /** The members that this opening has created since its page was last frozen. No later user can have run them. */
+  readonly #createdMembers = new Set<string>();
   /** True if startup found that the browser has lost its stored replica of this room. */
   #wasCopyLost = false;
 
@@ -99,11 +104,14 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     const { log } = given;
     const setup: AppSetup<V> = log ? { ...given, onNotice: (notice) => logNotice(log, notice) } : given;
     try {
-      return await openRoomTab(setup, async (tab) =>
-        new AppCluster(tab, setup, await findSelfId(tab)).#start(),
-      );
+      return await openRoomTab(setup, async (tab) => {
+        // A joining tab stores its id before its node starts, and a sign-out must find that too.
+        if (!tab.bootstrap)
+          new UnlistedRooms(setup.platform.browserStorage, setup.app).add(tab.supervisor.keys.clusterId);
+        return new AppCluster(tab, setup, await findSelfId(tab)).#start();
+      });
     } catch (error) {
-      if (setup.isSignedOut()) throw closed();
+      if (setup.notices.noticeFor() !== null) throw closed();
       if (error instanceof ClusterError) throw error;
       const message = `The cluster cannot be opened: ${messageOf(error)}`;
       throw new ClusterError('not-running', 'failed', message, { cause: error });
@@ -153,7 +161,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
    * throws.
    */
   async #start(): Promise<this> {
-    const { platform, app, secret, network, keeper, onNotice, isSignedOut } = this.#setup;
+    const { platform, app, secret, keeper, onNotice, notices } = this.#setup;
     const { supervisor } = this.#tab;
     // Read the `localStorage` flag that shows whether this browser stored a replica before, to detect data loss. If the
     // browser has also lost its list of rooms, the tab is creating a new room and does not know the old room's id. In
@@ -164,16 +172,18 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
         : STORAGE_KEYS.roomCopyFlag.key(supervisor.keys.clusterId);
     const flag = platform.browserStorage.getItem(flagKey);
     this.#setup.onCreated?.(this, this.#tab);
-    if (isSignedOut()) return this.#refuseStart();
+    const deletion = (): string | null => notices.noticeFor(supervisor.keys.clusterId);
     try {
+      if (deletion() !== null) throw closed();
       await this.#tab.start({
-        createHandle: (options) => this.#runs.add(new AppHandle({ ...options, app, network }, keeper)),
+        createHandle: (options) => this.#runs.add(new AppHandle({ ...options, ...this.#runOptions }, keeper)),
         onPageEvent: (event) => this.#pageLife.onEvent(event),
         // The error of a call that times out includes this message.
         trouble: () => this.#model.trouble,
         onChange: () => this.#model.update(),
         onNotice,
       });
+      if (deletion() !== null) throw closed();
       const reason = supervisor.run?.stoppedReason ?? null;
       if (supervisor.run?.hasBadBackup === true) throw new ClusterError('bad-backup', 'failed', reason ?? '');
       // Throw if the node has stopped, unless the supervisor is already starting a replacement. That happens, for
@@ -192,32 +202,19 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       if (supervisor.run?.status === null) await supervisor.run.refresh();
       new OpenRooms(platform.clock, app).add(supervisor);
       await this.#rememberRoom();
-      if (isSignedOut()) throw closed();
+      if (deletion() !== null) throw closed();
       return this;
     } catch (error) {
-      // The start may have stored more since the notice of the sign-out.
-      if (isSignedOut()) await this.#onDeleted(allRoomsOf(app)).catch(this.#reportError);
+      const notice = deletion();
+      if (notice !== null) {
+        // The start may have stored more since the notice arrived.
+        await this.#onDeleted(notice).catch(this.#reportError);
+        throw closed();
+      }
       // If the app asked for a new cluster, also delete its data, because the app never received its secret.
-      else await this.#close((run) => run.end(this.#setup.bootstrap === true));
+      await this.#close((run) => run.end(this.#setup.bootstrap === true));
       throw error;
     }
-  }
-
-  /**
-   * Ends a call that was signed out before it started its node. It has stored no replica, so one that exists is either
-   * being deleted by another tab, or belongs to a call that began after the sign-out and must be spared.
-   */
-  async #refuseStart(): Promise<never> {
-    const { platform, app } = this.#setup;
-    const { keys } = this.#tab.supervisor;
-    this.#isDeleted = true;
-    this.#forgetInTab();
-    await this.#close();
-    if (!(await isStoredOrOpen(platform, keys.clusterId))) {
-      await eraseRoom(platform, app, keys.clusterId);
-      await this.#tab.catalog.forget(keys.secret);
-    }
-    throw closed();
   }
 
   /** Records the tab's room for a reload, now and after each move. */
@@ -375,42 +372,48 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     if (!data.openWrites.isIdle) await data.openWrites.drain(data.startTimeout({}));
     if (supervisor.isClosed) throw closed();
     const ended = { result: 'failed' as LeaveResult };
+    const { platform, app } = this.#setup;
     this.#forgetInTab();
+    new TabRoom(platform, app).forget(supervisor.keys);
     await this.#close(async (run) => (ended.result = await run.leave()));
-    await new TabRoom(this.#setup.platform, this.#setup.app).forgetEarlierLinks(supervisor.keys);
+    await new TabRoom(platform, app).forgetEarlierLinks(supervisor.keys);
     const { result } = ended;
-    if (result === 'removed') await forgetLeftRoom(this.#setup.platform, this.#setup.app, supervisor.keys);
+    if (result === 'removed') await new RoomDeletion(platform, app).forgetLeftRoom(supervisor.keys);
     if (result === 'failed' || result === 'unknown')
       throw new ClusterError('not-handed-over', result, NOT_HANDED_OVER);
   }
 
   /**
    * Called when any tab of this browser deletes the room, or all rooms. If this tab has a quorum and can reach a member
-   * in another browser, it leaves the cluster first, so that its vote is handed over. Every notified tab erases the data
-   * again, because a tab that was still starting may have written more after the first erasure. It spares a room that
-   * has been opened again since.
+   * in another browser, it leaves the cluster first, so that its vote is handed over. The deleting tab erases the room.
+   * This tab may have been frozen since, so it erases only what it has stored itself.
    */
   async #onDeleted(deletedId: string): Promise<void> {
-    const { supervisor, catalog } = this.#tab;
-    const status = supervisor.run?.status ?? null;
+    const { platform, app } = this.#setup;
+    const { supervisor } = this.#tab;
+    const status = supervisor.run?.hasDeparted === false ? supervisor.run.status : null;
     const hasOthers = status?.hasQuorum === true && othersOf(status).length > 0;
     this.#isDeleted = true;
-    const isAll = deletedId === allRoomsOf(this.#setup.app);
+    const isAll = deletedId === allRoomsOf(app);
     if (isAll || supervisor.keys.clusterId === deletedId) this.#forgetInTab();
     const before = this.#currentRooms();
     const recovering = this.#recovering;
     const isDeleted = async (keys: ClusterKeys): Promise<boolean> =>
       isAll || (recovering?.isDeleted(keys) ?? keys.clusterId === deletedId);
-    await this.#close(async (run) =>
+    const closing = this.#close(async (run) =>
       hasOthers && (await isDeleted(supervisor.keys)) ? run.leave() : run.end(false),
     );
-    // Closing waits for a recovery call, which may have moved the tab and listed both rooms.
-    if (await isDeleted(supervisor.keys)) this.#forgetInTab();
-    for (const keys of new Set([...before, supervisor.keys])) {
-      if (!(await isDeleted(keys)) || (await staysOpen(this.#setup.platform, keys.clusterId))) continue;
-      await eraseRoom(this.#setup.platform, this.#setup.app, keys.clusterId);
-      await catalog.forget(keys.secret);
-    }
+    // Lock the rooms while the tab closes, so that no other tab takes over a member that this one is about to erase.
+    const clusterIds = before.map(({ clusterId }) => clusterId);
+    const erasing = new DeletionLocks(platform, app).whileDeleting(clusterIds, async () => {
+      await closing;
+      // Closing waits for a recovery call, which may have moved the tab and listed both rooms.
+      if (await isDeleted(supervisor.keys)) this.#forgetInTab();
+      for (const keys of new Set([...before, supervisor.keys]))
+        if (await isDeleted(keys))
+          await new RoomDeletion(platform, app).eraseLeftovers(keys, this.#createdMembers);
+    });
+    await Promise.all([closing, erasing]);
   }
 
   /** The tab's room, preceded by the one that a running recovery call has left. */
@@ -420,14 +423,14 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   }
 
   /**
-   * Clears the stored values that would make a reload reopen this room. Called before leaving or deleting the room. The
+   * Clears the tab's stored values that would make a reload reopen this room. Called before leaving or deleting the room. The
    * link that opened the room is cleared separately, because it may contain a predecessor's secret instead of the
    * current one.
    */
   #forgetInTab(): void {
     const { platform, app, askedSecret } = this.#setup;
     if (askedSecret !== null) forgetTakenLink(platform.tabStorage, askedSecret);
-    new TabRoom(platform, app).forget(this.#tab.supervisor.keys);
+    new TabRoom(platform, app).forgetInTab(this.#tab.supervisor.keys);
   }
 
   /**
@@ -462,14 +465,27 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
 
   /** Creates an additional node for a stand-in or a recovery call. Its notices are not passed to the app. */
   #createExtraRun(options: RunOptions, onChange: () => void): AppHandle {
-    const { app, platform, config, network } = this.#setup;
+    const { config } = this.#setup;
     return this.#runs.add(
-      new AppHandle({ ...options, app, platform, config, network, onChange, onNotice: () => undefined }),
+      new AppHandle({ ...options, ...this.#runOptions, config, onChange, onNotice: () => undefined }),
     );
+  }
+
+  /** The options that all runs of this opening share. */
+  get #runOptions() {
+    const { app, platform, network } = this.#setup;
+    return {
+      app,
+      platform,
+      network,
+      isDeleted: () => this.#isDeleted,
+      onCreated: (member: string) => void this.#createdMembers.add(member),
+    };
   }
 
   /** Ends all runs of this page at once, because the browser is about to unload, freeze or suspend it. */
   #depart(): void {
+    if (!this.#isDeleted) this.#createdMembers.clear();
     this.#tab.supervisor.run?.depart();
     this.#fetchingRun?.depart();
     this.#standIns.depart();

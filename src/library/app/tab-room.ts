@@ -112,9 +112,14 @@ export class TabRoom {
    * leaving or deleting the room starts. The catalog is not changed.
    */
   forget(keys: ClusterKeys): void {
-    const { tabStorage, browserStorage } = this.platform;
-    setCopyFlags(browserStorage, this.app, keys, false);
+    setCopyFlags(this.platform.browserStorage, this.app, keys, false);
     new PendingRooms(this.platform, this.app).remove(keys.secret);
+    this.forgetInTab(keys);
+  }
+
+  /** Like `forget`, but leaves the values that other tabs share, which may belong to a later use of the room. */
+  forgetInTab(keys: ClusterKeys): void {
+    const { tabStorage } = this.platform;
     forgetTakenLink(tabStorage, keys.secret);
     // Forget the highest actions version that the tab has seen, because its next room may use a lower one.
     tabStorage.removeItem(STORAGE_KEYS.seenVersion.key(`actions/${this.app}`));

@@ -7,6 +7,8 @@ export interface RoomPlatform extends Platform {
   readonly limits: PageLimits;
   /** The names of the Web Locks that this site's pages and workers hold. */
   heldLocks(): Promise<readonly string[]>;
+  /** Takes a shared Web Lock, and resolves with the function that releases it. */
+  holdLock(name: string): Promise<() => void>;
   roomIdOf(secret: string): Promise<string>;
   readonly rollbacks: RollbackStore;
   /** Stores `self.id` with the members' data, unless one is already stored. Returns the id to use. Never rejects. */
@@ -23,9 +25,8 @@ export interface RoomPlatform extends Platform {
   onDeletion(listener: (id: string) => void): () => void;
   /** Whether the browser stores any member of the cluster. */
   hasReplica(clusterId: string): Promise<boolean>;
-  /**
-   * Waits a few seconds for the cluster's nodes to stop. Then deletes its replicas, its `self.id`, and its keys in
-   * `localStorage` and `sessionStorage`.
-   */
-  erase(clusterId: string): Promise<void>;
+  /** The ids of the cluster's members that the browser stores. */
+  listReplicas(clusterId: string): Promise<string[]>;
+  /** Deletes the cluster's replicas, its `self.id`, and its keys in `localStorage` and `sessionStorage`. */
+  eraseRoom(clusterId: string): Promise<void>;
 }

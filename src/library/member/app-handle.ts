@@ -1,3 +1,6 @@
+import { messageOf } from '../../core/common/error-text.ts';
+import type { RoomPlatform } from '../common/room-platform.ts';
+import { RELOAD } from '../../tab/supervisor/stop-advice.ts';
 import { parseAncestors } from '../contract/ancestors.ts';
 import type { RoomApi, RoomConfig, RoomHint, RoomStatus, LeaveResult } from '../contract/room-contract.ts';
 import type { StartOptions } from '../../node/contract/contract.ts';
@@ -6,6 +9,7 @@ import type { PageMesh } from '../../tab/supervisor/platform.ts';
 import { Lineage, type Successor } from '../successors/lineage.ts';
 import { Survivors } from '../successors/survivors.ts';
 import { Announcements } from './announcements.ts';
+import { DeletionLocks } from './deletion-locks.ts';
 import { handOver } from './hand-over.ts';
 import { LastVoters } from './last-voters.ts';
 import { MemberRevisions } from './member-revisions.ts';
@@ -26,6 +30,15 @@ const STOP_MS = 5000;
  */
 const HANG_UP_TIMEOUTS = 0.25;
 
+interface AppHandleOptions extends HandleOptions<RoomConfig> {
+  readonly app: string;
+  readonly platform: RoomPlatform;
+  /** Whether the tab has learned that its room is deleted. The run then does not start. */
+  readonly isDeleted: () => boolean;
+  /** Called after the start if the run has created its member, instead of claiming a stored one. */
+  readonly onCreated: (member: string) => void;
+}
+
 /**
  * The page's handle on one *run* of an app's member: the lifetime of its Raft node in a worker, from start to end. Tabs
  * close often, so a run *hands over* its vote to another member before it ends. It then sends a *goodbye*, so that the
@@ -43,6 +56,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
    */
   protected override readonly messages =
     this.options.config.voting === undefined ? null : this.#createMessages();
+  readonly #deletion: Pick<AppHandleOptions, 'isDeleted' | 'onCreated'> & { readonly locks: DeletionLocks };
   readonly #progress: TabProgress;
   readonly #unlistedRooms: UnlistedRooms;
   /** Records each member's last applied write in `localStorage`, so that its loss can be detected after a restart. */
@@ -54,13 +68,13 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   readonly #waiting = new Set<() => void>();
 
   constructor(
-    options: HandleOptions<RoomConfig> & { readonly app: string },
+    options: AppHandleOptions,
     private readonly isKeeper = false,
   ) {
     super({ ...options, ...(options.config.voting && ROOM_OPTIONS) });
     this.#unlistedRooms = new UnlistedRooms(options.platform.browserStorage, options.app);
-    // A stand-in runs a member that is already stored.
-    if (options.isStandIn !== true) this.#unlistedRooms.add(options.keys.clusterId);
+    const { isDeleted, onCreated } = options;
+    this.#deletion = { isDeleted, onCreated, locks: new DeletionLocks(options.platform, options.app) };
     this.lineage = new Lineage(options.platform, options.keys.clusterId, () =>
       parseAncestors(this.status?.ancestors),
     );
@@ -88,6 +102,26 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
       this.#seenWrites.note(write);
       this.revisions.onApplied(write.index);
     };
+  }
+
+  /** Starts the node once no tab is deleting its room. */
+  override async start(): Promise<string | null> {
+    const { keys, isStandIn } = this.options;
+    const { locks, isDeleted, onCreated } = this.#deletion;
+    // A stand-in runs a member that is already stored, and a handover during a deletion may need its vote.
+    if (isStandIn === true) return super.start();
+    const startNode = async (): Promise<string | null> => {
+      this.#unlistedRooms.add(keys.clusterId);
+      const started = await super.start();
+      if (this.isNewMember && this.memberId !== null) onCreated(this.memberId);
+      return started;
+    };
+    try {
+      return await locks.whileStarting(keys.clusterId, startNode, () => this.hasNode && !isDeleted());
+    } catch (error) {
+      this.stop({ reason: messageOf(error), canRestart: true, advice: RELOAD });
+      return null;
+    }
   }
 
   /** True once `depart` has sent the goodbye and terminated the worker. */

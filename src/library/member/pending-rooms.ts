@@ -1,5 +1,6 @@
 import { STORAGE_KEYS, type BrowserKey } from '../../shared/base/storage-keys.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
+import { DeletionLocks } from './deletion-locks.ts';
 
 /**
  * A write-ahead record for the catalog, the browser's list of rooms. A joining tab shows a room's data before the
@@ -31,12 +32,21 @@ export class PendingRooms {
         const { clusterId } = await platform.deriveKeys(secret, app);
         // Skip the room if the browser has left or deleted it in the meantime.
         if ((await platform.hasReplica(clusterId)) && this.secrets.includes(secret))
-          await platform.openCatalog(app).remember(secret);
+          await this.#list(secret, clusterId);
         this.remove(secret);
       } catch {
         // Ignore the error, so that rooms still open on a full disk. The next call retries.
       }
     }
+  }
+
+  /** Adds the room to the catalog, and undoes that if another tab has deleted the room meanwhile. */
+  async #list(secret: string, clusterId: string): Promise<void> {
+    const { platform, app } = this;
+    const catalog = platform.openCatalog(app);
+    await catalog.remember(secret);
+    if (await platform.hasReplica(clusterId)) return;
+    await new DeletionLocks(platform, app).ifNotStored(clusterId, () => catalog.forget(secret));
   }
 
   remove(secret: string): void {

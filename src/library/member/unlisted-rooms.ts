@@ -4,7 +4,7 @@ import type { HintStorage } from '../../tab/supervisor/platform.ts';
 /**
  * Records a room from before its first replica is written until the catalog lists it. If creating or joining the room
  * never finishes, signing out can still find that replica. The catalog itself must wait, because a listed room becomes
- * the one that the next tab opens, and this one may never work.
+ * the one that the next tab opens, and this one may never work. A room is recorded again when the browser leaves it.
  */
 export class UnlistedRooms {
   readonly #key: BrowserKey;

@@ -3,10 +3,12 @@ import { APP_DEFAULTS } from '../../shared/config/node-config.ts';
 import { isGuestLink } from '../api/guest-link.ts';
 import { browserRoomPlatform } from '../browser/platform.ts';
 import { hintStorage } from '../../tab/browser/hint-storage.ts';
-import { findMissingNeed } from '../../tab/net/needs.ts';
+import { findMissingFeature, findMissingStorage, type MissingNeed } from '../../tab/net/needs.ts';
 import { badInvitation, ClusterError } from '../../tab/api/cluster-error.ts';
 import { AppCluster, type AppSetup } from '../app/app-cluster.ts';
-import { allRoomsOf, deleteRoom, listRooms } from '../app/rooms.ts';
+import { OpeningNotices } from '../app/deletion-notices.ts';
+import { RoomDeletion } from '../app/room-deletion.ts';
+import { listRooms } from '../app/rooms.ts';
 import { TabRoom } from '../app/tab-room.ts';
 import { linkUseOf, onRoomCreated } from '../api/taken-link.ts';
 import { workerStarter } from '../browser/find-worker.ts';
@@ -26,11 +28,17 @@ const GUEST_BROWSER =
   'This browser is a guest of another room, but this page has no link, so it is creating a new, empty room. ' +
   'To return to the other room, open the guest link again.';
 
+interface Prepared<V> {
+  readonly parsed: ParsedOptions<V>;
+  readonly platform: RoomPlatform;
+  /** Rejects if the browser does not let the site store data. */
+  readonly checkStorage: () => Promise<void>;
+}
+
 /** A call of `openCluster` or `createCluster` whose options have been parsed. */
-interface PreparedCall<V> extends Pick<AppSetup<V>, 'platform' | 'isSignedOut'> {
+interface PreparedCall<V> extends Prepared<V>, Pick<AppSetup<V>, 'notices'> {
   readonly call: OpeningCall;
   readonly options: unknown;
-  readonly parsed: ParsedOptions<V>;
   readonly hook: ReturnType<typeof testHook>;
 }
 
@@ -40,13 +48,34 @@ interface PreparedCall<V> extends Pick<AppSetup<V>, 'platform' | 'isSignedOut'> 
  */
 export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
   const hook = testHook();
-  const [parsed, platform] = await prepareOpening<V>(options, call);
-  // Listen from the start, because fetching the ICE servers can delay the cluster's own listener for seconds.
-  let isSignedOut = false;
-  const stopListening = platform.onDeletion((id) => (isSignedOut ||= id === allRoomsOf(parsed.app)));
-  return openPrepared({ call, parsed, platform, hook, options, isSignedOut: () => isSignedOut }).finally(
-    stopListening,
-  );
+  const { ignoresGuestLink, ...prepared } = prepareOpening<V>(options, call);
+  const { parsed, platform } = prepared;
+  const notices = new OpeningNotices(platform, parsed.app);
+  try {
+    await prepared.checkStorage();
+    await notices.skipEarlierDeletions((clusterId) => mightOpen(prepared, call, clusterId));
+    // Do not let a guest's tab create a room by mistake.
+    if (
+      ignoresGuestLink &&
+      parsed.roomId === undefined &&
+      (await listRooms(platform, parsed.app)).length === 0
+    )
+      throw badInvitation(GUEST_TAB);
+    return await openPrepared({ ...prepared, call, hook, options, notices });
+  } finally {
+    notices.stopListening();
+  }
+}
+
+/** Whether the call's choice of a room can depend on this one. Without a link, it chooses from the catalog. */
+async function mightOpen<V>(
+  { parsed, platform }: Prepared<V>,
+  call: OpeningCall,
+  clusterId: string,
+): Promise<boolean> {
+  if (call === 'createCluster') return false;
+  if (parsed.secret === null || parsed.roomId !== undefined) return true;
+  return (await platform.deriveKeys(parsed.secret, parsed.app)).clusterId === clusterId;
 }
 
 async function openPrepared<V>({
@@ -55,7 +84,7 @@ async function openPrepared<V>({
   platform,
   hook,
   options,
-  isSignedOut,
+  notices,
 }: PreparedCall<V>): Promise<Cluster<V>> {
   const isNew = call === 'createCluster';
   const tabRoom = new TabRoom(platform, parsed.app);
@@ -70,7 +99,7 @@ async function openPrepared<V>({
     ...parsed,
     secret: secret && (await tabRoom.followMoves(secret, parsed)),
     askedSecret: secret,
-    isSignedOut,
+    notices,
     ...(isNew && { secret: platform.createSecret(), bootstrap: true }),
     platform,
     config: { ...APP_DEFAULTS, voting, storage: { kind: storage } },
@@ -94,7 +123,7 @@ async function openPrepared<V>({
         guestNetwork: undefined,
       }),
     list: () => listRooms(platform, parsed.app),
-    erase: (other) => deleteRoom(platform, parsed.app, other),
+    erase: (other) => new RoomDeletion(platform, parsed.app).deleteRoom(other),
   };
   const cluster = await (keeperHook()?.open(opening) ?? opening.asAsked());
   if (isNew) onRoomCreated(platform.tabStorage, parsed.app);
@@ -109,33 +138,41 @@ async function isOnlyGuest(platform: RoomPlatform, app: string): Promise<boolean
 
 /**
  * Like `prepare`, but ignores a link that `takeLink` stored earlier if it belongs to another app, or is a guest link
- * that the tab has already opened. After ignoring a guest link, it throws instead of letting the tab create a room.
+ * that the tab has already opened.
  */
-async function prepareOpening<V>(
+function prepareOpening<V>(
   options: unknown,
   call: OpeningCall,
-): Promise<[ParsedOptions<V>, RoomPlatform]> {
+): Prepared<V> & { readonly ignoresGuestLink: boolean } {
   const given = Object(options) as { readonly invitation?: string };
   const tabStorage =
     testHook()?.simulated?.platform.tabStorage ?? hintStorage('sessionStorage', () => undefined);
   const use = linkUseOf(tabStorage, given);
   const isGuest = use === 'used' && isGuestLink(given.invitation ?? '');
   const ignoresLink = isGuest || use === 'other-app';
-  const [parsed, platform] = await prepare<V>(ignoresLink ? { ...given, invitation: '' } : options, call);
-  if (isGuest && parsed.roomId === undefined && (await listRooms(platform, parsed.app)).length === 0)
-    throw badInvitation(GUEST_TAB);
-  return [parsed, platform];
+  const prepared = prepare<V>(ignoresLink ? { ...given, invitation: '' } : options, call);
+  return { ...prepared, ignoresGuestLink: isGuest };
 }
 
-/** Parses the options and creates the platform. Throws if the environment is unsupported or an option is invalid. */
-export async function prepare<V>(
-  options: unknown,
-  call: Parameters<typeof parseOptions>[2],
-): Promise<[ParsedOptions<V>, RoomPlatform]> {
+/**
+ * Parses the options and creates the platform. Throws if the environment is unsupported or an option is invalid. It is
+ * synchronous, so that openings and deletions take effect in the order of their calls.
+ */
+export function prepare<V>(options: unknown, call: Parameters<typeof parseOptions>[2]): Prepared<V> {
   const simulated = testHook()?.simulated;
-  if (simulated) return [parseOptions<V>(options, simulated.baseUrl, call), simulated.platform];
-  const missing = await findMissingNeed();
-  if (missing !== null) throw new ClusterError('not-running', 'failed', missing.reason);
+  if (simulated) {
+    const parsed = parseOptions<V>(options, simulated.baseUrl, call);
+    return { parsed, platform: simulated.platform, checkStorage: () => Promise.resolve() };
+  }
+  throwIfMissing(findMissingFeature());
   const parsed = parseOptions<V>(options, document.baseURI, call);
-  return [parsed, browserRoomPlatform(workerStarter(parsed.worker), (text) => warn(parsed, text))];
+  return {
+    parsed,
+    platform: browserRoomPlatform(workerStarter(parsed.worker), (text) => warn(parsed, text)),
+    checkStorage: async () => throwIfMissing(await findMissingStorage()),
+  };
+}
+
+function throwIfMissing(missing: MissingNeed | null): void {
+  if (missing !== null) throw new ClusterError('not-running', 'failed', missing.reason);
 }

@@ -1,5 +1,5 @@
 import { storageError } from './common/errors.ts';
-import { hasPrivateEntry, isHeld, privateEntries, removePrivateEntry } from './common/private-files.ts';
+import { isHeld, privateEntries, privateEntriesInPage, removePrivateEntry } from './common/private-files.ts';
 import { StorageError, type StoreIdentity } from './common/storage.ts';
 
 /** Lists and deletes the members stored in OPFS. Each member has a directory with the files of its log. */
@@ -11,9 +11,9 @@ export async function listOpfsMembers(clusterId: string): Promise<string[]> {
   return explained(() => privateEntries(ROOT, clusterId));
 }
 
-/** Whether the cluster has a member in OPFS. Unlike `listOpfsMembers`, this also works outside a worker. */
-export async function hasOpfsMember(clusterId: string): Promise<boolean> {
-  return hasPrivateEntry(ROOT, clusterId);
+/** Like `listOpfsMembers`, but also works outside a worker. */
+export async function opfsMembersInPage(clusterId: string): Promise<string[]> {
+  return privateEntriesInPage(ROOT, clusterId);
 }
 
 export async function deleteOpfsMember({ clusterId, memberId }: StoreIdentity): Promise<void> {

@@ -78,8 +78,6 @@ interface SimWorker {
 }
 
 const BASE_URL = 'https://app.test/';
-/** How long a deletion waits for the cluster's nodes to end. */
-const CLOSING_MS = 8000;
 const WORKER_LOAD_MS: DurationRange = [5, 150];
 const ITEMS_IN_A_TASK = 32;
 
@@ -298,6 +296,7 @@ export class SimTab {
       openSocket: (url) => web.openSocket(url),
       withLock: (...request) => web.withLock(...request),
       heldLocks: () => Promise.resolve(browser.locks.query().held),
+      holdLock: (name) => Promise.resolve(browser.locks.share(page, name)),
       openMesh: (options, host, handlers) =>
         taps.tapMesh(page, handlers, (tapped) => this.createMesh(web, options, host, tapped)),
       createSecret: () => time.createId(),
@@ -324,7 +323,8 @@ export class SimTab {
         return () => browser.deletionListeners.delete(listener);
       },
       hasReplica: (clusterId) => Promise.resolve(browser.storage.hasReplica(clusterId)),
-      erase: (clusterId) => this.#erase(page, clusterId),
+      listReplicas: (clusterId) => Promise.resolve(browser.storage.replicasOf(clusterId)),
+      eraseRoom: (clusterId) => this.#eraseRoom(clusterId),
       onPageEvent: (listener) => {
         this.#listeners.add(listener);
         return () => this.#listeners.delete(listener);
@@ -332,15 +332,13 @@ export class SimTab {
     };
   }
 
-  async #erase(page: Thread, clusterId: string): Promise<void> {
+  #eraseRoom(clusterId: string): Promise<void> {
     const { browser } = this;
-    const isOwn = (name: string): boolean => name.startsWith(roomPrefix(clusterId));
-    for (const end = page.now() + CLOSING_MS; page.now() < end && browser.locks.query().held.some(isOwn);)
-      await page.sleep(50);
-    for (const hints of [browser.localStorage, this.sessionStorage])
-      for (const key of [...hints.keys()].filter(isOwn)) hints.delete(key);
     browser.storage.erase(clusterId);
     browser.selfIds.delete(clusterId);
+    for (const hints of [browser.localStorage, this.sessionStorage])
+      for (const key of hints.keys()) if (key.startsWith(roomPrefix(clusterId))) hints.delete(key);
+    return Promise.resolve();
   }
 
   #startWorker(page: Thread): NodeWorker {

@@ -22,7 +22,11 @@ export class ClusterCatalog implements Catalog {
   /** Marks the cluster as the most recently used, if it is in the catalog. Does nothing on a full disk. */
   async rememberKnown(secret: string): Promise<void> {
     if ((await withStore(this.#address, 'readonly', (store) => entryIn(store, secret))) === undefined) return;
-    await this.remember(secret).catch((error: unknown) => {
+    const touchKnown = async (store: Store<'readwrite'>): Promise<void> => {
+      // Check again in this transaction, so that the entry of a room that has just been deleted does not come back.
+      if ((await entryIn(store, secret)) !== undefined) await touch(store, secret);
+    };
+    await this.#write(touchKnown).catch((error: unknown) => {
       if (!(error instanceof DOMException && error.name === 'QuotaExceededError')) throw error;
     });
   }

@@ -26,11 +26,19 @@ const DISK_ERRORS = ['QuotaExceededError', 'UnknownError'];
  * optional, so it is not checked here (see `hasWebRtc`).
  */
 export async function findMissingNeed(): Promise<MissingNeed | null> {
+  return findMissingFeature() ?? findMissingStorage();
+}
+
+/** The part of `findMissingNeed` that needs no waiting. */
+export function findMissingFeature(): MissingNeed | null {
   const missing = findMissingPage();
   if (missing !== null) return missing;
   const absent = FEATURES.filter(([, isThere]) => !isThere()).map(([name]) => name);
-  if (absent.length > 0)
-    return { kind: 'feature', reason: `This browser lacks ${absent.join(', ')}: it may be too old.` };
+  if (absent.length === 0) return null;
+  return { kind: 'feature', reason: `This browser lacks ${absent.join(', ')}: it may be too old.` };
+}
+
+export async function findMissingStorage(): Promise<MissingNeed | null> {
   const cause = await whyNoStorage();
   if (cause === null) return null;
   return {

@@ -38,18 +38,16 @@ export async function privateDirectory(...path: readonly string[]): Promise<File
 
 /** The names in the directory at the end of `path`. None if the directory does not exist. */
 export async function privateEntries(...path: readonly string[]): Promise<string[]> {
-  if ((await whyNoPrivateFiles()) !== null) return [];
+  return (await whyNoPrivateFiles()) === null ? privateEntriesInPage(...path) : [];
+}
+
+/** Like `privateEntries`, but does not require that the caller could open the files. */
+export async function privateEntriesInPage(...path: readonly string[]): Promise<string[]> {
   const directory = await existingDirectory(path);
   if (directory === null) return [];
   const names: string[] = [];
   for await (const name of directory.keys()) names.push(name);
   return names;
-}
-
-/** Whether the directory at the end of `path` exists and is not empty. Works in pages, too. */
-export async function hasPrivateEntry(...path: readonly string[]): Promise<boolean> {
-  const directory = await existingDirectory(path);
-  return directory !== null && (await directory.keys().next()).done !== true;
 }
 
 /** Returns the directory at `path`, or null if it does not exist or OPFS is unavailable. Also works in a page. */

@@ -218,7 +218,9 @@ export class SimBrowser implements Device {
         this.#catalogs.set(app, without(secret));
       },
       rememberKnown: async (secret) => {
-        if (find(secret) !== undefined) await remember(secret);
+        if (find(secret) === undefined) return;
+        await page.sleep(1);
+        if (find(secret) !== undefined) touch(secret);
       },
       withMostRecent: async (open) => {
         const release = await this.locks.acquire(page, `catalog/${app}`, null);

@@ -61,8 +61,13 @@ export class SiteStorage {
     for (const lose of this.#connections) lose(takenAway());
   }
 
+  replicasOf(clusterId: string): string[] {
+    const names = [...this.#disks.keys()].filter((name) => name.startsWith(`${clusterId}/`));
+    return names.map((name) => name.slice(clusterId.length + 1));
+  }
+
   hasReplica(clusterId: string): boolean {
-    return [...this.#disks.keys()].some((name) => name.startsWith(`${clusterId}/`));
+    return this.replicasOf(clusterId).length > 0;
   }
 
   erase(clusterId: string): void {
@@ -109,8 +114,7 @@ export class SiteStorage {
     return {
       listMembers: async (clusterId) => {
         await later();
-        const names = [...this.#disks.keys()].filter((name) => name.startsWith(`${clusterId}/`));
-        return names.map((name) => name.slice(clusterId.length + 1));
+        return this.replicasOf(clusterId);
       },
       openMember: async (identity, isNew, _kind, handlers) => {
         await later();

@@ -1,14 +1,28 @@
 import type { Thread } from './thread.ts';
 
-/** The exclusive Web Locks of one browser. A lock is released when its thread ends. */
+/** The Web Locks of one browser. A lock is released when its thread ends. */
 export class WebLocks {
   /** The first request of each queue holds the lock. */
   readonly #queues = new Map<string, (() => void)[]>();
+  /** The holders of shared locks. No name is requested in both modes. */
+  readonly #shared = new Set<{ readonly name: string }>();
 
   query(): { held: string[]; pending: string[] } {
     const namesWith = (requests: number): string[] =>
       [...this.#queues].filter(([, { length }]) => length >= requests).map(([name]) => name);
-    return { held: namesWith(1), pending: namesWith(2) };
+    return {
+      held: [...namesWith(1), ...Array.from(this.#shared, ({ name }) => name)],
+      pending: namesWith(2),
+    };
+  }
+
+  /** Takes a shared lock, and returns the function that releases it. */
+  share(thread: Thread, name: string): () => void {
+    const holder = { name };
+    const release = (): void => void this.#shared.delete(holder);
+    if (thread.isAlive) this.#shared.add(holder);
+    thread.onEnd(release);
+    return release;
   }
 
   /** Resolves with the function that releases the lock, or with null after `timeoutMs`. */

@@ -1,5 +1,4 @@
-import { assert, describe, expect, it } from 'vitest';
-import { deleteRoom } from '../../../../src/library/app/rooms.ts';
+import { describe, expect, it } from 'vitest';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
 const NO_LINK = { app: 'test', signaling: '/signaling' };
@@ -84,9 +83,7 @@ describe('a member reports no loss', () => {
       if (way === 'left') await member.cluster.leave();
       else {
         await member.cluster.close();
-        const platform = tab.hook().simulated?.platform;
-        assert(platform);
-        await deleteRoom(platform, NO_LINK.app, member.cluster.invitation.slice('#c='.length));
+        await tab.deleteCluster({ app: NO_LINK.app, invitation: member.cluster.invitation });
       }
       const next = link === 'link' ? await tabs.open(tab) : { tab, cluster: await tab.openCluster(NO_LINK) };
       expect(await reportsLoss(next)).toBe(false);

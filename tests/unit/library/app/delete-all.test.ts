@@ -154,3 +154,43 @@ it(
     await later.put('after', '1');
   }),
 );
+
+it(
+  'signing out erases the id in a room that the browser has left',
+  inScene(async (scene) => {
+    await scene.create(scene.host);
+    await scene.join(scene.tab);
+    await scene.roomOf(scene.tab).leave();
+    await signOut(scene.tab);
+    await expectNothingStored(scene);
+    expect(scene.browser.selfIds.size).toBe(0);
+  }),
+);
+
+it(
+  'a call that begins during a sign-out waits for it, and keeps its room',
+  inScene(async (scene, second) => {
+    await scene.create(scene.tab);
+    const signingOut = signOut(scene.tab);
+    const later = await second.openCluster(APP);
+    await later.put('after', '1');
+    await signingOut;
+    expect(await later.get('first')).toBeNull();
+    expect(await scene.listedLinks()).toEqual([later.invitation]);
+  }),
+);
+
+it(
+  'a call fails with advice while a signing-out tab stays frozen, and works once that tab is closed',
+  inScene(async (scene, second) => {
+    await scene.create(scene.tab);
+    void signOut(scene.tab);
+    scene.tab.freeze();
+    await expect(second.createCluster(APP)).rejects.toMatchObject({
+      code: 'not-running',
+      message: expect.stringContaining('Switch to that tab, or close it.') as string,
+    });
+    scene.crash(scene.tab);
+    await (await second.createCluster(APP)).put('after', '1');
+  }),
+);

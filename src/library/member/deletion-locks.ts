@@ -1,0 +1,99 @@
+import { sleep } from '../../shared/base/clock.ts';
+import { roomPrefix } from '../../shared/base/storage-keys.ts';
+import type { RoomPlatform } from '../common/room-platform.ts';
+
+/** How long a tab waits for a deletion. It exceeds the time for which a deletion waits for the room's tabs. */
+const DELETION_MS = 30_000;
+const POLL_MS = 50;
+
+const STILL_DELETING =
+  'Another tab of this browser has not finished deleting its rooms. Switch to that tab, or close it.';
+
+type LockPlatform = Pick<RoomPlatform, 'clock' | 'holdLock' | 'heldLocks' | 'hasReplica'>;
+
+/**
+ * Keeps a room's nodes from starting while the room is being deleted (docs/decisions/deletion.md). Each side takes its own
+ * lock and then looks for the other's, so at least one of them sees the other. All these locks are shared, so that a
+ * frozen tab never keeps another from deleting, and a starting tab never delays another.
+ */
+export class DeletionLocks {
+  readonly #prefix: string;
+
+  constructor(
+    private readonly platform: LockPlatform,
+    app: string,
+  ) {
+    this.#prefix = `tabraft/deleting/${JSON.stringify(app)}/`;
+  }
+
+  /** Keeps the nodes of these rooms from starting. Requests the locks at once, and resolves with their release. */
+  async lock(clusterIds: readonly string[] | 'all'): Promise<() => void> {
+    const names = clusterIds === 'all' ? [this.#prefix] : clusterIds.map((id) => this.#prefix + id);
+    const releases = await Promise.all(names.map((name) => this.platform.holdLock(name)));
+    return () => {
+      for (const release of releases) release();
+    };
+  }
+
+  async whileDeleting<T>(clusterIds: readonly string[] | 'all', work: () => Promise<T>): Promise<T> {
+    const release = await this.lock(clusterIds);
+    try {
+      return await work();
+    } finally {
+      release();
+    }
+  }
+
+  /** Runs `work` under the room's lock, unless the browser has a replica or a starting node may be about to store one. */
+  async ifNotStored(clusterId: string, work: () => Promise<void>): Promise<void> {
+    await this.whileDeleting([clusterId], async () => {
+      const isStarting = (await this.platform.heldLocks()).includes(startingLock(clusterId));
+      if (!isStarting && !(await this.platform.hasReplica(clusterId))) await work();
+    });
+  }
+
+  /** Runs `start` once no tab is deleting the room. Throws if a deletion takes too long. */
+  async whileStarting<T>(
+    clusterId: string,
+    start: () => Promise<T>,
+    isWanted: () => boolean,
+  ): Promise<T | null> {
+    const isOwn = (id: string): boolean => id === clusterId;
+    while (isWanted()) {
+      const release = await this.platform.holdLock(startingLock(clusterId));
+      try {
+        if (!(await this.isDeleting(isOwn)) && isWanted()) return await start();
+      } finally {
+        release();
+      }
+      await this.untilDeleted(isOwn, isWanted);
+    }
+    return null;
+  }
+
+  /** Whether a tab is deleting all of the app's rooms, or one that `matches`. */
+  async isDeleting(matches: RoomFilter): Promise<boolean> {
+    for (const name of await this.platform.heldLocks()) {
+      if (!name.startsWith(this.#prefix)) continue;
+      if (name === this.#prefix || (await matches(name.slice(this.#prefix.length)))) return true;
+    }
+    return false;
+  }
+
+  /** Waits until `isDeleting` or `isWanted` is false. Throws if that takes too long. */
+  async untilDeleted(matches: RoomFilter, isWanted = (): boolean => true): Promise<void> {
+    const { clock } = this.platform;
+    const end = clock.now() + DELETION_MS;
+    while (isWanted() && (await this.isDeleting(matches))) {
+      if (clock.now() >= end) throw new Error(STILL_DELETING);
+      await sleep(clock, POLL_MS);
+    }
+  }
+}
+
+export type RoomFilter = (clusterId: string) => boolean | Promise<boolean>;
+
+/** It has the room's prefix, so that tabs of release 0.9.0 also take the room for open. */
+function startingLock(clusterId: string): string {
+  return `${roomPrefix(clusterId)}starting`;
+}
