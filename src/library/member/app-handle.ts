@@ -256,10 +256,9 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     // If this tab was removed earlier and rejoined as a new member, delete its previous replicas too. Keep any that
     // contain writes that the room lacks.
     const diverged = [...(this.status?.forkedSiblings ?? []), this.status?.newerSibling];
-    // A keeper leaves until it has no replica, and a corrupt one can never leave by itself. The confirmed removal shows
-    // that the room has a quorum without it.
-    const corruptMembers = this.isKeeper ? this.unreadableMembers : [];
-    const formerMembers = [...(this.options.removedMembers ?? []), ...corruptMembers].filter(
+    // A corrupt replica can never leave by itself, and would keep the room listed. The confirmed removal shows that the
+    // room has a quorum without it.
+    const formerMembers = [...(this.options.removedMembers ?? []), ...this.unreadableMembers].filter(
       (member) => !diverged.includes(member),
     );
     await this.end(result === 'removed', formerMembers);

@@ -6,6 +6,7 @@ import type { RoomApi, RoomConfig, RoomStatus } from '../contract/room-contract.
 import { readBackup, writeBackup } from './backups/backup.ts';
 import { memberLock } from '../../node/platform/claim.ts';
 import type { RoomWorkerPlatform } from './platform/platform.ts';
+import { StoredCopies } from './copies/stored-copies.ts';
 import { RoomNode } from './room-node.ts';
 import { statusKeyOf, WorkerMain, type NodeKind } from '../../node/worker-main.ts';
 
@@ -43,8 +44,15 @@ export function createRoomWorker(platform: RoomWorkerPlatform, kind: AppKind = A
     const { identity } = host;
     return identity !== null && pending.includes(memberLock(identity.clusterId, identity.memberId));
   };
+  let hasLeft = false;
   return {
     ...host.api,
+    wipe: async (former) => {
+      await host.api.wipe(former);
+      // The page names only the corrupt replicas that it has tried to run. The storage kind matters only for new members.
+      if (hasLeft && host.identity !== null)
+        await new StoredCopies(platform, host.identity.clusterId, 'indexeddb').deleteUnreadable();
+    },
     logCopy: () => host.node.copyCalls.logCopy(),
     fingerprint: () => host.node.copyCalls.fingerprint(),
     successorState: (...given) => host.node.copyCalls.successorState(...given),
@@ -61,7 +69,11 @@ export function createRoomWorker(platform: RoomWorkerPlatform, kind: AppKind = A
       const captured = host.node.operations.takeCapture(capture);
       return writeBackup({ ...captured, roomId }, app, platform.inShortTasks, withInvitations);
     },
-    handOver: async (...given) => host.node.handOver(...given),
+    handOver: async (...given) => {
+      const result = await host.node.handOver(...given);
+      hasLeft ||= result === 'removed';
+      return result;
+    },
     untilWanted: async () => {
       while (!(await isWanted())) await sleep(platform.clock, WANTED_PERIOD_MS);
     },
