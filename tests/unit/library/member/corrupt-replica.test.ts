@@ -69,14 +69,14 @@ describe('a browser whose replica is corrupt', () => {
   );
 
   it(
-    'keeps it when the new member leaves',
+    'deletes it and forgets the room when the new member leaves',
     inTabs(async (tabs) => {
       const [, , voter] = await tabs.openThree();
-      const { members } = damage(voter);
+      damage(voter);
       const { cluster, tab } = await tabs.open(voter.tab);
       await cluster.ready();
       await cluster.leave();
-      expect(tab.browser.storage.members).toEqual(members);
+      expect([tab.browser.storage.members, await tab.listClusters(APP)]).toEqual([[], []]);
     }),
   );
 
