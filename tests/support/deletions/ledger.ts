@@ -1,0 +1,161 @@
+import { roomPrefix } from '../../../src/shared/base/storage-keys.ts';
+import type { SimBrowser } from '../../../src/sim/platform/device/browser.ts';
+import type { Thread } from '../../../src/sim/platform/device/thread.ts';
+import type { VirtualTime } from '../../../src/sim/platform/device/virtual-time.ts';
+import type { ClusterKeys } from '../../../src/tab/net/secret.ts';
+
+export const LOST_WRITE = 'An acknowledged write is lost';
+export const LEFT_BEHIND = 'A completed deletion has left';
+
+/** A call of `openCluster` or `createCluster`. Moments are numbers from `Ledger.tick`. */
+export interface Opening {
+  readonly page: Thread;
+  readonly calledAt: number;
+  /** The room, once the call has chosen it. */
+  keys?: ClusterKeys;
+  chosenAt?: number;
+  resolvedAt?: number;
+  isClosed?: boolean;
+  pageEndedAt?: number;
+}
+
+export interface Deletion {
+  /** The secret of the room to delete, or null for a sign-out. */
+  readonly secret: string | null;
+  readonly requestedAt: number;
+  /** The replicas that it was asked to remove. */
+  readonly replicas: readonly string[];
+  isComplete: boolean;
+}
+
+export interface Write {
+  readonly keys: ClusterKeys;
+  readonly key: string;
+  /** The member of the tab that got the acknowledgement. */
+  readonly member: string;
+}
+
+/** Records what a browser's tabs ask for, and judges what its storage loses and keeps. */
+export class Ledger {
+  readonly openings: Opening[] = [];
+  readonly #deletions: Deletion[] = [];
+  readonly #writes: Write[] = [];
+  /** A replica dates from the start of the worker that creates it. */
+  readonly #bornAt = new Map<string, number>();
+  #now = 0;
+
+  constructor(
+    private readonly browser: SimBrowser,
+    private readonly app: string,
+    time: VirtualTime,
+  ) {
+    const { storage } = browser;
+    const platformOf = storage.platformOf.bind(storage);
+    storage.platformOf = (thread) => {
+      const real = platformOf(thread);
+      const startedAt = this.tick();
+      const openMember: typeof real.openMember = (identity, isNew, ...rest) => {
+        if (isNew) this.#bornAt.set(identity.memberId, startedAt);
+        return real.openMember(identity, isNew, ...rest);
+      };
+      return { ...real, openMember };
+    };
+    const erase = storage.erase.bind(storage);
+    storage.erase = (clusterId) => {
+      const erased = storage.replicasOf(clusterId);
+      const lost = this.owedWrites.find(({ member }) => erased.includes(member));
+      if (lost !== undefined) {
+        const since = this.openings.find(({ keys }) => keys?.secret === lost.keys.secret)?.calledAt ?? 0;
+        const isNamed = this.#deletions.some((each) => covers(each, lost.keys) && each.requestedAt > since);
+        time.fail(
+          new Error(`${LOST_WRITE} to ${isNamed ? 'an earlier deletion' : 'the deletion of another room'}.`),
+        );
+      }
+      erase(clusterId);
+    };
+  }
+
+  tick(): number {
+    this.#now += 1;
+    return this.#now;
+  }
+
+  /** The rooms that any call has chosen. */
+  get rooms(): ClusterKeys[] {
+    const all = this.openings.flatMap(({ keys }) => keys ?? []);
+    return [...new Map(all.map((keys) => [keys.secret, keys])).values()];
+  }
+
+  /** The writes for whose room no deletion has been requested since their replica exists. */
+  get owedWrites(): Write[] {
+    return this.#writes.filter(({ keys, member }) => {
+      const bornAt = this.#bornAt.get(member) ?? 0;
+      return !this.#deletions.some((each) => covers(each, keys) && each.requestedAt > bornAt);
+    });
+  }
+
+  onAcknowledged(write: Write): void {
+    this.#writes.push(write);
+  }
+
+  onRequested(secret: string | null): Deletion {
+    const rooms = this.rooms.filter((keys) => covers({ secret }, keys));
+    const replicas = rooms.flatMap(({ clusterId }) => this.browser.storage.replicasOf(clusterId));
+    const deletion = { secret, requestedAt: this.tick(), replicas, isComplete: false };
+    this.#deletions.push(deletion);
+    return deletion;
+  }
+
+  onCompleted(deletion: Deletion): void {
+    deletion.isComplete = true;
+    const left = deletion.replicas.filter((member) => this.browser.storage.members.includes(member));
+    if (left.length > 0) throw new Error(`${LEFT_BEHIND} a replica that existed at its request.`);
+  }
+
+  /** Call this once all tabs are awake and idle. Returns how many deleted rooms it has checked. */
+  checkDeletedRooms(): number {
+    const { storage, localStorage, selfIds } = this.browser;
+    const gone = this.rooms.filter((keys) => this.#deletions.some((each) => this.#isFinal(each, keys)));
+    for (const { clusterId, secret } of gone) {
+      const hints = [...localStorage].flat();
+      const left = {
+        'a replica': storage.hasReplica(clusterId),
+        'a catalog entry': this.browser.catalogOf(this.app).some((entry) => entry.secret === secret),
+        'an id': selfIds.has(clusterId),
+        'a key': hints.some((text) => text.startsWith(roomPrefix(clusterId)) || text.includes(secret)),
+        'an open room': this.openings.some((each) => each.keys?.secret === secret && isOpen(each)),
+      };
+      for (const [what, isLeft] of Object.entries(left))
+        if (isLeft) throw new Error(`${LEFT_BEHIND} ${what}.`);
+    }
+    return gone.length;
+  }
+
+  /** Whether nothing of the room may remain after this deletion. */
+  #isFinal(deletion: Deletion, room: ClusterKeys): boolean {
+    const { requestedAt } = deletion;
+    const isLater = ({ calledAt, chosenAt = 0, resolvedAt }: Opening): boolean =>
+      // `deleteCluster` lets a call go on if it was still waiting for an earlier deletion.
+      calledAt > requestedAt ||
+      (deletion.secret !== null && chosenAt > requestedAt && resolvedAt !== undefined);
+    // A tab that was frozen during the deletion cleans up when it wakes. It cannot do so if it crashes first.
+    const isCutOff = ({ pageEndedAt = 0 }: Opening): boolean => pageEndedAt > requestedAt;
+    // A call that ended before it reported its room may have chosen any.
+    const openings = this.openings.filter(({ keys, resolvedAt, page }) =>
+      keys === undefined ? resolvedAt === undefined && !page.isAlive : keys.secret === room.secret,
+    );
+    return (
+      deletion.isComplete &&
+      covers(deletion, room) &&
+      !openings.some((each) => isLater(each) || isCutOff(each))
+    );
+  }
+}
+
+export function isOpen({ page, resolvedAt, isClosed }: Opening): boolean {
+  return page.isAlive && resolvedAt !== undefined && isClosed !== true;
+}
+
+function covers({ secret }: Pick<Deletion, 'secret'>, room: ClusterKeys): boolean {
+  return secret === null || secret === room.secret;
+}
