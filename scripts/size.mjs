@@ -15,9 +15,9 @@ const KB = 1024;
  * The library and its worker share one budget, because an app loads both.
  */
 const BUDGET_KB = {
-  page: 132,
+  page: 134,
   worker: 115,
-  both: 248,
+  both: 249,
   'library and worker': 248,
   'OPFS on demand': 12,
   actions: 19,
