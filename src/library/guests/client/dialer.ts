@@ -107,7 +107,7 @@ export class Dialer {
   #dials = 0;
   #cancelTick: () => void;
   #isClosed = false;
-  /** The wall-clock time minus the monotonic time at the last tick. Used to detect that the device has slept. */
+  /** The wall-clock time minus the monotonic time at the last check. Used to detect that the device has slept. */
   #dateLeadMs: number;
 
   constructor(private readonly deps: DialerDeps) {
@@ -190,14 +190,23 @@ export class Dialer {
   }
 
   #tick(): void {
+    this.#cancelTick = this.deps.clock.after(TICK_MS, () => this.#tick());
+    this.#hangUpAfterSleep();
+    for (const { stream } of this.#candidates.values()) stream?.tick();
+    this.#review();
+  }
+
+  /**
+   * If the device has slept, drops all connections and returns true. The members have already timed this guest out, and
+   * their last messages may be hours old.
+   */
+  #hangUpAfterSleep(): boolean {
     const { clock } = this.deps;
     const formerLeadMs = this.#dateLeadMs;
     this.#dateLeadMs = clock.deviceNow() - clock.now();
-    this.#cancelTick = clock.after(TICK_MS, () => this.#tick());
-    // If the device has slept, drop all connections, because the members have already timed this guest out.
-    if (this.#dateLeadMs - formerLeadMs > SLEPT_MS) this.hangUp();
-    for (const { stream } of this.#candidates.values()) stream?.tick();
-    this.#review();
+    const hasSlept = this.#dateLeadMs - formerLeadMs > SLEPT_MS;
+    if (hasSlept) this.hangUp();
+    return hasSlept;
   }
 
   #review(): void {
@@ -307,6 +316,7 @@ export class Dialer {
   }
 
   #onWelcome(candidate: Candidate, welcome: Welcome, early: readonly EarlyRequest[]): void {
+    if (this.#hangUpAfterSleep()) return;
     // Check for a fork explicitly, because both of its sides may report the same history id.
     const isForked = welcome.problems?.includes('forked') === true;
     const mayDiffer = isForked || welcome.history !== this.#history;

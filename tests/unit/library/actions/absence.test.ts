@@ -3,7 +3,7 @@ import { withActions } from '../../../../src/library/actions/index.ts';
 import { createTestNetwork } from '../../../../src/test-kits/index.ts';
 import { COUNTER } from '../../../support/counter-action.ts';
 import { add, openWith, threeWith, type Tx } from '../../../support/sim-actions.ts';
-import { visitWith } from '../../../support/sim-guests.ts';
+import { visit, visitWith } from '../../../support/sim-guests.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
 const RULES = { version: 1, actions: { add } };
@@ -131,6 +131,27 @@ test(
     },
     { limits: { receiptAgeMs: 8000 } },
   ),
+);
+
+test.each([0, 10, 30, 60])(
+  'a guest that fell asleep %i ms after its admission can run an action',
+  (delayMs) =>
+    inTabs(
+      async (tabs) => {
+        const host = await openWith(tabs, RULES);
+        const { tab, guest } = await visit(tabs, await host.cluster.invite({ actions: ['add'] }));
+        const { run } = withActions(guest, RULES);
+        while ((await host.cluster.diagnose()).guests.servedTabs === 0) await tabs.sleep(1);
+        await tabs.sleep(delayMs);
+        tab.browser.sleep();
+        await tabs.sleep(500);
+        await host.run('add', 'n');
+        await tabs.sleep(20_000);
+        tab.browser.wake();
+        expect(await run('add', 'n')).toBe(2);
+      },
+      { limits: { receiptAgeMs: 8000, staleReceipts: 1 }, networkMs: [20, 20] },
+    )(),
 );
 
 test(
