@@ -67,7 +67,9 @@ async function interrupt(
     return injecting;
   };
   // A call may wait for the majority without touching the storage.
-  void steps.onStep({ name: 'begin the call', kind: 'read' });
+  const begin = (): void => void steps.onStep({ name: 'begin the call', kind: 'read' });
+  // A sign-out spares a call that begins after it, so that fault follows the start of the call.
+  if (fault !== 'a sign-out') begin();
   const { page } = tab;
   const outcome = await new Promise<Outcome>((resolve) => {
     page.onEnd(() => resolve('unfinished'));
@@ -76,6 +78,7 @@ async function interrupt(
       () => resolve('resolved'),
       () => resolve('rejected'),
     );
+    if (fault === 'a sign-out') begin();
   });
   await tabs.sleep(AFTERMATH_MS);
   steps.onStep = () => undefined;
