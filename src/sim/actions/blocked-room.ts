@@ -11,6 +11,8 @@ const LOOP = 'loop';
 const SETTLING_MS = 15_000;
 /** Users replace three blocked pages within this time, and the remaining timers then fire. */
 const TROUBLE_MS = 90_000;
+/** A trial's commits and its action take at most this long together. */
+const TRIAL_MS = 1500;
 const LIMIT_MS = 600_000;
 
 type Tx = ActionScope<string>;
@@ -29,6 +31,10 @@ interface Member {
 export class BlockedRoom {
   readonly #members = new Map<SimTab, Member>();
   readonly #failed = new Set<string>();
+  /** When each timer's action last started. */
+  readonly #rangAt = new Map<string, number>();
+  /** When the users closed a blocked page whose node was still running, which can cut off the next executor. */
+  readonly #cutsAt: number[] = [];
   #keeper: SimTab['browser'] | null = null;
   #invitation = '';
   #blocks = 0;
@@ -52,6 +58,7 @@ export class BlockedRoom {
           tx.schedule(id, { action: 'ring', args: [id], at: tx.now + 1000 + place * stepMs });
       },
       ring: async (tx: Tx, id: string): Promise<void> => {
+        this.#rangAt.set(id, time.now);
         if (id === LOOP) await this.#block(tab);
         await tab.page.sleep(time.draw([0, 300]));
         tx.put(id, `${(await tx.get(id))?.value ?? ''}rang`);
@@ -89,10 +96,16 @@ export class BlockedRoom {
         .catch((error: unknown) => check(false, `a call failed with ${String(error)}`));
       for (const id of healthy) {
         const value = (await cluster.get(id))?.value;
-        const isRight = this.#failed.has(id) ? value === undefined && this.#crashes > 0 : value === 'rang';
+        const isRight = this.#failed.has(id) ? value === undefined && this.#mayFail(id) : value === 'rang';
         check(isRight, `${id} has left "${value}", and the failed timers are ${[...this.#failed].join()}`);
       }
     }
+  }
+
+  /** To the next executor, one that lost its quorum during a trial looks like one that crashed. */
+  #mayFail(id: string): boolean {
+    const rangAt = this.#rangAt.get(id) ?? Infinity;
+    return this.#crashes > 0 || this.#cutsAt.some((cutAt) => Math.abs(cutAt - rangAt) <= TRIAL_MS);
   }
 
   /** Simulates an infinite loop by freezing the page. Half of the time, the whole device hangs, including its node. */
@@ -101,9 +114,13 @@ export class BlockedRoom {
     this.#blocks += 1;
     this.referee.note('fault', 'a timer blocks its page');
     tab.page.freeze();
-    if (time.draw([0, 1]) === 0) tab.browser.sleep();
+    const hasHung = time.draw([0, 1]) === 0;
+    if (hasHung) tab.browser.sleep();
     this.#members.delete(tab);
-    time.after(time.draw([2000, 20_000]), () => this.#replace(tab));
+    time.after(time.draw([2000, 20_000]), () => {
+      if (!hasHung) this.#cutsAt.push(time.now);
+      this.#replace(tab);
+    });
     return new Promise(() => undefined);
   }
 
