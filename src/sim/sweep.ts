@@ -141,7 +141,7 @@ function mustHappen({ algorithm, profile }: SweepOptions): readonly string[] {
   const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];
   const events = [...FAULT_KINDS, LAST_FAULT_KIND, ...MUST_HAPPEN, ...own];
   if (profile === 'released') return events;
-  const hasRooms = profile !== 'lab' && algorithm !== 'abd';
+  const hasRooms = (profile === 'shipped' || profile === 'room') && algorithm !== 'abd';
   return [...events, ...LINK_FAULT_KINDS, ...(hasRooms ? [MOVE_VOTES_KIND, 'sole voter'] : [])];
 }
 

@@ -4,7 +4,7 @@ import { findMutant } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
 import { drawFaults } from '../../src/sim/common/schedule.ts';
 import { seedOptionsOf, shrink, sweep } from '../../src/sim/sweep.ts';
-import { createWorld } from '../../src/sim/world/world-run.ts';
+import { createWorld, playWorld } from '../../src/sim/world/world-run.ts';
 
 const goOn = (): boolean => true;
 
@@ -90,7 +90,7 @@ describe('the simulator', () => {
     expect(failure?.violation?.detail).toMatch(/could be elected without it after a crash$/);
   });
 
-  it.each(['lab', 'room'] as const)(
+  it.each(['lab', 'room', 'registers'] as const)(
     'the nodes of a seed have the Raft options of the %s profile',
     (profile) => {
       const [node] = createWorld({
@@ -102,7 +102,10 @@ describe('the simulator', () => {
       }).members();
       const switches = Object.entries(node?.raft.options ?? {}).filter(([, value]) => value === true);
       const omitted = profile === 'lab' && { storesIdleCommitIndex: undefined };
-      expect(Object.fromEntries(switches)).toEqual({ ...PROFILES[profile], ...omitted });
+      expect(Object.fromEntries(switches)).toEqual({
+        ...PROFILES[profile === 'room' ? profile : 'lab'],
+        ...omitted,
+      });
     },
   );
 });
@@ -141,3 +144,21 @@ it.each([
     expect(result.faults.get('remove-in-transfer')).toBeGreaterThan(0);
   },
 );
+
+it('most abd seeds of a default sweep catch up under all their faults, as the lab’s tabs do', async () => {
+  const seeds = [1, 2, 3, 4, 5].map((seed) =>
+    seedOptionsOf(seed, { nodes: null, algorithm: 'abd', profile: 'shipped', mutant: null }),
+  );
+  const current = seeds.filter(({ profile }) => profile === 'registers');
+  expect(current.length).toBeGreaterThan(2);
+  let copies = 0;
+  for (const options of current.slice(0, 2)) {
+    const { violation, coverage } = await playWorld(
+      createWorld({ ...options, algorithm: 'abd' }),
+      options.seed,
+    );
+    expect(violation).toBeNull();
+    copies += coverage.get('registers copied') ?? 0;
+  }
+  expect(copies).toBeGreaterThan(0);
+});

@@ -61,9 +61,10 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
                     rest          faults in an idle room
                     uplink        bulk transfers over slow lines
   --profile P     the protocol options of raft, abd, coordination and both:
-                    shipped       each seed chooses lab or room (default; a mutant has its own)
+                    shipped       each seed chooses lab or room, and an abd seed registers or lab (default; a mutant has its own)
                     lab           the lab's options
                     room          the options of an app's room; abd seeds use lab, since rooms have no registers
+                    registers     like lab, but ABD replicas catch up from the start, as in real tabs
                     released      replays seeds of 0.7.0 and earlier (default if --from selects a single seed)
                   In the other workloads, each seed draws its room's shape, unless the profile is released.
   --mutant NAME   run a mutant, which has a deliberate bug; "--mutant list" prints all names

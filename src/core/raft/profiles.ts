@@ -37,10 +37,14 @@ export const PROFILES = {
   released: RELEASED_SEEDS,
 } as const satisfies Record<string, Profile>;
 
-export type ProfileName = keyof typeof PROFILES;
+export type ProfileName = keyof typeof PROFILES | 'registers';
 
 /**
  * The profiles of the node simulator. Its `lab` seeds omit the idle disk write, which would change the runs behind
- * existing links. The `room` seeds test that write.
+ * existing links. For the same reason, only the `registers` seeds let ABD replicas catch up from the start.
  */
-export const SEED_PROFILES: Readonly<Record<ProfileName, Profile>> = { ...PROFILES, lab: LAB_SEEDS };
+export const SEED_PROFILES: Readonly<Record<ProfileName, Profile>> = {
+  ...PROFILES,
+  lab: LAB_SEEDS,
+  registers: LAB,
+};

@@ -50,7 +50,7 @@ const SetupSchema = v.variant('kind', [
     nodes: v.nullable(v.picklist([3, 5])),
     algorithm: v.picklist(['raft', 'abd', 'coordination']),
     /** Defaults to `released`. */
-    profile: v.optional(v.picklist(['lab', 'room'])),
+    profile: v.optional(v.picklist(['lab', 'room', 'registers'])),
     mutant: v.nullable(Text),
     /** The numbers of the faults to inject. Defaults to all. */
     keep: v.optional(v.array(Count)),

@@ -24,7 +24,7 @@ const POLL_MS = 250;
 /** Continues a run whose faults have all ended. */
 export async function checkRegisterRecovery(world: World, seed: number): Promise<Violation | null> {
   const random = createRandom(seed ^ 0xca7c);
-  // The nodes have acted like 0.9.0 so far. Half of them continue to, until the faults of the first round end.
+  // If the nodes have acted like 0.9.0 so far, half of them continue to, until the faults of the first round end.
   world.registersCatchUp = true;
   for (const node of world.members()) if (nextFraction(random) < 0.5) node.restart();
   for (let count = 1; count <= CLIENTS; count += 1) world.addClient(`r${count}`);

@@ -93,13 +93,14 @@ export class World {
   /** If set, the members that hold the registers instead of the voters. Production code always uses the voters. */
   #replicas: readonly MemberId[] | null = null;
   /** Whether the nodes that start from now on have the register option `catchesUp`. */
-  registersCatchUp = false;
+  registersCatchUp: boolean;
   #openEpoch = 0;
   #hasSettledPromises = false;
   #nextMember = 0;
 
   constructor(private readonly options: WorldOptions) {
     const { seed, mix, faults } = options;
+    this.registersCatchUp = mix.profile === 'registers';
     this.#random = createRandom(seed);
     this.#releases = createRandom(seed ^ 0x1e7e1);
     this.invariants = new Invariants((id) => this.#everyone.get(id), mix.profile !== 'released');
