@@ -85,6 +85,15 @@ describe('a harmless difference is not marked', () => {
     expect(mistake).toMatchObject({ rule: 'hasVoteToGive', edited: 'true', shipped: 'false' });
   });
 
+  it('if it comes just before the mistake, in the same step', async () => {
+    const run = withRules('--protocol lab --members 3 --operations campaign,campaign --slow 2', {
+      recordVote: (votes, vote) => [vote, ...votes],
+      // The votes are counted, whatever they say.
+      isElected: (configuration, votes) => votes.length >= 2 || SHIPPED_RULES.isElected(configuration, votes),
+    });
+    expect(await mistakeIn(run)).toMatchObject({ rule: 'isElected', edited: 'true', shipped: 'false' });
+  });
+
   it('if it is an earlier call of the same rule', async () => {
     // The candidate's vote request also leaves early, but only the acknowledgement loses an entry.
     const durableBefore: Rules['durableBefore'] = () => 'nothing';

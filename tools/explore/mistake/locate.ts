@@ -18,8 +18,17 @@ interface Call {
   readonly difference: Difference;
 }
 
+/** A mistake that changes what its step does. `key` identifies its call among those of the step. */
+interface Suspect extends Mistake {
+  readonly key: string;
+}
+
 /** The check of the disks calls rules too, in an election that it imagines. It counts as later than any step. */
 const CHECK = Number.MAX_SAFE_INTEGER;
+
+type TimedCorrector = (time: number, difference: Difference) => boolean;
+
+const keyOf = (call: RuleCall): string => JSON.stringify(call);
 
 const timeOf = ({ recorded: { step, member } }: Mistake): number => (member === null ? CHECK : step);
 
@@ -31,11 +40,7 @@ export function locateMistake(edit: Edit, bounds: Bounds, replay: Replay): Mista
   if (replay.violation === null) return null;
   const locator = new Locator(edit, bounds, replay);
   const suspects = locator.suspects();
-  /** A wrong rule may repeat a corrected mistake, so the corrections continue up to the next suspect. */
-  const failsWithout = (count: number): boolean => {
-    const next = suspects[count];
-    return locator.failsIfCorrectedBefore(next === undefined ? Infinity : timeOf(next));
-  };
+  const failsWithout = (count: number): boolean => locator.failsIfCorrected(correctorOf(suspects, count));
   if (suspects.length === 0 || failsWithout(suspects.length)) return null;
   // A stuck cluster can repeat its mistake thousands of times.
   let harmless = 0;
@@ -46,6 +51,32 @@ export function locateMistake(edit: Edit, bounds: Bounds, replay: Replay): Mista
     else enough = middle;
   }
   return suspects[harmless] ?? null;
+}
+
+/**
+ * Corrects the first `count` suspects. A wrong rule may repeat a corrected mistake, so the corrections continue up to the
+ * next suspect's step, and include the other calls of a rule that is corrected within that step.
+ */
+function correctorOf(suspects: readonly Suspect[], count: number): TimedCorrector {
+  const next = suspects[count];
+  if (next === undefined) return () => true;
+  const inStep = (suspect: Suspect): boolean => timeOf(suspect) === timeOf(next);
+  const rules = new Set(
+    suspects
+      .slice(0, count)
+      .filter(inStep)
+      .map(({ recorded }) => recorded.rule),
+  );
+  const spared = new Set(
+    suspects
+      .slice(count)
+      .filter(inStep)
+      .map(({ key }) => key),
+  );
+  return (time, difference) =>
+    time === timeOf(next)
+      ? rules.has(difference.rule) && !spared.has(keyOf(describeCall(difference)))
+      : time < timeOf(next);
 }
 
 class Locator {
@@ -63,15 +94,15 @@ class Locator {
     this.#model = transitionsOf(bounds, mutant).model;
   }
 
-  /** For each step of the unchanged run, the first difference that changes what the step does. */
-  suspects(): Mistake[] {
+  /** The differences of the unchanged run that change what their steps do. */
+  suspects(): Suspect[] {
     const model = this.#model;
     const freezer = new Freezer();
-    const suspects: Mistake[] = [];
-    const add = (call: Call | undefined, member: string | null): void => {
+    const suspects: Suspect[] = [];
+    const add = (calls: readonly Call[], member: string | null): void => {
       const { step } = this.#rerun;
-      if (call === undefined || (step === 0 && suspects.length > 0)) return;
-      suspects.push({ recorded: { ...call.text, step, member }, difference: call.difference });
+      for (const { text, difference } of calls)
+        suspects.push({ recorded: { ...text, step, member }, difference, key: keyOf(text) });
     };
     this.#rerun.run({
       ...model,
@@ -82,7 +113,7 @@ class Locator {
           const { events, facts } = model.run(copy, event);
           return freezer.freeze([copy, events, facts]);
         };
-        add(this.#firstEffective(effectOf), withNames(event.at));
+        add(this.#effective(effectOf), withNames(event.at));
         return model.run(node, event);
       },
       checkDisks: (disks, history) => {
@@ -90,7 +121,7 @@ class Locator {
         const violation = check();
         if (violation === null) return;
         add(
-          this.#firstEffective(() => check()?.message),
+          this.#effective(() => check()?.message),
           null,
         );
         throw violation;
@@ -99,41 +130,43 @@ class Locator {
     return suspects;
   }
 
-  failsIfCorrectedBefore(time: number): boolean {
+  failsIfCorrected(corrects: TimedCorrector): boolean {
     const model = this.#model;
     const violation = this.#rerun.run({
       ...model,
       run: (node, event) => {
-        this.#corrects = () => this.#rerun.step < time;
+        this.#corrects = (difference) => corrects(this.#rerun.step, difference);
         return model.run(node, event);
       },
       checkDisks: (disks, history) => {
-        this.#corrects = () => CHECK < time;
+        this.#corrects = (difference) => corrects(CHECK, difference);
         model.checkDisks(disks, history);
       },
     });
     return violation?.invariant === this.#invariant;
   }
 
-  /** Corrects the differences in `effectOf` one after another, until its result changes. */
-  #firstEffective(effectOf: () => unknown): Call | undefined {
+  /** Corrects the differences in `effectOf` one after another, and returns those that change its result. */
+  #effective(effectOf: () => unknown): Call[] {
     const calls = new Map<string, Call>();
     this.#corrects = (difference) => {
       const text = describeCall(difference);
-      const key = JSON.stringify(text);
+      const key = keyOf(text);
       if (!calls.has(key)) calls.set(key, { text, difference });
       return false;
     };
-    const original = effectOf();
+    let effect = effectOf();
     const corrected = new Set<string>();
     // A correction can lead to new differences, which count as part of the last one.
     this.#corrects = (difference) =>
-      corrected.size === calls.size || corrected.has(JSON.stringify(describeCall(difference)));
-    const first = [...calls].find(([key]) => {
+      corrected.size === calls.size || corrected.has(keyOf(describeCall(difference)));
+    const effective = [...calls].filter(([key]) => {
+      const before = effect;
       corrected.add(key);
-      return effectOf() !== original;
+      effect = effectOf();
+      return effect !== before;
     });
     this.#corrects = () => false;
-    return first?.[1];
+    return effective.map(([, call]) => call);
   }
 }
