@@ -119,6 +119,8 @@ interface Committed {
   readonly term: number;
   /** The term in which the entry was first seen to be committed, or the earlier term of a leader that committed it. */
   readonly inTerm: number;
+  /** False if the node may have learned of the commit from a leader of a later term than `inTerm`. */
+  readonly isByLeader: boolean;
   readonly by: EventReference;
 }
 
@@ -299,8 +301,10 @@ export class TraceInvariants {
   }
 
   /** Reports a violation, and returns true, if the leader was elected without this entry of an earlier term. */
-  #lacks(election: Election, index: number, { term, inTerm, by }: Committed): boolean {
+  #lacks(election: Election, index: number, { term, inTerm, isByLeader, by }: Committed): boolean {
     if (inTerm >= election.term) return false;
+    // A live view can receive an election after a commit that followed it.
+    if (this.isSampled && !isByLeader && by.time > election.by.time) return false;
     const own = election.termAt(index);
     const isMissing = election.lastIndex !== null && index > election.lastIndex;
     if (own === null && !isMissing) return false;
@@ -417,12 +421,15 @@ export class TraceInvariants {
     const term = terms.get(index);
     if (term === null) return;
     const other = this.#committed.get(index);
-    const committed = { term, inTerm: event.term, by: referenceTo(event) };
     // Only a leader's term dates a commit. A follower may learn of one from a response, without adopting its term.
     const isByLeader = this.#ledBy.get(event.term) === event.node && resignedIn !== event.term;
+    const committed = { term, inTerm: event.term, isByLeader, by: referenceTo(event) };
     if (isByLeader) for (const election of this.#elections) this.#lacks(election, index, committed);
     // Keep the earliest commit, even of another entry, because it binds the most leaders.
-    if (other === undefined || (isByLeader && event.term < other.inTerm))
+    if (
+      other === undefined ||
+      (isByLeader && (event.term < other.inTerm || (event.term === other.inTerm && !other.isByLeader)))
+    )
       this.#committed.set(index, committed);
     if (other === undefined) return;
     this.#checked.stateMachineSafety += 1;

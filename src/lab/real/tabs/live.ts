@@ -174,7 +174,7 @@ export class LiveFeed {
     const watched = await this.deps.watch(after, rounds * this.#limit, known);
     const own = this.deps.snapshot();
     if (watched === null || own === null) return;
-    const { lines, untold } = linesOf(watched.events);
+    const { lines, untold, isCut } = linesOf(watched.events);
     const { role, term, leader, detail } = watched.state;
     this.deps.send(page, {
       type: 'live',
@@ -184,6 +184,7 @@ export class LiveFeed {
       detail: mutable(detail),
       ...(wantsMembers === true && { members: own.members }),
       lines,
+      ...(isCut && { isCut }),
       skipped: watched.skipped + untold,
       after: watched.after,
       last: watched.last,
@@ -193,14 +194,15 @@ export class LiveFeed {
     });
   }
 
-  onLive(memberId: string, { role, term, leader, detail, members, lines, askedAt, ...watched }: Live): void {
+  onLive(memberId: string, { role, term, leader, detail, members, lines, askedAt, ...rest }: Live): void {
+    const { isCut = false, ...watched } = rest;
     this.#asked.delete(memberId);
     // Drop the response if polling has stopped or the parser has not loaded. A later poll requests the events again.
     if (!this.#isWatching || this.#parse === null) return;
     const { events, problem } = this.#parse(lines);
     if (problem !== null) this.deps.onRejected(problem);
     const node = { memberId, role, term, leader, detail, members, at: pageTime() };
-    this.#take(node, { events, ...watched }, askedAt);
+    this.#take(node, { events, ...watched }, askedAt, isCut || problem !== null);
   }
 
   /** Marks the nodes that are not in `others` as stopped. Their last report stays until they leave the cluster. */
@@ -310,7 +312,13 @@ export class LiveFeed {
     return this.#entries?.knownOf(memberId) ?? { logEnd: null, lastWrite: null };
   }
 
-  #take(told: Report, watched: Omit<WatchedByPages, 'state'>, askedAt: TimesAnswer['askedAt']): void {
+  /** `isCut` means that events are missing which sampling would have kept. */
+  #take(
+    told: Report,
+    watched: Omit<WatchedByPages, 'state'>,
+    askedAt: TimesAnswer['askedAt'],
+    isCut = false,
+  ): void {
     const { skipped, after, last, now, content } = watched;
     const logs = this.reports.map(({ detail }) => detail.log);
     const node = { ...told, detail: withSeenCommits(told.detail, logs) };
@@ -326,7 +334,9 @@ export class LiveFeed {
     if (content !== null) this.#entries?.take(id, node.detail.log, content);
     this.#skipped += skipped;
     this.#taken.set(id, last);
-    this.deps.verdicts?.take(id, { events, after, last, shiftMs: -this.#times.offsetOf(id) });
+    // An incomplete batch counts as a gap, which the verdicts fill from the stored trace.
+    const evidence = isCut ? { events: [], after: last } : { events, after };
+    this.deps.verdicts?.take(id, { ...evidence, last, shiftMs: -this.#times.offsetOf(id) });
     for (const event of events) this.#newEvents.push(event);
     if (!isQuiet) this.#pace.wake();
     if (this.isIdle && this.#asked.size > 0) this.#gathering ??= setTimeout(() => this.#changed(), GATHER_MS);
@@ -379,7 +389,7 @@ function seenOf(event: TraceEvent | undefined): Seen | null {
 }
 
 /** Serializes as many events as fit in one message, preferring those that change a log, term or role. */
-function linesOf(events: readonly TraceEvent[]): { lines: string; untold: number } {
+function linesOf(events: readonly TraceEvent[]): { lines: string; untold: number; isCut: boolean } {
   const all = events.map((event) => ({ line: `${formatEvent(event)}\n`, mayMiss: isFrequent(event) }));
   const lengthOf = (some: typeof all): number => some.reduce((sum, { line }) => sum + line.length, 0);
   let room = MAX_LINES_LENGTH - lengthOf(all.filter(({ mayMiss }) => !mayMiss));
@@ -388,8 +398,9 @@ function linesOf(events: readonly TraceEvent[]): { lines: string; untold: number
     room -= line.length;
     return room >= 0;
   });
+  const isCut = lengthOf(told) > MAX_LINES_LENGTH;
   while (lengthOf(told) > MAX_LINES_LENGTH) told.pop();
-  return { lines: told.map(({ line }) => line).join(''), untold: all.length - told.length };
+  return { lines: told.map(({ line }) => line).join(''), untold: all.length - told.length, isCut };
 }
 
 /** An insertion sort by time. Events before `from` are sorted, and only a few of the rest are out of order. */

@@ -269,6 +269,8 @@ const LabMessageSchema = v.variant('type', [
     ...LiveNodeSchema,
     /** Events after number `after`, up to `last`. */
     lines: v.pipe(v.string(), v.maxLength(MAX_LINES_LENGTH)),
+    /** Some changes of the log, term or role did not fit. Pages of 0.9.0 and earlier do not report this. */
+    isCut: v.optional(v.boolean()),
     skipped: Version,
     after: Version,
     last: Version,

@@ -1,10 +1,12 @@
 import type { MemberId } from '../../../core/common/ids.ts';
 import { isEvidence } from '../../../instruments/check/traces/evidence.ts';
 import { TraceInvariants } from '../../../instruments/check/traces/trace-invariants.ts';
-import { countOf, runOf, type TraceEvent } from '../../../instruments/trace/events/event.ts';
+import { countOf, RUN_LENGTH, type TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { parseTrace } from '../../../instruments/trace/events/lines.ts';
 import type { TracePage } from '../../model/api.ts';
 
+/** The sequence number of the first event of a node's first run. */
+const FIRST_SEQ = RUN_LENGTH + 1;
 /** The most pages that are read to fill one gap. This covers a full trace of the default size, unless it was busy. */
 const MAX_PAGES = 500;
 /** After this many failed reads in a row, the events of a gap count as lost, so that later ones are still checked. */
@@ -118,15 +120,13 @@ export class Audit {
   /** Queues the node's stored evidence up to `end`. Returns false if the node did not answer, and is worth a retry. */
   async #fill(trail: Trail, end: number, shiftMs: number): Promise<boolean> {
     for (let pages = 0; trail.seq < end && pages < MAX_PAGES; pages += 1) {
-      const page = await this.deps.read(trail.node, trail.seq);
+      const page = await this.#read(trail, trail.seq);
       if (page === null) trail.failures += 1;
       if (page === null && trail.failures < MAX_FAILURES) return false;
       if (page === null) break;
-      // An earlier run ends where its stored events end.
-      if (page.next === null && countOf(end) === 0 && trail.seq > 0) trail.seq = end;
       if (page.next === null) break;
       const { events, problem } = parseTrace(page.lines);
-      if (problem !== null || !follows(events[0]?.seq, trail.seq)) markLost(trail);
+      if (problem !== null || !(await this.#continues(trail, events[0]?.seq))) markLost(trail);
       for (const event of events)
         if (event.seq <= end && isEvidence(event)) trail.queue.push({ ...event, time: event.time + shiftMs });
       if (problem !== null) markLost(trail);
@@ -135,6 +135,21 @@ export class Audit {
     if (trail.seq < end) markLost(trail);
     trail.seq = end;
     return true;
+  }
+
+  /** A damaged trace must not keep the other nodes' events from being checked. */
+  #read({ node }: Trail, after: number): Promise<TracePage | null> {
+    return this.deps.read(node, after).catch(() => null);
+  }
+
+  /** Whether the stored trace has dropped no event before `next`. A run that crashes at once stores no events. */
+  async #continues(trail: Trail, next: number | undefined): Promise<boolean> {
+    if (next === undefined) return false;
+    if (next === trail.seq + 1 || next === FIRST_SEQ) return true;
+    if (countOf(next) !== 1) return false;
+    // Nothing marks the end of a run, but a trace drops its oldest events first.
+    const [oldest] = parseTrace((await this.#read(trail, 0))?.lines ?? '').events;
+    return oldest !== undefined && oldest.seq <= trail.seq;
   }
 
   /** Checks the queued events in the order of their times, once no more events of that period are expected. */
@@ -165,13 +180,7 @@ function isCurrent(trail: Trail | undefined): boolean {
 function gapEndOf({ events, after, last }: Batch, seq: number): number {
   if (after < seq) return events.length === last - after ? seq : last;
   // The first run has no earlier events.
-  return after === seq || (seq === 0 && follows(after + 1, 0)) ? seq : after;
-}
-
-/** Whether no event is known to be missing between `seq` and `next`. A run that crashes at once stores no events. */
-function follows(next: number | undefined, seq: number): boolean {
-  if (next === undefined) return false;
-  return next === seq + 1 || (countOf(next) === 1 && (seq > 0 || runOf(next) === 1));
+  return after === seq || after + 1 === FIRST_SEQ ? seq : after;
 }
 
 function markLost(trail: Trail): void {

@@ -103,17 +103,49 @@ it('no invariant holds while a member’s trace is unread, and the violation app
   expect([tab.view.marks, tab.view.unchecked]).toEqual([expect.objectContaining(FIRST), []]);
 });
 
-it('a tab that can never read a member’s trace still checks its new events', async () => {
+it('no invariant holds if a member has lost its unread trace in a reload', async () => {
   const cluster = play(HEALTHY);
-  idle(cluster);
-  cluster.nodes.A.answers = false;
   const tab = await cluster.openTab();
-  for (let round = 0; round < 3; round += 1) await tab.poll();
-  play(onAll(leads(5), ['A', 'B']), cluster);
   await tab.poll();
-  expect(tab.view).toMatchObject({ marks: { invariant: 'election safety' }, unchecked: ['A'] });
-  expect(namesWith('holds', tab.view)).toEqual([]);
+  tab.verdicts.loseSight();
+  play(LOST_WRITE, cluster).nodes.A.restart(false);
+  await tab.poll();
+  expect([namesWith('holds', tab.view), tab.view.unchecked]).toEqual([[], ['A']]);
 });
+
+it('a correct cluster is not accused if an earlier leader’s trace arrives late', async () => {
+  const cluster = play(HEALTHY);
+  const tab = await cluster.openTab();
+  await tab.poll();
+  // B leads term 2 without entry 4. A commits it in term 3, and C learns that from a response, while still in term 1.
+  play([...onAll(appends(4, 1, 1), ['A', 'C']), ['B', leads(2)], ['C', commits(4, 1)]], cluster);
+  await tab.poll(['A', 'C']);
+  await tab.poll();
+  expect([namesWith('violated', tab.view), tab.view.unchecked]).toEqual([[], []]);
+});
+
+it('a follower’s commit binds the leaders that are elected after it', async () => {
+  const tab = await play([...HEALTHY, ['C', appends(4, 1, 1)], ['C', commits(4, 1)]]).openTab();
+  await tab.poll();
+  tab.cluster.record('B', leads(2));
+  await tab.poll();
+  expect(tab.view.marks).toMatchObject({ invariant: 'leader completeness', members: ['C', 'B'] });
+});
+
+it.each([{ answers: false }, { isDamaged: true }])(
+  'a tab that can never read a member’s trace still checks its new events: %o',
+  async (fault) => {
+    const cluster = play(HEALTHY);
+    idle(cluster);
+    Object.assign(cluster.nodes.A, fault);
+    const tab = await cluster.openTab();
+    for (let round = 0; round < 3; round += 1) await tab.poll();
+    play(onAll(leads(5), ['A', 'B']), cluster);
+    await tab.poll();
+    expect(tab.view).toMatchObject({ marks: { invariant: 'election safety' }, unchecked: ['A'] });
+    expect(namesWith('holds', tab.view)).toEqual([]);
+  },
+);
 
 it('after the traces have dropped a violation, tabs learn it from each other and from their storage', async () => {
   const cluster = play([...HEALTHY, ...LOST_WRITE], new TracedCluster(4000));
@@ -138,6 +170,32 @@ it('after the traces have dropped a violation, tabs learn it from each other and
     ]);
   }
   expect((await cluster.openTab(hidden.storage, 'another cluster')).view.marks).toBeUndefined();
+});
+
+it.each([
+  ['is too long for one message', (lines: string) => lines, 60],
+  ['has a line that the tab cannot parse', (lines: string) => lines.replace('"role"', '"unknown"'), 1],
+])('a tab reads the stored trace if a poll’s response %s', async (_, carried, count) => {
+  const cluster = play(HEALTHY);
+  const tab = await cluster.openTab();
+  await tab.poll();
+  const entries = {
+    prevTerm: 1,
+    terms: Array<number>(100).fill(1),
+    digests: Array<number>(100).fill(2 ** 30),
+  };
+  for (let at = 0; at < count; at += 1)
+    play(onAll({ kind: 'append', first: 4 + 100 * at, ...entries }), cluster);
+  play(
+    [
+      ['B', leads(2)],
+      ['A', leads(2)],
+    ],
+    cluster,
+  );
+  await tab.poll(['B', 'C']);
+  await tab.pollThroughPages('A', carried);
+  expect([namesWith('violated', tab.view), tab.view.unchecked]).toEqual([['electionSafety'], []]);
 });
 
 it('an hour of idle events takes few reads', async () => {

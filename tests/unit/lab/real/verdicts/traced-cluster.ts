@@ -1,3 +1,4 @@
+import { onTestFinished, vi } from 'vitest';
 import { isEvidence } from '../../../../../src/instruments/check/traces/evidence.ts';
 import type { TraceDetail } from '../../../../../src/instruments/trace/events/event.ts';
 import { sample } from '../../../../../src/instruments/trace/events/sample.ts';
@@ -5,14 +6,28 @@ import { MemoryTrace } from '../../../../../src/instruments/trace/log/store.ts';
 import { Tracer } from '../../../../../src/instruments/trace/log/tracer.ts';
 import type { TracePage } from '../../../../../src/lab/model/api.ts';
 import type { LiveNodesView } from '../../../../../src/lab/model/view.ts';
+import type { LabStatus } from '../../../../../src/lab/node/contract.ts';
+import { LiveFeed, type LiveDeps } from '../../../../../src/lab/real/tabs/live.ts';
 import { parseLabMessage } from '../../../../../src/lab/real/tabs/messages.ts';
 import { ClusterVerdicts } from '../../../../../src/lab/real/verdicts/cluster-verdicts.ts';
 import { FirstViolations } from '../../../../../src/lab/real/verdicts/first-violations.ts';
 import type { SharedViolation } from '../../../../../src/lab/real/verdicts/shared-violation.ts';
+import { liveNode } from '../../../../ui/fake-controller.ts';
 
 export const NAMES = ['A', 'B', 'C'] as const;
 export type Name = (typeof NAMES)[number];
-const idOf = (name: Name) => name.repeat(16) as Tracer['node'];
+export const idOf = (name: Name) => name.repeat(16) as Tracer['node'];
+
+const UNUSED: LiveDeps = {
+  snapshot: () => null,
+  watch: () => Promise.resolve(null),
+  others: () => [],
+  send: () => false,
+  faultsOf: () => ({ isPaused: false, rules: [] }),
+  needsQuickPace: () => false,
+  onChange: () => undefined,
+  onRejected: () => undefined,
+};
 
 /** A node that records the events that a test dictates, in a real trace. */
 class TracedNode {
@@ -20,6 +35,8 @@ class TracedNode {
   answers = true;
   /** A tab of 0.9.0 does not filter its pages. */
   isOld = false;
+  /** Whether reading the stored trace throws, as it does if the file is damaged. */
+  isDamaged = false;
   pagesRead = 0;
   #store: MemoryTrace;
   #tracer: Tracer;
@@ -51,10 +68,12 @@ class TracedNode {
     }
   }
 
-  restart(): void {
+  /** A browser without OPFS does not keep the trace. A run always begins with an event. */
+  restart(keepsTrace = true): void {
     this.#tracer.log.close();
-    this.#store = new MemoryTrace(this.traceBytes, this.#store);
+    this.#store = new MemoryTrace(this.traceBytes, keepsTrace ? this.#store : null, this.#store.run + 1);
     this.#tracer = this.#open();
+    this.idle(1);
   }
 
   /** Answers a poll as the worker does. Only the last eight blocks are available. */
@@ -68,6 +87,7 @@ class TracedNode {
 
   read(after: number): TracePage | null {
     if (!this.answers) return null;
+    if (this.isDamaged) throw new Error('the trace is damaged');
     this.pagesRead += 1;
     this.#tracer.log.flush();
     return this.#tracer.log.page(after, this.isOld ? undefined : isEvidence);
@@ -102,7 +122,7 @@ export class VerdictTab {
   readonly #taken = new Map<Name, number>();
 
   constructor(
-    private readonly cluster: TracedCluster,
+    readonly cluster: TracedCluster,
     readonly storage: Map<string, string>,
     clusterId: string,
   ) {
@@ -111,7 +131,7 @@ export class VerdictTab {
       setItem: (key: string, text: string) => void storage.set(key, text),
     };
     this.verdicts = new ClusterVerdicts(new FirstViolations(webStorage, clusterId), {
-      read: (memberId, after) => Promise.resolve(cluster.nodes[memberId[0] as Name].read(after)),
+      read: (memberId, after) => Promise.resolve().then(() => cluster.nodes[memberId[0] as Name].read(after)),
       witnesses: () => NAMES.map((name) => ({ id: idOf(name), name, kind: 'voter' })),
       share: (violations) => {
         for (const peer of this.#peers) peer.#hear(violations);
@@ -145,6 +165,31 @@ export class VerdictTab {
       this.verdicts.take(idOf(name), batch);
     }
     await new Promise(setImmediate);
+  }
+
+  /** Polls a node as real pages do, in a message whose lines pass through `carried`. */
+  async pollThroughPages(name: Name, carried: (lines: string) => string): Promise<void> {
+    const own = new LiveFeed({ ...UNUSED, verdicts: this.verdicts });
+    const other = new LiveFeed({
+      ...UNUSED,
+      snapshot: () => ({ members: NAMES }) as unknown as LabStatus,
+      watch: (after, limit) => {
+        const batch = this.cluster.nodes[name].poll(after, limit);
+        const state = { role: 'follower', term: 1, leader: null, detail: liveNode(name).detail } as const;
+        return Promise.resolve({ ...batch, skipped: 0, now: null, state, content: null });
+      },
+      send: (_page, sent) => {
+        const message = parseLabMessage(JSON.parse(JSON.stringify(sent)) as object);
+        if (message?.type !== 'live') throw new Error('the message was rejected');
+        own.onLive(idOf(name), { ...message, lines: carried(message.lines) });
+        return true;
+      },
+    });
+    own.setWatching(true);
+    await vi.dynamicImportSettled();
+    await other.onWatch('page', { after: this.#taken.get(name) ?? 0, askedAt: null, known: null, rounds: 1 });
+    await new Promise(setImmediate);
+    onTestFinished(() => own.close());
   }
 
   /** After a restart of the tab's own node, its polls begin with the oldest recent events again. */
