@@ -2,7 +2,8 @@ import { beforeAll, expect, onTestFinished, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { guardDoubleClicks } from '../../src/lab/shell/double-click.ts';
 import { isolationOf } from './cluster-of.ts';
-import { button, callsOf, openPageForEachTest, resize, show, untilDrawn } from './stage-page.ts';
+import { lessonView } from './fake-controller.ts';
+import { button, callsOf, goTo, openPageForEachTest, resize, show, untilDrawn } from './stage-page.ts';
 
 openPageForEachTest();
 beforeAll(() => guardDoubleClicks(document.body));
@@ -95,4 +96,15 @@ test('two presses of "Run the test" before a redraw start one test', async () =>
   run.click();
   await untilDrawn();
   expect(callsOf('tests.run')).toHaveLength(1);
+});
+
+test('two quick clicks turn two screens of a lesson, in either direction', async () => {
+  await show({ lesson: lessonView() });
+  await goTo('lessons');
+  const sentence = page.getByRole('status', { name: 'Lesson' });
+  await expect.element(sentence).toHaveTextContent('A is the leader in term 4.');
+  await button('Next').dblClick();
+  expect(sentence.element()).toHaveTextContent('A is not told.');
+  await button('Back').dblClick();
+  expect(sentence.element()).toHaveTextContent('A is the leader in term 4.');
 });

@@ -3,6 +3,7 @@ import { page, userEvent } from 'vitest/browser';
 import './all-views.ts';
 import { pageTime } from '../../src/lab/model/page-time.ts';
 import { LabApp } from '../../src/lab/shell/app.ts';
+import { guardDoubleClicks } from '../../src/lab/shell/double-click.ts';
 import '../../src/lab/common/look/theme.css';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
 import '../../src/lab/shell/simulated-page.ts';
@@ -76,6 +77,17 @@ describe('a simulated message', () => {
     await expect.element(button('Drop')).toBeDisabled();
     await button('Done').click();
     await expect.poll(() => controller.player.isPaused).toBe(false);
+  });
+
+  test('is replaced by the next one, or delayed, by each of two quick clicks', async () => {
+    guardDoubleClicks(app);
+    await button('Messages').click();
+    await button('Another (2 in flight)').click();
+    await expect.element(panel()).toHaveTextContent('voteRequest from A to C');
+    await button('Another (2 in flight)').dblClick();
+    expect(panel().element()).toHaveTextContent('voteRequest from A to C');
+    await button('Delay 1 s').dblClick();
+    await expect.element(panel()).toHaveTextContent('It arrives in 2095 ms');
   });
 
   test('is dropped or delayed by keyboard', async () => {

@@ -221,7 +221,7 @@ export class Lesson extends LitElement {
           @click=${() => this.#turn(-1)}
           >${text.back}</wa-button
         >
-        ${isNewest ? this.#forward(lesson.now) : nextButton(text.next, () => this.#turn(1))}
+        ${isNewest ? this.#forward(lesson.now) : nextButton(text.next, () => this.#turn(1), true)}
       </div>
     `;
   }
@@ -379,8 +379,10 @@ function earlierOf(screens: readonly Screen[]): unknown {
   </div>`;
 }
 
-function nextButton(label: string, onClick: () => void): unknown {
-  return html`<wa-button class="next" variant="brand" @click=${onClick}>${label}</wa-button>`;
+function nextButton(label: string, onClick: () => void, isRepeatable = false): unknown {
+  return html`<wa-button class="next" variant="brand" ?data-repeatable=${isRepeatable} @click=${onClick}
+    >${label}</wa-button
+  >`;
 }
 
 function textOf(screen: Screen | null, now: LessonMoment): unknown {

@@ -62,7 +62,7 @@ export class MessagePanel extends LitElement {
       <div class="message" role="status">${message === null ? text.none : this.#about(view, message)}</div>
       <div class="row">
         ${message === null ? nothing : this.#deeds(view, message)}
-        ${flights.length > (at < 0 ? 0 : 1) ? button(text.another(flights.length), choose) : nothing}
+        ${flights.length > (at < 0 ? 0 : 1) ? button(text.another(flights.length), choose, { isRepeatable: true }) : nothing}
         <wa-button appearance="plain" size="s" @click=${() => this.dispatchEvent(new Event('close'))}
           >${actions.done}</wa-button
         >
@@ -104,14 +104,13 @@ export class MessagePanel extends LitElement {
       const flying = flyingAs(view, message);
       const steer = (what: Steer) => () => ask({ kind: 'steer', steer: what });
       const { id = 0, arrivesInMs = 0 } = flying ?? {};
+      const isDisabled = flying === undefined;
       return [
-        button(
-          text.deliver,
-          steer({ do: 'seek', ms: simulated.ms + arrivesInMs + ANSWER_MS }),
-          flying === undefined,
-        ),
-        button(text.drop, steer({ do: 'act', act: ['drop', id] }), flying === undefined),
-        button(text.delay, steer({ do: 'act', act: ['delay', id] }), flying === undefined),
+        button(text.deliver, steer({ do: 'seek', ms: simulated.ms + arrivesInMs + ANSWER_MS }), {
+          isDisabled,
+        }),
+        button(text.drop, steer({ do: 'act', act: ['drop', id] }), { isDisabled }),
+        button(text.delay, steer({ do: 'act', act: ['delay', id] }), { isDisabled, isRepeatable: true }),
       ];
     }
     const from = nameIn(view)(message.from);
@@ -121,14 +120,23 @@ export class MessagePanel extends LitElement {
       button(
         label(shown, text.ofNext(shown, message.type, from, to)),
         () => ask({ kind: 'set-rule', rule: { id, kind, from, to, messages: [message.type], ...rest } }),
-        rules.some((rule) => rule.id === id && rule.kind === kind),
+        { isDisabled: rules.some((rule) => rule.id === id && rule.kind === kind) },
       );
     return [set('drop', text.dropNext), set('delay', text.delayNext, DELAY)];
   }
 }
 
-function button(shown: unknown, onClick: () => unknown, isDisabled = false): unknown {
-  return html`<wa-button appearance="outlined" size="s" ?disabled=${isDisabled} @click=${onClick}
+function button(
+  shown: unknown,
+  onClick: () => unknown,
+  { isDisabled = false, isRepeatable = false } = {},
+): unknown {
+  return html`<wa-button
+    appearance="outlined"
+    size="s"
+    ?disabled=${isDisabled}
+    ?data-repeatable=${isRepeatable}
+    @click=${onClick}
     >${shown}</wa-button
   >`;
 }
