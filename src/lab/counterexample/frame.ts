@@ -62,8 +62,12 @@ export function pictureAfter(recording: Recording, step: number): Picture {
 export function detailsOf({ members, steps }: Recording): StageDetails {
   const votersOf = (member: RecordedMember | null): string[] =>
     member?.algorithm === 'raft' ? [JSON.stringify(member.voters)] : [];
-  const configurations = new Set([...members, ...steps.map(({ member }) => member)].flatMap(votersOf));
-  return { votes: true, noOps: true, heartbeats: true, indexes: true, voters: configurations.size > 1 };
+  const states = [...members, ...steps.map(({ member }) => member)];
+  const voters = new Set(states.flatMap(votersOf)).size > 1;
+  const wholeTags = states.some(
+    (one) => one?.algorithm === 'abd' && (one.register ?? one.operation?.storing)?.operation !== undefined,
+  );
+  return { votes: true, noOps: true, heartbeats: true, indexes: true, voters, wholeTags };
 }
 
 /** The messages on their way after `step` steps. One that never arrives is included only in the step that sends it. */

@@ -130,6 +130,8 @@ export interface StageDetails {
   readonly indexes?: boolean;
   readonly heartbeats?: boolean;
   readonly noOps?: boolean;
+  /** Whether ABD's tags end with the writer's operation, as in a counterexample. */
+  readonly wholeTags?: boolean;
   /** The indexes of the entries that get a column, however old they are. */
   readonly entries?: readonly number[];
 }

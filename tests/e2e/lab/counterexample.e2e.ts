@@ -130,6 +130,11 @@ test('the link for an ABD bug shows the registers', async ({ page }) => {
   );
   await expect(card(page, 'B')).toHaveAccessibleName(/x is \d+, with tag 1·B·11/);
   await expect(page.locator('.card.marked')).toHaveAttribute('data-name', 'A');
+  await expect(page.getByText('Tag: counter·writer·operation.')).toBeVisible();
+
+  await page.goto('about:blank');
+  await open(page, await readFile(`${ROOT}/tests/fixtures/counterexamples/0.9.0-abd.txt`, 'utf8'));
+  await expect(page.getByText('Tag: counter·writer.')).toBeVisible();
 });
 
 test('the file that replaces an overlong link opens the whole run', async ({ page }) => {

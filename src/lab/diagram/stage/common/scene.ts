@@ -16,6 +16,7 @@ const NO_DETAILS: Required<StageDetails> = {
   indexes: false,
   heartbeats: false,
   noOps: false,
+  wholeTags: false,
   entries: [],
 };
 

@@ -3,7 +3,7 @@ import { isAmong, shortKey, shortValue, writeLabel } from '../../../common/entry
 import type { NodeDetail, Phases, RegisterDetail } from '../../../node/contract.ts';
 import type { LiveNode } from '../../../model/view.ts';
 import type { Cells, StageScene } from '../common/scene.ts';
-import { tag } from '../../texts/ring/below.ts';
+import { tag, wholeTag } from '../../texts/ring/below.ts';
 import * as text from '../../texts/ring/registers.ts';
 
 /** The width of a register's column, in em. */
@@ -22,7 +22,7 @@ export function registerCells(scene: StageScene, room: number, isWide: boolean):
   const last = (content: unknown): unknown =>
     html`<span class="phases" style="--left: ${keys.length * REGISTER_WIDTH}">${content}</span>`;
   return {
-    note: tag,
+    note: scene.shows.wholeTags ? wholeTag : tag,
     heading: html`<div class="track"></div>
       <div class="track">${keys.map((key, at) => place(shortKey(key), at))}${last(text.phases)}</div>`,
     of({ live }) {

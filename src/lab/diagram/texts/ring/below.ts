@@ -7,3 +7,4 @@ export const pending = 'uncommitted';
 export const volatile = 'not on disk';
 export const ownEntry = 'internal entry';
 export const tag = 'Tag: counter·writer. The higher tag wins.';
+export const wholeTag = 'Tag: counter·writer·operation. The higher tag wins.';
