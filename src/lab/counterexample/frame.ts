@@ -53,6 +53,7 @@ export function pictureAfter(recording: Recording, step: number): Picture {
       skipped: 0,
       verdicts: [],
       calls: callsUntil(calls, step),
+      ...(step === recording.mistake?.step && { mistakeBy: recording.mistake.member }),
       ...(step === recording.steps.length && { marks: recording.violation }),
     },
   };

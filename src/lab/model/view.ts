@@ -282,6 +282,8 @@ export interface LiveNodesView {
   readonly isObserved?: true;
   /** True for a counterexample, in which nothing happens except for its steps. */
   readonly isRecorded?: true;
+  /** The name of the member whose rule goes wrong in this step of a counterexample. */
+  readonly mistakeBy?: string | null;
   /** The most recent events, sorted by time. */
   readonly events: readonly TraceEvent[];
   /** The periods in which events were missed, oldest first. A node's first report adds a gap of zero length. */

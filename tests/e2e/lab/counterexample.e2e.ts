@@ -82,10 +82,13 @@ test('one button leads to the mistake and then to the violation, and the stage s
     /Mistake in step \d+: A calls hasVoteToGive\(votedFor = '\w', candidate = '\w'\)\. The edited rule returns true, but the shipped rule returns false\./,
   );
   await expect(region(page, 'Steps').locator('[aria-current]')).toContainText('Mistake');
+  await expect(page.locator('.card', { hasText: 'Mistake' })).toHaveAccessibleName(/^A:.*Makes the mistake/);
+  await expect(card(page, 'A').getByText('Mistake', { exact: true })).toBeVisible();
   expect(await stageTop()).toBe(top);
   await expect(button(page, 'Skip to the violation')).toBeFocused();
   await page.keyboard.press('Enter');
   await expect(narration(page)).toContainText('is violated');
+  await expect(page.locator('.card', { hasText: 'Mistake' })).toHaveCount(0);
   expect(await stageTop()).toBe(top);
 });
 

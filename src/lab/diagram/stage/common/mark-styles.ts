@@ -33,6 +33,17 @@ export const markStyles = css`
     background: var(--bad);
     color: var(--surface);
   }
+  .mistake {
+    position: absolute;
+    inset: -1em auto auto 0.6em;
+    padding: 0.1em 0.6em;
+    border-radius: 1em;
+    outline: 1px solid transparent;
+    background: var(--doubt);
+    color: var(--surface);
+    font-size: 0.9em;
+    white-space: nowrap;
+  }
   /* The stage shows a past moment. */
   .past .logs {
     border-style: dashed;

@@ -39,8 +39,11 @@ export function factsOf(scene: StageScene, figure: Figure): CardFacts {
     : nothing;
   const isSpoken = place.card !== 'dot' || figure.isMarked;
   const sentences = [live && spoken(scene, figure, live, claim), source && `${source.said}.`];
+  const isMistaken = figure.name === scene.picture.live.mistakeBy;
+  if (isMistaken) sentences.push(reports.makesMistake);
+  const label = isMistaken ? html`<b class="mistake">${reports.mistake}</b>` : nothing;
   return {
-    body: html`${body}${isAbd || live === null || place.card === 'dot' ? nothing : timerOf(live)}`,
+    body: html`${body}${label}${isAbd || live === null || place.card === 'dot' ? nothing : timerOf(live)}`,
     spoken: isSpoken ? sentences.join(' ') : '',
     isNamed,
   };

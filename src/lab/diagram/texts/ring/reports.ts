@@ -3,6 +3,9 @@ import { formatCount, plural } from '../../../model/texts/format.ts';
 import type { Box } from '../../findings/columns.ts';
 
 export const involved = 'Involved in the violation.';
+/** Labels the card of the member that makes a counterexample's mistake. */
+export const mistake = 'Mistake';
+export const makesMistake = 'Makes the mistake in this step.';
 export const voteIsMarked = 'This vote is highlighted.';
 
 /** An explanation of each kind of internal entry, keyed by its label. */
