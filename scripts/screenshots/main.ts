@@ -185,6 +185,7 @@ async function toViolation(page: Page, url: string): Promise<void> {
   await page.goto('about:blank');
   const [fragment = ''] = /#counterexample=\S+/.exec(exploreDoubleVoting()) ?? [];
   await page.goto(url + fragment);
+  await button(page, 'Skip to the mistake').click();
   await button(page, 'Skip to the violation').click();
   await page.locator('.badge.marked').first().waitFor();
 }
