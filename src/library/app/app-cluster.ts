@@ -385,8 +385,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
 
   /**
    * Called when any tab of this browser deletes the room, or all rooms. If this tab has a quorum and can reach a member
-   * in another browser, it leaves the cluster first, so that its vote is handed over. The deleting tab erases the room.
-   * This tab may have been frozen since, so it erases only what it has stored itself.
+   * in another browser, it leaves the cluster first, so that its vote is handed over. If the deletion is still in
+   * progress, this tab erases the room too, because the deleting page may be about to unload. Otherwise the notice may be
+   * old, so the tab erases only what it has stored itself.
    */
   async #onDeleted(deletedId: string): Promise<void> {
     const { platform, app } = this.#setup;
@@ -405,13 +406,18 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     );
     // Lock the rooms while the tab closes, so that no other tab takes over a member that this one is about to erase.
     const clusterIds = before.map(({ clusterId }) => clusterId);
-    const erasing = new DeletionLocks(platform, app).whileDeleting(clusterIds, async () => {
+    const locks = new DeletionLocks(platform, app);
+    const erasing = locks.whileDeleting(clusterIds, async () => {
+      const decided = await locks.decidedAmong(clusterIds);
       await closing;
       // Closing waits for a recovery call, which may have moved the tab and listed both rooms.
       if (await isDeleted(supervisor.keys)) this.#forgetInTab();
-      for (const keys of new Set([...before, supervisor.keys]))
-        if (await isDeleted(keys))
-          await new RoomDeletion(platform, app).eraseLeftovers(keys, this.#createdMembers);
+      const deletion = new RoomDeletion(platform, app);
+      for (const keys of new Set([...before, supervisor.keys])) {
+        if (!(await isDeleted(keys))) continue;
+        if (decided.includes(keys.clusterId)) await deletion.finishDeletion(keys);
+        else await deletion.eraseLeftovers(keys, this.#createdMembers);
+      }
     });
     await Promise.all([closing, erasing]);
   }

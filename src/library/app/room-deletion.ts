@@ -47,7 +47,7 @@ export class RoomDeletion {
       const related = await this.#relatedTo(secret, known);
       const ids = related.map(({ clusterId }) => clusterId);
       const others = (await this.#hiddenRooms(known)).filter(({ clusterId }) => !ids.includes(clusterId));
-      return { rooms: related, hidden: others, release: await this.#locks.lock(ids) };
+      return { rooms: related, hidden: others, release: await this.#locks.lock(ids, { isDecided: true }) };
     });
     await this.#closeAndErase(rooms).finally(release);
     if ((await currentRooms(this.platform, this.app)).length > 0) return;
@@ -62,7 +62,7 @@ export class RoomDeletion {
     const { platform, app } = this;
     const deleteRelated = async (secret: string): Promise<void> =>
       this.#closeAndErase(await this.#relatedTo(secret, await this.#catalog()));
-    const deleting = this.#locks.whileDeleting('all', async () => {
+    const deleteAll = async (): Promise<void> => {
       await announced;
       // A room goes from unlisted to pending and then listed, so deleting in that order cannot miss it.
       for (const room of this.#unlistedRooms()) await this.#closeAndErase([room]);
@@ -73,10 +73,16 @@ export class RoomDeletion {
         await deleteRelated(secret);
       // A room that was never listed can have set this flag. The next new room would be reported as lost data.
       platform.browserStorage.removeItem(STORAGE_KEYS.appCopyFlag.key(app));
-    });
+    };
+    const deleting = this.#locks.whileDeleting('all', deleteAll, { isDecided: true });
     // Send the notice in the task of the request, so that it closes no call that begins later.
     const announced = announceAndWait(platform, allRoomsOf(app));
     await deleting;
+  }
+
+  /** Erases a room that another page was deleting when the caller locked it. That page may have closed since. */
+  async finishDeletion(room: ClusterKeys): Promise<void> {
+    if (await this.#waitUntilClosed(room.clusterId)) await this.#erase([room]);
   }
 
   /**

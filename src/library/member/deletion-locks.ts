@@ -9,6 +9,9 @@ const POLL_MS = 50;
 const STILL_DELETING =
   'Another tab of this browser has not finished deleting its rooms. Switch to that tab, or close it.';
 
+/** Ends the name of a lock whose holder will erase the rooms, whatever it finds. Other holders check first. */
+const DECIDED = '/decided';
+
 type LockPlatform = Pick<RoomPlatform, 'clock' | 'holdLock' | 'heldLocks' | 'hasReplica'>;
 
 /**
@@ -27,21 +30,36 @@ export class DeletionLocks {
   }
 
   /** Keeps the nodes of these rooms from starting. Requests the locks at once, and resolves with their release. */
-  async lock(clusterIds: readonly string[] | 'all'): Promise<() => void> {
-    const names = clusterIds === 'all' ? [this.#prefix] : clusterIds.map((id) => this.#prefix + id);
+  async lock(clusterIds: readonly string[] | 'all', { isDecided = false } = {}): Promise<() => void> {
+    const ids = clusterIds === 'all' ? [''] : clusterIds;
+    const names = ids.map((id) => this.#prefix + id + (isDecided ? DECIDED : ''));
     const releases = await Promise.all(names.map((name) => this.platform.holdLock(name)));
     return () => {
       for (const release of releases) release();
     };
   }
 
-  async whileDeleting<T>(clusterIds: readonly string[] | 'all', work: () => Promise<T>): Promise<T> {
-    const release = await this.lock(clusterIds);
+  async whileDeleting<T>(
+    clusterIds: readonly string[] | 'all',
+    work: () => Promise<T>,
+    options?: { readonly isDecided: boolean },
+  ): Promise<T> {
+    const release = await this.lock(clusterIds, options);
     try {
       return await work();
     } finally {
       release();
     }
+  }
+
+  /**
+   * Returns those of the rooms that a call of the app is deleting now. A caller that holds their locks may finish that
+   * deletion, because no node can have started since the call.
+   */
+  async decidedAmong(clusterIds: readonly string[]): Promise<string[]> {
+    const held = await this.platform.heldLocks();
+    const isDecided = (id: string): boolean => held.includes(this.#prefix + id + DECIDED);
+    return clusterIds.filter((id) => isDecided('') || isDecided(id));
   }
 
   /** Runs `work` under the room's lock, unless the browser has a replica or a starting node may be about to store one. */
@@ -75,7 +93,8 @@ export class DeletionLocks {
   async isDeleting(matches: RoomFilter): Promise<boolean> {
     for (const name of await this.platform.heldLocks()) {
       if (!name.startsWith(this.#prefix)) continue;
-      if (name === this.#prefix || (await matches(name.slice(this.#prefix.length)))) return true;
+      const id = name.slice(this.#prefix.length).replace(DECIDED, '');
+      if (id === '' || (await matches(id))) return true;
     }
     return false;
   }

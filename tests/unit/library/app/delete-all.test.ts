@@ -194,3 +194,26 @@ it(
     await (await second.createCluster(APP)).put('after', '1');
   }),
 );
+
+it.each([
+  ['deleteAllClusters', false],
+  ['deleteAllClusters', true],
+  ['deleteCluster', false],
+  ['deleteCluster', true],
+] as const)(
+  'another tab finishes %s if the deleting page navigates away (another browser has the room: %s)',
+  (call, isShared) =>
+    inScene(async (scene, second) => {
+      await scene.create(isShared ? scene.host : scene.tab);
+      if (isShared) await scene.join(scene.tab);
+      await scene.join(second);
+      // The page unloads before it has erased anything.
+      const { tab, link: invitation } = scene;
+      const stopListening = tab.hook().simulated?.platform.onDeletion(() => {
+        stopListening?.();
+        tab.page.after(1, () => tab.closeWithGoodbye());
+      });
+      void (call === 'deleteCluster' ? tab.deleteCluster({ app: APP.app, invitation }) : signOut(tab));
+      await expectNothingStored(scene);
+    })(),
+);
