@@ -11,7 +11,7 @@ const BUGS = [
   `${LEFT_BEHIND} a damaged replica.`,
 ];
 
-describe.skipIf(!hasReleases)('the deletion seeds', () => {
+describe.runIf(hasReleases())('the deletion seeds', () => {
   let code: ReleaseCode;
   beforeAll(async () => {
     code = await loadRelease('0.9.0');

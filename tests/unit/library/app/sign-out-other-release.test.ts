@@ -6,7 +6,7 @@ import { hasReleases } from '../../../support/release-sources.ts';
 import { loadRelease, ReleaseTab, type ReleaseCode } from '../../../support/release-tabs.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
-describe.skipIf(!hasReleases)('in a browser that also has a tab of release 0.9.0', () => {
+describe.runIf(hasReleases())('in a browser that also has a tab of release 0.9.0', () => {
   let code: ReleaseCode;
   beforeAll(async () => {
     code = await loadRelease('0.9.0');
