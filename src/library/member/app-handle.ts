@@ -256,11 +256,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     // If this tab was removed earlier and rejoined as a new member, delete its previous replicas too. Keep any that
     // contain writes that the room lacks.
     const diverged = [...(this.status?.forkedSiblings ?? []), this.status?.newerSibling];
-    // A corrupt replica can never leave by itself, and would keep the room listed. The confirmed removal shows that the
-    // room has a quorum without it.
-    const formerMembers = [...(this.options.removedMembers ?? []), ...this.unreadableMembers].filter(
-      (member) => !diverged.includes(member),
-    );
+    const formerMembers = (this.options.removedMembers ?? []).filter((member) => !diverged.includes(member));
     await this.end(result === 'removed', formerMembers);
     if (result === 'removed') this.#progress.forget();
     return result;

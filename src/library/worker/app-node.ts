@@ -6,7 +6,7 @@ import type { RoomApi, RoomConfig, RoomStatus } from '../contract/room-contract.
 import { readBackup, writeBackup } from './backups/backup.ts';
 import { memberLock } from '../../node/platform/claim.ts';
 import type { RoomWorkerPlatform } from './platform/platform.ts';
-import { StoredCopies } from './copies/stored-copies.ts';
+import { deleteCorruptCopies } from './copies/corrupt-copies.ts';
 import { RoomNode } from './room-node.ts';
 import { statusKeyOf, WorkerMain, type NodeKind } from '../../node/worker-main.ts';
 
@@ -44,14 +44,14 @@ export function createRoomWorker(platform: RoomWorkerPlatform, kind: AppKind = A
     const { identity } = host;
     return identity !== null && pending.includes(memberLock(identity.clusterId, identity.memberId));
   };
-  let hasLeft = false;
+  /** The node's status when the room confirmed its removal, or null before that. */
+  let removal: RoomStatus | null = null;
   return {
     ...host.api,
     wipe: async (former) => {
       await host.api.wipe(former);
-      // The page names only the corrupt replicas that it has tried to run. The storage kind matters only for new members.
-      if (hasLeft && host.identity !== null)
-        await new StoredCopies(platform, host.identity.clusterId, 'indexeddb').deleteUnreadable();
+      if (removal !== null && host.identity !== null)
+        await deleteCorruptCopies(platform, host.identity, removal);
     },
     logCopy: () => host.node.copyCalls.logCopy(),
     fingerprint: () => host.node.copyCalls.fingerprint(),
@@ -71,7 +71,7 @@ export function createRoomWorker(platform: RoomWorkerPlatform, kind: AppKind = A
     },
     handOver: async (...given) => {
       const result = await host.node.handOver(...given);
-      hasLeft ||= result === 'removed';
+      if (result === 'removed') removal = host.node.status();
       return result;
     },
     untilWanted: async () => {

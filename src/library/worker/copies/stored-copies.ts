@@ -134,15 +134,6 @@ export class StoredCopies {
     await this.platform.deleteMember({ clusterId: this.clusterId, memberId });
   }
 
-  /** Deletes the closed copies that cannot be read. It keeps a copy whose error may be temporary. */
-  async deleteUnreadable(): Promise<void> {
-    for (const member of await this.list()) {
-      await this.ifClosed(member, async () => {
-        if ((await this.readIfIntact(member).catch(() => null)) === 'unreadable') await this.delete(member);
-      });
-    }
-  }
-
   /**
    * Opens the member's storage, calls `use`, and closes the storage again. If `isNew` is true, the storage is created.
    * The handlers do nothing, because there is no running node to notify.

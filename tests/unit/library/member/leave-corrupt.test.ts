@@ -1,0 +1,119 @@
+import { describe, expect, it, vi } from 'vitest';
+import {
+  corrupt,
+  newerVersion,
+  storageError,
+  takenAway,
+} from '../../../../src/node/storage/common/errors.ts';
+import { StorageError } from '../../../../src/node/storage/common/storage.ts';
+import { inTabs, type OpenTab } from '../../../support/sim-tabs.ts';
+
+const APP = { app: 'test', signaling: '/signaling' };
+const CORRUPT = corrupt('a value is lost');
+
+/** Makes the loads of a stored member fail. Returns a function that ends the failure. */
+function failLoads({ tab }: OpenTab, member: string, error: Error): () => void {
+  const disk = tab.browser.storage.diskOf(member) ?? expect.unreachable();
+  const open = disk.open.bind(disk);
+  const spy = vi
+    .spyOn(disk, 'open')
+    .mockImplementation((...given) => ({ ...open(...given), load: () => Promise.reject(error) }));
+  return () => spy.mockRestore();
+}
+
+describe('leave()', () => {
+  it.each([
+    ['is corrupt', CORRUPT, false],
+    ['has lost its connection', takenAway(), true],
+    ['has an I/O error', storageError(new Error('The disk is busy')), true],
+    ['was written by a newer release', newerVersion(), true],
+    ['is open elsewhere', new StorageError('blocked', 'Another tab uses it.'), true],
+    ['needs a script that has not loaded', new StorageError('not-loaded', 'The device is offline.'), true],
+    ['does not fit into memory', new RangeError('Array buffer allocation failed'), true],
+  ])('deletes a closed tab’s replica only if it is corrupt: it %s', (_, error, isKept) =>
+    inTabs(async (tabs) => {
+      const [, , leaving, closed] = await tabs.gather('abcc');
+      const { storage } = leaving.tab.browser;
+      const [, member = ''] = storage.members;
+      await closed.cluster.close();
+      failLoads(closed, member, error);
+      await leaving.cluster.leave();
+      expect(storage.members).toEqual(isKept ? [member] : []);
+    })(),
+  );
+
+  it.each([
+    ['stays readable', false],
+    ['fails again', true],
+  ])('keeps a skipped replica that has confirmed the removal, if it then %s', (_, failsAgain) =>
+    inTabs(async (tabs) => {
+      const [only] = await tabs.gather('a');
+      await only.cluster.put('seat', 'taken');
+      only.tab.closeWithGoodbye();
+      const [member = ''] = only.tab.browser.storage.members;
+      let repair = failLoads(only, member, CORRUPT);
+      const { cluster, tab } = await tabs.open(only.tab);
+      repair();
+      // A stand-in runs the room's only voter, and has not yet moved its vote.
+      await cluster.ready();
+      if (failsAgain) repair = failLoads(only, member, CORRUPT);
+      await cluster.leave();
+      repair();
+      expect(tab.browser.storage.members).toEqual([member]);
+      expect((await (await tabs.open(tab)).cluster.get('seat'))?.value).toBe('taken');
+    })(),
+  );
+
+  it(
+    'keeps a skipped replica that is readable again',
+    inTabs(async (tabs) => {
+      const [, , voter] = await tabs.openThree();
+      voter.tab.closeWithGoodbye();
+      const [member = ''] = voter.tab.browser.storage.members;
+      const repair = failLoads(voter, member, CORRUPT);
+      const { cluster, tab } = await tabs.open(voter.tab);
+      await cluster.ready();
+      repair();
+      await cluster.leave();
+      expect(tab.browser.storage.members).toEqual([member]);
+    }),
+  );
+
+  it(
+    'waits for a slow read of a corrupt replica, and deletes it',
+    inTabs(async (tabs) => {
+      const [, , voter] = await tabs.openThree();
+      voter.tab.closeWithGoodbye();
+      const { storage } = voter.tab.browser;
+      const disk = storage.diskOf(storage.members[0] ?? '') ?? expect.unreachable();
+      const open = disk.open.bind(disk);
+      let reads = 0;
+      const load = async (): Promise<never> => {
+        reads += 1;
+        await tabs.sleep(1000);
+        throw CORRUPT;
+      };
+      vi.spyOn(disk, 'open').mockImplementation((...given) => ({ ...open(...given), load }));
+      const { cluster, tab } = await tabs.open(voter.tab);
+      await cluster.ready();
+      const before = reads;
+      await tabs.until(() => reads > before);
+      await cluster.leave();
+      expect([storage.members, await tab.listClusters(APP)]).toEqual([[], []]);
+    }),
+  );
+
+  it(
+    'keeps a corrupt replica if no other member has the room',
+    inTabs(async (tabs) => {
+      const [only] = await tabs.gather('a');
+      await only.cluster.put('seat', 'taken');
+      only.tab.closeWithGoodbye();
+      const repair = failLoads(only, only.tab.browser.storage.members[0] ?? '', CORRUPT);
+      const { cluster, tab } = await tabs.open(only.tab);
+      await cluster.leave();
+      repair();
+      expect((await (await tabs.open(tab)).cluster.get('seat'))?.value).toBe('taken');
+    }),
+  );
+});
