@@ -6,7 +6,8 @@ import {
   listStoredMembers,
   openIndexedDbStorage,
 } from '../../src/node/storage/indexeddb/indexeddb.ts';
-import { deleteOpfsMember, ROOT } from '../../src/node/storage/opfs.ts';
+import { deleteOpfsMember } from '../../src/node/storage/opfs.ts';
+import { ROOT } from '../../src/node/storage/opfs-layout.ts';
 
 const MEMBER = 'member-000000001';
 const keyOf = (clusterId: string): string => `tabraft/${clusterId}/note`;

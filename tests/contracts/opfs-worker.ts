@@ -1,7 +1,7 @@
 import * as Comlink from 'comlink';
 import type { StoredRegisters } from '../../src/core/abd/register.ts';
 import { openOpfsStorage } from '../../src/node/storage/opfs-storage.ts';
-import { deleteOpfsMember, listOpfsMembers } from '../../src/node/storage/opfs.ts';
+import { deleteOpfsCluster, deleteOpfsMember, listOpfsMembers } from '../../src/node/storage/opfs.ts';
 import { privateDirectory } from '../../src/node/storage/common/private-files.ts';
 import {
   StorageError,
@@ -106,7 +106,53 @@ async function counting(allowed: number, fail: () => Error, run: () => Promise<v
   return made;
 }
 
+/** Runs `run` while every call of `getDirectory` after the first `allowed` ones fails. */
+async function withoutRoot<T>(allowed: number, run: () => Promise<T>): Promise<Outcome<T>> {
+  const getDirectory = navigator.storage.getDirectory.bind(navigator.storage);
+  let left = allowed;
+  navigator.storage.getDirectory = () => {
+    left -= 1;
+    return left >= 0 ? getDirectory() : Promise.reject(new DOMException('It failed.', 'UnknownError'));
+  };
+  return outcomeOf(run).finally(() => (navigator.storage.getDirectory = getDirectory));
+}
+
+const NO_HANDLERS = { onLost: unexpected, freeSpace: () => Promise.resolve(), onNotice: () => undefined };
+
+const CALLS = {
+  list: ({ clusterId }: StoredIdentity) => listMembers(clusterId, 'indexeddb'),
+  open: async (identity: StoredIdentity) => (await openMember(identity, false, 'opfs', NO_HANDLERS)).close(),
+  deleteMember,
+  deleteCluster: ({ clusterId }: StoredIdentity) => deleteOpfsCluster(clusterId),
+};
+
 const api = {
+  withoutRoot: (allowed: number, call: keyof typeof CALLS, identity: StoredIdentity) =>
+    withoutRoot<unknown>(allowed, () => CALLS[call](identity)),
+
+  /** Creates a member, as if the tab were killed after `allowed` steps. Returns whether the creation has finished. */
+  async createUntil(allowed: number, identity: StoreIdentity): Promise<boolean> {
+    const steps = [
+      [FileSystemDirectoryHandle.prototype, ['getDirectoryHandle', 'getFileHandle', 'removeEntry']],
+      [FileSystemSyncAccessHandle.prototype, METHODS],
+    ] as const;
+    let made = 0;
+    const restores = steps.flatMap(([prototype, methods]) =>
+      methods.map((method) => {
+        const original = Reflect.get(prototype, method) as (...args: unknown[]) => unknown;
+        Reflect.set(prototype, method, function (this: unknown, ...args: unknown[]) {
+          made += 1;
+          if (made > allowed) throw new Error('killed');
+          return original.apply(this, args);
+        });
+        return () => Reflect.set(prototype, method, original);
+      }),
+    );
+    await outcomeOf(async () => (await openOpfsStorage(identity, unexpected)).close());
+    for (const restore of restores) restore();
+    return made <= allowed;
+  },
+
   async open(identity: StoreIdentity, mustExist = false, maxDeadBytes?: number): Promise<Outcome<number>> {
     return outcomeOf(
       async () => stores.push(await openOpfsStorage(identity, unexpected, mustExist, maxDeadBytes)) - 1,

@@ -4,6 +4,9 @@ import type { MemberId } from '../../src/core/common/ids.ts';
 import { CHUNKED_FORMAT_VERSION, LOG_VERSION, encodeHead } from '../../src/node/storage/wal/format.ts';
 import { StorageError, type Storage, type StoreIdentity } from '../../src/node/storage/common/storage.ts';
 import { listMembers, openMember } from '../../src/node/platform/stores.ts';
+import { privateDirectory, privateEntries } from '../../src/node/storage/common/private-files.ts';
+import { deleteOpfsCluster } from '../../src/node/storage/opfs.ts';
+import { creationMark, ROOT } from '../../src/node/storage/opfs-layout.ts';
 import type { OpfsWorker, Outcome } from './opfs-worker.ts';
 import { batch, entries, snapshotAt, storageContract } from './storage-suite.ts';
 
@@ -247,6 +250,64 @@ describe('members in OPFS', () => {
     await expect(open(identity, { mustExist: true })).rejects.toMatchObject({ kind: 'corrupt' });
     expect(await valueOf(api.list(CLUSTER))).toContain(identity.memberId);
   });
+});
+
+describe('a member whose creation in OPFS was interrupted', () => {
+  const entriesOf = async (clusterId: string): Promise<string[]> => [
+    ...(await privateEntries(ROOT)).filter((name) => name.startsWith(`${clusterId} `)),
+    ...(await privateEntries(ROOT, clusterId)),
+  ];
+
+  it.each(['member', 'cluster'])('is never corrupt, and is deleted with its %s', async (deleted) => {
+    const listed = new Set<boolean>();
+    let isFinished = false;
+    for (let steps = 0; steps < 50 && !isFinished; steps += 1) {
+      const identity = newIdentity(crypto.randomUUID());
+      const { clusterId } = identity;
+      isFinished = await api.createUntil(steps, identity);
+      const isListed = (await valueOf(api.list(clusterId))).length > 0;
+      listed.add(isListed);
+      if (isFinished) expect([isListed, await entriesOf(clusterId)]).toEqual([true, [identity.memberId]]);
+      if (isListed) await (await open(identity, { mustExist: true })).close();
+      await (deleted === 'member' ? valueOf(api.wipe(identity)) : deleteOpfsCluster(clusterId));
+      expect(await entriesOf(clusterId)).toEqual([]);
+    }
+    expect([isFinished, ...listed]).toEqual([true, false, true]);
+  });
+
+  it.each([0, 1])('is listed if its file %i has a log, because it may have run', async (file) => {
+    const { identity, after } = await written();
+    await api.writeFiles(identity, [NOTHING, NOTHING].with(file, after));
+    await privateDirectory(ROOT, creationMark(identity));
+    await deleteOpfsCluster(CLUSTER.slice(0, -1));
+    expect(await privateEntries(ROOT)).toContain(creationMark(identity));
+    expect(await valueOf(api.list(CLUSTER))).toContain(identity.memberId);
+    expect((await (await open(identity, { mustExist: true })).load()).entries).not.toEqual([]);
+    expect(await privateEntries(ROOT)).not.toContain(creationMark(identity));
+  });
+});
+
+describe('a failure of getDirectory() on a site that has used OPFS', () => {
+  it.each([
+    ['list', true],
+    ['open', true],
+    ['deleteMember', false],
+    ['deleteCluster', false],
+  ] as const)(
+    'is a lost connection at any step of %s, and never an empty directory',
+    async (call, isKept) => {
+      const identity = newIdentity(crypto.randomUUID());
+      await valueOf(api.close((await valueOf(api.openMember(identity, true, 'opfs'))).number));
+      let outcome = await api.withoutRoot(0, call, identity);
+      expect(outcome).toMatchObject({ kind: 'lost' });
+      for (let allowed = 1; allowed < 20 && 'kind' in outcome; allowed += 1) {
+        expect(outcome.kind).toBe('lost');
+        outcome = await api.withoutRoot(allowed, call, identity);
+      }
+      expect(outcome).toEqual({ value: call === 'list' ? [identity.memberId] : undefined });
+      expect(await valueOf(api.list(identity.clusterId))).toEqual(isKept ? [identity.memberId] : []);
+    },
+  );
 });
 
 describe('a member’s storage', () => {

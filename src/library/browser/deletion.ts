@@ -1,12 +1,12 @@
 import { deleteDB } from 'idb';
 import { roomPrefix } from '../../shared/base/storage-keys.ts';
 import { listDatabases } from '../../node/storage/common/databases.ts';
-import { deleteOpfsCluster, opfsMembersInPage } from '../../node/storage/opfs.ts';
+import { deleteOpfsCluster, listOpfsMembers } from '../../node/storage/opfs.ts';
 import { deleteSelfId } from './self-ids.ts';
 
 export async function listReplicas(clusterId: string): Promise<string[]> {
   const members = (await databasesOf(clusterId)).map((name) => name.slice(roomPrefix(clusterId).length));
-  return [...members, ...(await opfsMembersInPage(clusterId))];
+  return [...members, ...(await listOpfsMembers(clusterId))];
 }
 
 export async function hasReplica(clusterId: string): Promise<boolean> {

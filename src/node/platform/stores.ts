@@ -6,7 +6,9 @@ import {
   openIndexedDbStorage,
 } from '../storage/indexeddb/indexeddb.ts';
 import { MemoryStorage } from '../storage/memory.ts';
-import { deleteOpfsMember, explained, listOpfsMembers } from '../storage/opfs.ts';
+import { deleteOpfsMember, listOpfsMembers } from '../storage/opfs.ts';
+import { explained } from '../storage/opfs-layout.ts';
+import { recordOpfsUse } from '../storage/opfs-use.ts';
 import { whyNoPrivateFiles } from '../storage/common/private-files.ts';
 import type { FreeSpace, Storage, StorageError } from '../storage/common/storage.ts';
 import type { StorageKind } from '../contract/contract.ts';
@@ -62,7 +64,7 @@ export async function openMember(
     case 'memory':
       return new MemoryStorage();
     case 'opfs': {
-      const { openOpfsStorage } = await explained(loadOpfs);
+      const [{ openOpfsStorage }] = await Promise.all([explained(loadOpfs), recordOpfsUse()]);
       const { freeSpace } = handlers;
       return openOpfsStorage(identity, (error) => handlers.onLost(error), !isNew, undefined, freeSpace);
     }

@@ -1,15 +1,15 @@
 import { deleted, storageError } from './common/errors.ts';
-import { deleteOpfsMember, explained, ROOT } from './opfs.ts';
+import { creationMark, explained, FILES, removeMemberEntries, ROOT } from './opfs-layout.ts';
 import {
   existingDirectory,
   isPrivateFileThere,
   openPrivateFiles,
   privateDirectory,
+  removePrivateEntry,
 } from './common/private-files.ts';
 import { StorageError, type FreeSpace, type Storage, type StoreIdentity } from './common/storage.ts';
 import { openLogStorage } from './wal/storage.ts';
 
-const FILES = ['0', '1', 'end'] as const;
 const MAX_DEAD_BYTES = 4_194_304;
 const WATCH_PERIOD_MS = 1000;
 
@@ -26,6 +26,8 @@ export async function openOpfsStorage(
 ): Promise<Storage> {
   const { clusterId, memberId } = identity;
   const path = [ROOT, clusterId, memberId];
+  // Without the mark, the files of an interrupted creation would look like a damaged log.
+  if (!mustExist) await explained(() => privateDirectory(ROOT, creationMark(identity)));
   const directory = await explained(() => (mustExist ? existingDirectory(path) : privateDirectory(...path)));
   if (directory === null) throw deleted();
   let unwatch = (): void => undefined;
@@ -37,15 +39,17 @@ export async function openOpfsStorage(
       { identity, mustExist, maxDeadBytes },
       { onEnd: () => unwatch(), freeSpace, findLoss },
     );
+    // A mark that stays is harmless, because the log now has a head. The next start tries again.
+    await removePrivateEntry([ROOT], creationMark(identity)).catch(() => undefined);
     unwatch = watch(findLoss, (error) => {
       storage.lose(error);
       onLost(error);
     });
     return storage;
   } catch (error) {
-    // Remove a new log that did not fit. Its empty files would later look like a damaged log.
+    // Remove a new log that did not fit. A part of its head would later look like a damaged log.
     if (!mustExist && error instanceof StorageError && error.kind === 'quota')
-      await deleteOpfsMember(identity);
+      await removeMemberEntries(identity);
     throw error;
   }
 }

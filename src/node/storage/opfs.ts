@@ -1,37 +1,41 @@
-import { storageError } from './common/errors.ts';
-import { isHeld, privateEntries, privateEntriesInPage, removePrivateEntry } from './common/private-files.ts';
-import { StorageError, type StoreIdentity } from './common/storage.ts';
+import { isPrivateFileEmpty, privateEntries, removePrivateEntry } from './common/private-files.ts';
+import type { StoreIdentity } from './common/storage.ts';
+import { creationMark, explained, FILES, removeMemberEntries, ROOT } from './opfs-layout.ts';
+import { mayHaveOpfsMembers } from './opfs-use.ts';
 
-/** Lists and deletes the members stored in OPFS. Each member has a directory with the files of its log. */
+/** Lists and deletes the members stored in OPFS. */
 
-export const ROOT = 'tabraft-log';
-
-/** The members of a cluster whose logs this browser holds in private files. */
+/** The members of a cluster whose logs this browser holds in private files. A page may call this. */
 export async function listOpfsMembers(clusterId: string): Promise<string[]> {
-  return explained(() => privateEntries(ROOT, clusterId));
+  if (!(await mayHaveOpfsMembers())) return [];
+  return explained(async () => {
+    const members = await privateEntries(ROOT, clusterId);
+    const marks = members.length === 0 ? [] : await privateEntries(ROOT);
+    const created: string[] = [];
+    for (const memberId of members) {
+      const identity = { clusterId, memberId };
+      // A power failure can bring back the mark of a member that has run, so the mark alone is not enough.
+      const isUnfinished = marks.includes(creationMark(identity)) && (await hasEmptyLog(identity));
+      if (!isUnfinished) created.push(memberId);
+    }
+    return created;
+  });
 }
 
-/** Like `listOpfsMembers`, but also works outside a worker. */
-export async function opfsMembersInPage(clusterId: string): Promise<string[]> {
-  return privateEntriesInPage(ROOT, clusterId);
+async function hasEmptyLog({ clusterId, memberId }: StoreIdentity): Promise<boolean> {
+  const path = [ROOT, clusterId, memberId];
+  return (await isPrivateFileEmpty(path, FILES[0])) && isPrivateFileEmpty(path, FILES[1]);
 }
 
-export async function deleteOpfsMember({ clusterId, memberId }: StoreIdentity): Promise<void> {
-  await explained(() => removePrivateEntry([ROOT, clusterId], memberId));
+export async function deleteOpfsMember(identity: StoreIdentity): Promise<void> {
+  if (await mayHaveOpfsMembers()) await removeMemberEntries(identity);
 }
 
 /** Deletes all members of a cluster. A page may call this. Rejects if a worker keeps its files open. */
 export async function deleteOpfsCluster(clusterId: string): Promise<void> {
+  if (!(await mayHaveOpfsMembers())) return;
   await removePrivateEntry([ROOT], clusterId);
-}
-
-/** Turns every error of `call` into a `StorageError`. */
-export async function explained<T>(call: () => Promise<T>): Promise<T> {
-  try {
-    return await call();
-  } catch (error) {
-    if (!isHeld(error)) throw storageError(error);
-    const text = 'Another tab still uses this tab’s storage. Close or reload the others.';
-    throw new StorageError('blocked', text, { cause: error });
-  }
+  const prefix = creationMark({ clusterId, memberId: '' });
+  for (const name of await privateEntries(ROOT))
+    if (name.startsWith(prefix)) await removePrivateEntry([ROOT], name);
 }

@@ -3,6 +3,7 @@ import {
   openPrivateFiles,
   privateDirectory,
   removePrivateEntry,
+  whyNoPrivateFiles,
   writeAll,
 } from '../../../node/storage/common/private-files.ts';
 import type { TraceChunk, TraceStore } from './store.ts';
@@ -28,7 +29,7 @@ const HEAD_BYTES = 9;
 const CHUNK_HEAD_BYTES = 12;
 
 export async function deleteStoredTrace(clusterId: string, memberId: MemberId): Promise<void> {
-  await removePrivateEntry([ROOT, clusterId], memberId);
+  if ((await whyNoPrivateFiles()) === null) await removePrivateEntry([ROOT, clusterId], memberId);
 }
 
 /**

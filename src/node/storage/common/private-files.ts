@@ -1,5 +1,5 @@
 import { messageOf } from '../../../core/common/error-text.ts';
-import { noSpace } from './errors.ts';
+import { noSpace, takenAway } from './errors.ts';
 
 /**
  * Helpers for the origin private file system (OPFS), which holds logs and traces. Only one worker at a time can open a
@@ -10,10 +10,7 @@ import { noSpace } from './errors.ts';
 const MAX_WAIT_MS = 3000;
 const RETRY_MS = 50;
 
-/**
- * Returns the reason why this worker cannot use OPFS, or null if it can. Call it before creating files. The functions
- * that only list or remove files handle a missing OPFS themselves.
- */
+/** Returns the reason why this worker cannot use OPFS, or null if it can. Call it before creating files. */
 export async function whyNoPrivateFiles(): Promise<string | null> {
   if (
     !('FileSystemFileHandle' in globalThis) ||
@@ -29,20 +26,24 @@ export async function whyNoPrivateFiles(): Promise<string | null> {
   }
 }
 
+/** The root directory. A failure says nothing about the files, so it is reported like a lost connection. */
+export async function privateRoot(): Promise<FileSystemDirectoryHandle> {
+  try {
+    return await navigator.storage.getDirectory();
+  } catch (error) {
+    throw takenAway({ cause: error });
+  }
+}
+
 /** The directory at the end of `path`, which is created if it does not exist. */
 export async function privateDirectory(...path: readonly string[]): Promise<FileSystemDirectoryHandle> {
-  let directory = await navigator.storage.getDirectory();
+  let directory = await privateRoot();
   for (const name of path) directory = await directory.getDirectoryHandle(name, { create: true });
   return directory;
 }
 
 /** The names in the directory at the end of `path`. None if the directory does not exist. */
 export async function privateEntries(...path: readonly string[]): Promise<string[]> {
-  return (await whyNoPrivateFiles()) === null ? privateEntriesInPage(...path) : [];
-}
-
-/** Like `privateEntries`, but does not require that the caller could open the files. */
-export async function privateEntriesInPage(...path: readonly string[]): Promise<string[]> {
   const directory = await existingDirectory(path);
   if (directory === null) return [];
   const names: string[] = [];
@@ -50,14 +51,9 @@ export async function privateEntriesInPage(...path: readonly string[]): Promise<
   return names;
 }
 
-/** Returns the directory at `path`, or null if it does not exist or OPFS is unavailable. Also works in a page. */
+/** Returns the directory at `path`, or null if it does not exist. Also works in a page. */
 export async function existingDirectory(path: readonly string[]): Promise<FileSystemDirectoryHandle | null> {
-  let directory: FileSystemDirectoryHandle;
-  try {
-    directory = await navigator.storage.getDirectory();
-  } catch {
-    return null;
-  }
+  let directory = await privateRoot();
   try {
     for (const name of path) directory = await directory.getDirectoryHandle(name);
     return directory;
@@ -128,6 +124,16 @@ export async function isPrivateFileThere(
   } catch (error) {
     if (isNamed(error, 'NotFoundError')) return false;
     throw error;
+  }
+}
+
+/** Whether the file in the directory at `path` is missing or empty. False if the browser cannot tell. */
+export async function isPrivateFileEmpty(path: readonly string[], name: string): Promise<boolean> {
+  try {
+    const file = await (await existingDirectory(path))?.getFileHandle(name);
+    return file === undefined || (await file.getFile()).size === 0;
+  } catch (error) {
+    return isNamed(error, 'NotFoundError');
   }
 }
 

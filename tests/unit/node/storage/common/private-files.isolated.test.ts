@@ -38,6 +38,7 @@ describe.each([
 ])('in %s', (_, enter, why) => {
   it('listing and deleting find nothing, and do not throw', async () => {
     enter();
+    vi.stubGlobal('indexedDB', { databases: () => Promise.resolve([{ name: 'tabraft-reserve' }]) });
     expect(await whyNoPrivateFiles()).toBe(why);
     expect(await listOpfsMembers(CLUSTER)).toEqual([]);
     await deleteOpfsMember({ clusterId: CLUSTER, memberId: MEMBER });
