@@ -94,6 +94,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #pageLife: PageLife;
   readonly #stopListening: () => void;
   #isDeleted = false;
+  /** Shared by all notices, so that none erases anything once the page has lost its locks. */
+  #deletionLocks: DeletionLocks | null = null;
   /** The members that this opening has created since its page was last frozen. No later user can have run them. */
   readonly #createdMembers = new Set<string>();
   /** True if startup found that the browser has lost its stored replica of this room. */
@@ -406,13 +408,13 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     );
     // Lock the rooms while the tab closes, so that no other tab takes over a member that this one is about to erase.
     const clusterIds = before.map(({ clusterId }) => clusterId);
-    const locks = new DeletionLocks(platform, app);
+    const locks = (this.#deletionLocks ??= new DeletionLocks(platform, app));
     const erasing = locks.whileDeleting(clusterIds, async () => {
       const decided = await locks.decidedAmong(clusterIds);
       await closing;
       // Closing waits for a recovery call, which may have moved the tab and listed both rooms.
       if (await isDeleted(supervisor.keys)) this.#forgetInTab();
-      const deletion = new RoomDeletion(platform, app);
+      const deletion = new RoomDeletion(platform, app, locks);
       for (const keys of new Set([...before, supervisor.keys])) {
         if (!(await isDeleted(keys))) continue;
         if (decided.includes(keys.clusterId)) await deletion.finishDeletion(keys);

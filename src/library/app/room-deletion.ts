@@ -30,11 +30,13 @@ type Room = ClusterKeys | Pick<ClusterKeys, 'clusterId'>;
 export class RoomDeletion {
   readonly #locks: DeletionLocks;
 
+  /** A caller that has already locked the rooms passes its `locks`. */
   constructor(
     private readonly platform: RoomPlatform,
     private readonly app: string,
+    locks = new DeletionLocks(platform, app),
   ) {
-    this.#locks = new DeletionLocks(platform, app);
+    this.#locks = locks;
   }
 
   /** Implements `deleteCluster`. It throws before it deletes anything if `roomId` is that of another room. */
@@ -71,6 +73,7 @@ export class RoomDeletion {
       const known = await platform.openCatalog(app).list();
       for (const secret of new Set(known.flatMap((entry) => [entry.secret, entry.successor ?? entry.secret])))
         await deleteRelated(secret);
+      this.#locks.assertHeld();
       // A room that was never listed can have set this flag. The next new room would be reported as lost data.
       platform.browserStorage.removeItem(STORAGE_KEYS.appCopyFlag.key(app));
     };
@@ -159,6 +162,7 @@ export class RoomDeletion {
 
   /** Tells this browser's tabs to close the rooms, and erases them even if a tab does not respond. */
   async #closeAndErase(rooms: readonly Room[]): Promise<void> {
+    this.#locks.assertHeld();
     this.#forgetReferences(rooms);
     await Promise.all(rooms.map(({ clusterId }) => announceAndWait(this.platform, clusterId)));
     await Promise.all(rooms.map(({ clusterId }) => this.#waitUntilClosed(clusterId)));
@@ -168,15 +172,27 @@ export class RoomDeletion {
   /** Deletes everything that the browser stores for the rooms. The caller holds their deletion locks. */
   async #erase(rooms: readonly Room[]): Promise<void> {
     const { platform, app } = this;
+    const assertLocked = (): void => this.#locks.assertHeld();
+    assertLocked();
     this.#forgetReferences(rooms);
     for (const { clusterId } of rooms) {
-      await platform.eraseRoom(clusterId);
+      await platform.eraseRoom(clusterId, assertLocked);
+      assertLocked();
       await this.#eraseShared(clusterId);
+      assertLocked();
       new UnlistedRooms(platform.browserStorage, app).remove(clusterId);
     }
     // The catalog's entries are deleted last. If the page is closed earlier, a later page can list the rooms and delete
     // them again.
-    for (const room of rooms) if ('secret' in room) await platform.openCatalog(app).forget(room.secret);
+    for (const room of rooms) {
+      if (!('secret' in room)) continue;
+      const catalog = platform.openCatalog(app);
+      await catalog.forget(room.secret);
+      // If the page was cached during that call, it may have deleted the next user's entry.
+      if (this.#locks.isLost && (await platform.hasReplica(room.clusterId)))
+        await catalog.remember(room.secret);
+      assertLocked();
+    }
   }
 
   /** Clears the stored references to the rooms, so that a reload neither opens them nor reports their data as lost. */

@@ -17,10 +17,16 @@ export async function hasReplica(clusterId: string): Promise<boolean> {
  * Deletes a cluster's data from this browser. Its databases and Web Storage keys are found by their common prefix. The
  * keys are deleted last, because a closing tab can write some until its replica is gone.
  */
-export async function eraseRoom(clusterId: string): Promise<void> {
-  for (const name of await databasesOf(clusterId)) await deleteDB(name);
+export async function eraseRoom(clusterId: string, beforeStep?: () => void): Promise<void> {
+  for (const name of await databasesOf(clusterId)) {
+    beforeStep?.();
+    await deleteDB(name);
+  }
+  beforeStep?.();
   await deleteOpfsCluster(clusterId);
+  beforeStep?.();
   await deleteSelfId(clusterId);
+  beforeStep?.();
   for (const open of [() => localStorage, () => sessionStorage]) {
     try {
       for (const key of Object.keys(open()))

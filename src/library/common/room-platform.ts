@@ -27,6 +27,9 @@ export interface RoomPlatform extends Platform {
   hasReplica(clusterId: string): Promise<boolean>;
   /** The ids of the cluster's members that the browser stores. */
   listReplicas(clusterId: string): Promise<string[]>;
-  /** Deletes the cluster's replicas, its `self.id`, and its keys in `localStorage` and `sessionStorage`. */
-  eraseRoom(clusterId: string): Promise<void>;
+  /**
+   * Deletes the cluster's replicas, its `self.id`, and its keys in `localStorage` and `sessionStorage`. It calls
+   * `beforeStep` after each wait, which can end the deletion by throwing.
+   */
+  eraseRoom(clusterId: string, beforeStep?: () => void): Promise<void>;
 }

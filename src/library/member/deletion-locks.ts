@@ -1,5 +1,6 @@
 import { sleep } from '../../shared/base/clock.ts';
 import { roomPrefix } from '../../shared/base/storage-keys.ts';
+import { ClusterError } from '../../tab/api/cluster-error.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
 
 /** How long a tab waits for a deletion. It exceeds the time for which a deletion waits for the room's tabs. */
@@ -9,10 +10,12 @@ const POLL_MS = 50;
 const STILL_DELETING =
   'Another tab of this browser has not finished deleting its rooms. Switch to that tab, or close it.';
 
+const INTERRUPTED = 'The user left this page before the deletion had finished. Delete the rooms again.';
+
 /** Ends the name of a lock whose holder will erase the rooms, whatever it finds. Other holders check first. */
 const DECIDED = '/decided';
 
-type LockPlatform = Pick<RoomPlatform, 'clock' | 'holdLock' | 'heldLocks' | 'hasReplica'>;
+type LockPlatform = Pick<RoomPlatform, 'clock' | 'holdLock' | 'heldLocks' | 'hasReplica' | 'onPageEvent'>;
 
 /**
  * Keeps a room's nodes from starting while the room is being deleted (docs/decisions/deletion.md). Each side takes its own
@@ -21,6 +24,7 @@ type LockPlatform = Pick<RoomPlatform, 'clock' | 'holdLock' | 'heldLocks' | 'has
  */
 export class DeletionLocks {
   readonly #prefix: string;
+  #isLost = false;
 
   constructor(
     private readonly platform: LockPlatform,
@@ -33,10 +37,27 @@ export class DeletionLocks {
   async lock(clusterIds: readonly string[] | 'all', { isDecided = false } = {}): Promise<() => void> {
     const ids = clusterIds === 'all' ? [''] : clusterIds;
     const names = ids.map((id) => this.#prefix + id + (isDecided ? DECIDED : ''));
-    const releases = await Promise.all(names.map((name) => this.platform.holdLock(name)));
-    return () => {
-      for (const release of releases) release();
-    };
+    const stopListening = this.platform.onPageEvent((event) => (this.#isLost ||= event === 'restored'));
+    try {
+      const releases = await Promise.all(names.map((name) => this.platform.holdLock(name)));
+      return () => {
+        stopListening();
+        for (const release of releases) release();
+      };
+    } catch (error) {
+      stopListening();
+      throw error;
+    }
+  }
+
+  /** True once the page has been in the back/forward cache during a deletion. WebKit resumes it without its locks. */
+  get isLost(): boolean {
+    return this.#isLost;
+  }
+
+  /** Throws if the locks are lost. Call this before each step that closes or erases something. */
+  assertHeld(): void {
+    if (this.#isLost) throw new ClusterError('not-running', 'unknown', INTERRUPTED);
   }
 
   async whileDeleting<T>(

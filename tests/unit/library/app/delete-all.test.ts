@@ -217,3 +217,37 @@ it.each([
       await expectNothingStored(scene);
     })(),
 );
+
+it.each([0, 2, 10, 30])(
+  'a sign-out that returns from the back/forward cache spares what was written since (left after %i ms)',
+  (leftAfterMs) =>
+    inScene(async (scene, second) => {
+      const { tab, tabs } = scene;
+      await scene.create(scene.host);
+      await scene.join(tab);
+      // WebKit releases the Web Locks of a page that it caches, and resumes the page without them.
+      const { locks } = scene.browser;
+      const share = locks.share.bind(locks);
+      const releases: (() => void)[] = [];
+      locks.share = (thread, name) => {
+        const release = share(thread, name);
+        if (thread === tab.page) releases.push(release);
+        return release;
+      };
+      const signingOut = signOut(tab).catch((error: unknown) => error);
+      await tabs.sleep(leftAfterMs);
+      tab.freeze();
+      for (const release of releases) release();
+
+      const rooms = [await second.createCluster(APP), await scene.open(second)];
+      for (const room of rooms) await room.put('essay', 'finished');
+      for (const room of rooms) await room.close();
+      const replicas = scene.browser.storage.members;
+      tab.page.thaw();
+      tab.dispatch('restored');
+      expect(await signingOut).toMatchObject({ code: 'not-running' });
+      await tabs.sleep(10_000);
+      expect(scene.browser.storage.members).toEqual(replicas);
+      expect(await scene.listedLinks()).toHaveLength(2);
+    })(),
+);
