@@ -1,4 +1,4 @@
-import { EXECUTOR_KEY } from '../../library/addon.ts';
+import { EXECUTOR_KEY, TRANSIENT_PREFIX } from '../../library/addon.ts';
 import type { Lock, LockOptions } from '../../library/index.ts';
 import type { SharedData } from '../../library/platform.ts';
 import type { WriteResult } from '../../shared/base/results.ts';
@@ -73,9 +73,11 @@ export function recordReads(data: Pick<SharedData<unknown>, 'items'>, begin: Beg
 }
 
 /**
- * Whether a read is only for the executor's record, which the actions add-on reads periodically, even in an idle tab.
+ * Whether a read is one that the actions add-on makes periodically, even in an idle tab. A guest reads the executor's
+ * record, and a member also reads the receipts.
  */
 export function isUpkeep(of: Parameters<SharedData<unknown>['items']>[0] | string): boolean {
+  if (typeof of === 'object' && 'from' in of) return of.from === TRANSIENT_PREFIX;
   return [of].flat().every((key) => key === EXECUTOR_KEY);
 }
 
