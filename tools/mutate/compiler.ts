@@ -21,6 +21,7 @@ export function typeCheckOf(sources: Sources, files: readonly string[]): (edit: 
       noUnusedLocals: false,
       noUnusedParameters: false,
       allowUnreachableCode: true,
+      allowJs: true,
     }),
     getScriptFileNames: () => [...declarations, ...files.map((file) => resolve(root, file))],
     getScriptVersion: (path) => editOf(path)?.id ?? '',

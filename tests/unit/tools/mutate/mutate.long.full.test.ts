@@ -149,6 +149,12 @@ it('only arguments of the same type can be swapped', () => {
   ).toEqual([`export const g = () => f('b', 'a', NaN);`]);
 });
 
+it('a JavaScript module can be edited', () => {
+  const source = 'export const f = (a, b) => a < b;';
+  const compiles = typeCheckOf(projectWith({ 'a.mjs': source, 'tsconfig.json': '{}' }), ['a.mjs']);
+  expect(editsOf('a.mjs', source).filter(compiles)).not.toEqual([]);
+});
+
 it('the mutated file’s own tests run first, and slow, distant tests are dropped to fit the budget', () => {
   const sources = projectWith({ 'lease.test.ts': '', 'other.test.ts': '' });
   const tests = [
