@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { condense, MAX_FAULTLESS_STEPS } from '../../tools/explore/report/condense.ts';
-import { idOf, type Event } from '../../tools/explore/search/model.ts';
+import { idOf, requestIdOf, type Event } from '../../tools/explore/search/model.ts';
 import { SHIPPED_RULES } from '../../tools/explore/shipped/raft.ts';
 import { REGISTER_RULES, type RegisterRules } from '../../src/core/abd/rules.ts';
 import { RULES, type Rules } from '../../src/core/raft/rules.ts';
@@ -133,6 +133,19 @@ it('a function among the arguments is shown as its result for each member', asyn
   expect(mistake.arguments[1]?.value).toMatch(/^\{ A: \d, B: \d, C: \d \}$/);
 });
 
+it('a queue that a rule chooses is shown by its name', async () => {
+  const run = command('--protocol room --members 3+2 --walks 1 --seed 194 --mutant read-joins-round');
+  expect(await mistakeIn(run)).toMatchObject({ edited: 'roundReads', shipped: 'waitingReads' });
+});
+
+it('a mistake that a successful start leaves behind is marked before the first step', async () => {
+  // The first leader commits the command of a write that a client requests later, and that fails.
+  const run = withRules('--protocol lab --members 1+1 --operations write,remove', {
+    firstEntry: () => ({ kind: 'command', command: Uint8Array.of(requestIdOf('write', 0)), timeMs: 0 }),
+  });
+  expect(await mistakeIn(run)).toMatchObject({ rule: 'firstEntry', step: 0 });
+});
+
 it('a call that only the check of durability makes is reported as such', async () => {
   const run = withRules('--protocol lab --operations write', { isUpToDate: () => true });
   expect(await mistakeIn(run)).toMatchObject({ rule: 'isUpToDate', member: null });
@@ -160,6 +173,14 @@ describe('a stuck cluster', () => {
     );
     expect(mistake).toMatchObject({ rule: 'isElected', member: 'A', edited: 'false', shipped: 'true' });
     expect(mistake.text).toContain('vote response "yes"');
+  });
+
+  it('is not marked at a harmless difference before that refusal', async () => {
+    const run = withRules('--protocol room --operations write', {
+      recordVote: (votes, vote) => [vote, ...votes],
+      isElected: () => false,
+    });
+    expect(await mistakeIn(run)).toMatchObject({ rule: 'isElected' });
   });
 
   it('is marked at a step after the faults, although others are omitted', async () => {

@@ -183,3 +183,39 @@ it('a replica restored from an image continues its copy', () => {
   expect(requests.find(isCopy)).toMatchObject({ to: id('A'), after: 'k10' });
   expect(restored.step(ticks)).toEqual(effects);
 });
+
+it('only a late replica asks for a copy, in the epoch that traces show, and it is not idle meanwhile', () => {
+  const cluster = withLateC();
+  cluster.epoch(3, 'AB', 'ABC');
+  cluster.settle();
+  cluster.tick();
+  cluster.tick();
+  const requests = cluster.network.filter(isCopy);
+  expect(requests).toMatchObject([1, 2].map(() => ({ from: id('C'), epoch: 1_000_000_002 })));
+  expect(cluster.member('C').registers.isIdle).toBe(false);
+  cluster.cut('');
+  resend(cluster);
+  expect(cluster.member('C').registers.isIdle).toBe(true);
+});
+
+it('a handover continues after a copy for the previous epoch', () => {
+  const cluster = withLateC();
+  // Only C is a replica of epoch 3, so no member can serve a copy for it.
+  cluster.isLost = (message) => message.to === id('B') || (isPage(message) && !isCopy(message));
+  cluster.epoch(3, 'C', 'ABC');
+  resend(cluster);
+  expect(cluster.member('C').stored.state.ready).toBe(2);
+  cluster.cut('B');
+  resend(cluster);
+  expectAllValues(cluster, 'C');
+});
+
+it('a replica that has caught up stops asking for a handover', () => {
+  const cluster = withLateC();
+  cluster.isLost = (message) => isPage(message) && !isCopy(message);
+  resend(cluster);
+  expect(cluster.member('C').stored.state.ready).toBe(2);
+  cluster.tick('C');
+  cluster.tick('C');
+  expect(cluster.network).toEqual([]);
+});

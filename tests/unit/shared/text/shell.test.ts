@@ -32,6 +32,21 @@ test('a value that starts with a dash stays the value of its option', () => {
   expect(parseArgs({ args, options: { serve: { type: 'string' } } }).values.serve).toBe('-site');
 });
 
+test('an option’s value is quoted for the given shell', () => {
+  expect(shellOption('--file', 'a b', 'posix')).toBe("--file 'a b'");
+  expect(shellOption('--file', 'a b', 'cmd')).toBe('--file "a b"');
+});
+
+test('the shell defaults to that of the running process', () => {
+  const { platform } = process;
+  Object.defineProperty(process, 'platform', { value: 'win32' });
+  try {
+    expect(shellOf()).toBe(shellOf({ platform: 'win32', env: process.env }));
+  } finally {
+    Object.defineProperty(process, 'platform', { value: platform });
+  }
+});
+
 const USERPROFILE = 'C:\\Users\\Ada';
 const SYSTEM_MODULES = 'C:\\Program Files\\WindowsPowerShell\\Modules';
 

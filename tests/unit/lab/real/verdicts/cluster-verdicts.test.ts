@@ -3,7 +3,8 @@ import { createRandom, nextInteger } from '../../../../../src/core/common/random
 import type { TraceDetail } from '../../../../../src/instruments/trace/events/event.ts';
 import { verdictsAt } from '../../../../../src/lab/model/verdicts.ts';
 import type { LiveNodesView } from '../../../../../src/lab/model/view.ts';
-import { NAMES, TracedCluster, type Name, type VerdictTab } from './traced-cluster.ts';
+import { parseLabMessage } from '../../../../../src/lab/real/tabs/messages.ts';
+import { idOf, NAMES, TracedCluster, type Name, type VerdictTab } from './traced-cluster.ts';
 
 type Step = readonly [Name, TraceDetail];
 
@@ -111,6 +112,34 @@ it('no invariant holds if a member has lost its unread trace in a reload', async
   play(LOST_WRITE, cluster).nodes.A.restart(false);
   await tab.poll();
   expect([namesWith('holds', tab.view), tab.view.unchecked]).toEqual([[], ['A']]);
+});
+
+it('no invariant holds if events are missing in the middle of a member’s trace', async () => {
+  const cluster = play(HEALTHY);
+  const tab = await cluster.openTab();
+  await tab.poll();
+  cluster.nodes.A.loseEventsOf(() => play(LOST_WRITE, cluster));
+  idle(cluster);
+  await tab.poll();
+  expect([namesWith('holds', tab.view), tab.view.unchecked]).toEqual([[], ['A']]);
+});
+
+it('a tab that loses sight of one member names only that member as unchecked', async () => {
+  const tab = await play(HEALTHY).openTab();
+  await tab.poll();
+  tab.verdicts.loseSight(idOf('B'));
+  expect(tab.view.unchecked).toEqual(['B']);
+});
+
+it('a tab rejects a shared violation with an overlong text', async () => {
+  const tab = await play([...HEALTHY, ...LOST_WRITE]).openTab();
+  await tab.poll();
+  const withText = (length: number) =>
+    parseLabMessage({
+      type: 'violations',
+      violations: [{ ...tab.verdicts.shared[0], text: 'x'.repeat(length) }],
+    });
+  expect([withText(512)?.type, withText(513)]).toEqual(['violations', null]);
 });
 
 it('a correct cluster is not accused if an earlier leader’s trace arrives late', async () => {

@@ -68,6 +68,15 @@ class TracedNode {
     }
   }
 
+  /** The store loses the events that are recorded in `work`, but keeps earlier ones. */
+  loseEventsOf(work: () => void): void {
+    this.#tracer.log.flush();
+    const append = vi.spyOn(this.#store, 'append').mockReturnValue();
+    work();
+    this.#tracer.log.flush();
+    append.mockRestore();
+  }
+
   /** A browser without OPFS does not keep the trace. A run always begins with an event. */
   restart(keepsTrace = true): void {
     this.#tracer.log.close();
