@@ -17,6 +17,7 @@ import { failed, isLasting, storedError } from '../common/errors.ts';
 import { LateCalls } from '../common/late-calls.ts';
 import type { ExecutorRecord } from '../common/stored-state.ts';
 import { ActionBatch } from './batch.ts';
+import { receiptKeyOf } from './batch-receipt.ts';
 import { CallWatchdog } from './call-watchdog.ts';
 import type { CallerQueue } from './caller-queue.ts';
 import { LostRuns } from './lost-runs.ts';
@@ -104,11 +105,21 @@ export class Executor {
     if (queue.rejected >= request.first) this.#tellRejected(queue);
     if (request.wantsResponse && this.context.cluster.status.hasQuorum) {
       const hasReceived = isExecutor(this.context) && queue.has(request.first);
-      const { seam } = this.context;
-      const isTransferring = seam.clock.now() - seam.transferAdvancedAt() < 2 * TICK_MS;
-      this.#respond(queue, page, hasReceived ? { received: request.first, isTransferring } : {});
+      this.#respond(
+        queue,
+        page,
+        hasReceived ? { received: request.first, ...this.#transfersFor(queue) } : {},
+      );
     }
     this.#wake();
+  }
+
+  /** Reports on this tab's transfers, but only if one of the queue's calls is waiting to run or to commit. */
+  #transfersFor(queue: CallerQueue): Pick<ExecutorResponse, 'isTransferring'> {
+    const { seam } = this.context;
+    const isRunnable = queue.next !== null && !queue.isHeld;
+    if (!isRunnable && !this.#inFlight.has(receiptKeyOf(queue))) return {};
+    return { isTransferring: seam.clock.now() - seam.transferAdvancedAt() < 2 * TICK_MS };
   }
 
   /** Discards expired state and checks for work. Call this each second. */

@@ -141,6 +141,20 @@ it(
 );
 
 it(
+  'an executed action whose result never arrives times out while the executor uploads',
+  inSlowRoom(MOBILE, async (room) => {
+    const { follower } = await openCallers(room);
+    await follower.run('store', 'first', '');
+    follower.tab.worker?.thread.freeze();
+    const stuck = follower.run('store', 'small', '');
+    await room.tabs.sleep(500);
+    await room.slowDown();
+    const uploading = room.members[0].cluster.transact(transactionOf(32));
+    await expect(Promise.race([stuck, uploading])).rejects.toMatchObject({ outcome: 'unknown' });
+  }),
+);
+
+it(
   'an import can exceed the default timeout when only the caller’s connection is slow',
   inSlowRoom(MOBILE, async (room) => {
     const { follower } = await openCallers(room);
