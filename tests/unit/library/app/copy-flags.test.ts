@@ -57,6 +57,17 @@ describe('a member whose browser has lost its databases', () => {
       expect(await reportsLoss({ tab, cluster })).toBe(true);
     }),
   );
+
+  it(
+    'does not report the loss to the next user after a sign-out',
+    inTabs(async (tabs) => {
+      const [only] = await tabs.gather('a');
+      await evict(only);
+      const tab = tabs.openTab(only.tab.browser);
+      await tab.deleteAllClusters({ app: NO_LINK.app });
+      expect(await reportsLoss({ tab, cluster: await tab.openCluster(NO_LINK) })).toBe(false);
+    }),
+  );
 });
 
 describe('a member reports no loss', () => {

@@ -72,6 +72,20 @@ it(
 );
 
 it(
+  'deleteCluster aborts a call that has not started its node yet',
+  inScene(async (scene, second) => {
+    await scene.create(scene.host);
+    scene.steps.onStep = ({ name }) => {
+      if (name !== 'reorder the rooms' || scene.signingOut !== null) return undefined;
+      scene.signingOut = scene.tab.deleteCluster({ app: APP.app, invitation: scene.link });
+      return scene.tabs.sleep(1000);
+    };
+    await expect(scene.open(second).then(() => 'opened')).rejects.toMatchObject(CLOSED);
+    await expectNothingStored(scene);
+  }),
+);
+
+it(
   'signing out deletes a closed room that the catalog had no space for',
   inScene(async (scene, second) => {
     await scene.create(scene.host);

@@ -88,6 +88,36 @@ describe('a log with an end file', () => {
     }
   });
 
+  it('is never corrupt if its worker is killed, and the power fails while the next one opens it', () => {
+    const chunk = new Uint8Array(100);
+    const play = (files: ReturnType<typeof filesOf>): void => {
+      const log = WriteAheadLog.open(files, { ...EXISTING, maxDeadBytes: 0 });
+      log.stage(12, 0, chunk, 'first');
+      log.append(batch({ hardState: vote(4) }));
+      log.stage(12, 100, chunk, 'second');
+      log.discard(() => true);
+      log.append(batch({ hardState: vote(5) }));
+    };
+    const bytes = written();
+    const whole = new Countdown();
+    play(filesOf(bytes, whole));
+    for (let calls = 0; calls < whole.made; calls += 1)
+      for (let more = 0; more < 6; more += 1) {
+        const countdown = new Countdown(calls);
+        const files = filesOf(bytes, countdown);
+        expect(() => play(files)).toThrow(Crash);
+        // The operating system still has the unflushed writes of the killed worker.
+        countdown.allowed += more;
+        try {
+          WriteAheadLog.open(files, EXISTING);
+        } catch (error) {
+          if (!(error instanceof Crash)) throw error;
+        }
+        for (let seed = 0; seed < 10; seed += 1)
+          expect(reopen(crashedFiles(files, seed)).load().entries).toEqual(entries(9, 12, 2));
+      }
+  });
+
   it('opens after the chunks at its end were discarded', () => {
     const files = filesOf(written());
     const log = WriteAheadLog.open(files, EXISTING);
