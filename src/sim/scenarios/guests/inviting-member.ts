@@ -33,6 +33,8 @@ const ROOM = 'room';
 export class InvitingMember extends MemberPerson {
   /** The client of the latest opening. */
   lists: ListClient | null = null;
+  /** The opening that has called `withActions`. */
+  #actingApp: App<Cluster> | null = null;
   #channels: Channel<string>[] = [];
 
   constructor(
@@ -56,8 +58,8 @@ export class InvitingMember extends MemberPerson {
     scenario.invitations.secrets.add(cluster.invitation.replace(/^#\w+=/, ''));
     disturbPageMessages(app, () => scenario.messageDelays());
     // Sometimes leave member B without actions, so that it must forward its guests' calls to the other members.
-    let hasActions = this.name !== 'B' || app.chance(0.5);
-    if (hasActions) this.#act(app);
+    if (this.name !== 'B' || app.chance(0.5)) this.#act(app);
+    else this.actIfAlone(app);
     const order = new ChannelOrder(this.referee, name);
     this.#channels = CHANNELS.map((channel) => this.#listen(cluster, channel, order));
     const presences = PRESENCES.map((area) => ({ area, presence: cluster.presence(area) }));
@@ -72,10 +74,7 @@ export class InvitingMember extends MemberPerson {
     app.keepCalling([1, 1500], () => void this.#write(app));
     void app.repeat([1, 3000], () => {
       this.broadcast();
-      // Once the other members have left for good, only this one can execute the calls.
-      if (hasActions || scenario.countHosts() > 1) return;
-      hasActions = true;
-      this.#act(app);
+      this.actIfAlone(app);
     });
     void app.repeat([2000, 12_000], () => this.#manage(app));
     app.keepCalling([1, 20_000], () => this.#shareRoom(app));
@@ -83,7 +82,13 @@ export class InvitingMember extends MemberPerson {
     this.lists = new ListClient(app, scenario.invitations);
   }
 
+  /** Once the other members have left for good, only this one can execute the calls. */
+  actIfAlone(app = this.app): void {
+    if (app !== null && app !== this.#actingApp && this.scenario.countHosts() === 1) this.#act(app);
+  }
+
   #act(app: App<Cluster>): void {
+    this.#actingApp = app;
     const { version, effects } = this.scenario;
     const options = { version, actions: effects.actions, timeoutMs: ACTION_TIMEOUT_MS, deadlineMs: 600_000 };
     const { run } = withActions(app.cluster, options);

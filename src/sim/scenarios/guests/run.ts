@@ -172,6 +172,7 @@ class GuestRun {
     // A seed may lower `guestTabs` so far that the guests need another member.
     while (this.hosts.length * (referee.limits.guestTabs ?? Infinity) < this.#present.length)
       this.#addHost().reload(0);
+    for (const host of this.hosts) host.actIfAlone();
     await this.runner.recover();
     // A revocation with an unknown outcome is repeated, so that each guest has a known access state.
     for (const pass of invitations.passes)
