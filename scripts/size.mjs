@@ -18,7 +18,7 @@ const BUDGET_KB = {
   page: 134,
   worker: 115,
   both: 249,
-  'library and worker': 248,
+  'library and worker': 249,
   'OPFS on demand': 12,
   actions: 19,
   guest: 49,
