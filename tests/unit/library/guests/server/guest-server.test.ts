@@ -127,7 +127,8 @@ describe('a member', () => {
   test('announces each guest that joins or leaves at once', async () => {
     const { topics, guest } = await withGuest();
     await guest.leave();
-    expect(topics.broadcastsOn('guests')).toEqual([[guest.grant], []]);
+    const tab = expect.stringContaining(guest.grant.guest) as string;
+    expect(topics.broadcastsOn('guests')).toEqual([[{ ...guest.grant, tab }], []]);
   });
 
   test('counts only the guests that may use a channel as its audience', async () => {
