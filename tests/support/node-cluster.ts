@@ -84,6 +84,8 @@ export class NodeCluster implements ClusterPort {
       const count = cluster.#seats.filter(({ node }) => node !== null).length;
       // One after the other, so that they get the names of their seats.
       await cluster.until(() => cluster.#seats[0]?.node?.status().members.length === count);
+      // The first epoch's replicas need no transfer, so a rule could not affect a node that joined before it.
+      if (rules.length > 0) await cluster.until(() => cluster.snapshotOf('A').registers.ready.length > 0);
     }
     await cluster.until(() => cluster.#seats[0]?.node?.status().members.every(isVoter) === true);
     return cluster;
