@@ -24,7 +24,8 @@ test('a simulation labels its past, whether the user looks back or rewinds', asy
   controller.playback.live();
   await expect.element(label).not.toBeInTheDocument();
 
-  controller.steer({ do: 'seek', ms: 1000 });
-  await controller.player.onFrame(0);
+  await controller.perform({ do: 'seek', ms: 1000 });
+  // The shell does this in each frame.
+  controller.refresh();
   await expect.element(label).toHaveTextContent('Earlier, at 1.00 s:');
 });
