@@ -203,3 +203,16 @@ test(
     expect(await run('add', 'n')).toBe(2);
   }),
 );
+
+test(
+  'a guest that stays connected renews its revision, and can run an action much later',
+  inTabs(
+    async (tabs) => {
+      const host = await openWith(tabs, RULES);
+      const guest = await visitWith(tabs, await host.cluster.invite({ actions: ['add'] }), RULES);
+      await tabs.sleep(30_000);
+      expect(await guest.run('add', 'n')).toBe(1);
+    },
+    { limits: { receiptAgeMs: 8000 } },
+  ),
+);

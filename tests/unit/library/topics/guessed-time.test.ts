@@ -198,3 +198,15 @@ describe('a new member that is elected before it has the time', () => {
     }),
   );
 });
+
+it(
+  'a member that leads alone uses its system clock at once if it has lost the stored time',
+  inTabs(async (tabs) => {
+    const [{ tab }] = await tabs.gather('A');
+    tab.crash();
+    tab.browser.localStorage.clear();
+    const from = tabs.time.now;
+    await (await tabs.open(tab)).cluster.ready();
+    expect(tabs.time.now - from).toBeLessThan(1000);
+  }),
+);
