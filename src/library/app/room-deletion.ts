@@ -96,7 +96,7 @@ export class RoomDeletion {
     const { clusterId } = room;
     const hasOnlyOwn = async (): Promise<boolean> =>
       (await this.platform.listReplicas(clusterId)).every((member) => created.has(member));
-    // Check the replicas again after the wait, which a node that was already starting may have used to store one.
+    // A node that was already starting may store a replica during the wait, so check again afterwards.
     await this.#eraseIf(
       room,
       async () => (await hasOnlyOwn()) && (await this.#waitUntilClosed(clusterId)) && hasOnlyOwn(),

@@ -5,7 +5,7 @@ import { mayHaveOpfsMembers } from './opfs-use.ts';
 
 /** Lists and deletes the members stored in OPFS. */
 
-/** The members of a cluster whose logs this browser holds in private files. A page may call this. */
+/** Lists the cluster's members that have a log in this browser's OPFS. It works in pages as well as workers. */
 export async function listOpfsMembers(clusterId: string): Promise<string[]> {
   if (!(await mayHaveOpfsMembers())) return [];
   return explained(async () => {

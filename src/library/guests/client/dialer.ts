@@ -107,7 +107,7 @@ export class Dialer {
   #dials = 0;
   #cancelTick: () => void;
   #isClosed = false;
-  /** The wall-clock time minus the monotonic time at the last check. Used to detect that the device has slept. */
+  /** How far the wall clock was ahead of the monotonic clock at the last check. It grows while the device sleeps. */
   #dateLeadMs: number;
 
   constructor(private readonly deps: DialerDeps) {
