@@ -39,6 +39,8 @@ export const HEADLINE_TABLES: readonly HeadlineTable[] = [
       ],
       ['First visit, member', 'peers', 'a member’s link, until its data shows'],
       ['First visit, guest', 'peers', 'a guest’s link, until its data shows'],
+      ['First visit, member of the tutorial’s app', 'peers', 'the tutorial’s app: a member’s first visit'],
+      ['First visit, guest of the tutorial’s app', 'peers', 'the tutorial’s app: a guest’s first visit'],
       ['Reload, member', 'peers', 'a member reloads, until its data shows'],
       ['Reload, guest', 'peers', 'a guest reloads, until its data shows'],
       ['Reload, guest with `cache: true`', 'peers', 'a guest reloads, with `cache: true`'],

@@ -13,6 +13,7 @@ const ENTRIES = {
   member: 'apps/member.ts',
   host: 'apps/host.ts',
   guest: 'apps/guest.ts',
+  tutorial: 'apps/tutorial.ts',
   server: 'apps/server-client.ts',
   yjs: 'products/yjs-app.js',
   dexie: 'products/dexie-app.js',

@@ -20,9 +20,10 @@ import {
 
 const NAME = 'peers';
 const MAX_ROUNDS = 3;
-/** How often a round repeats each write, and a guest's reload. */
+/** How often a round repeats each write, a guest's reload, and a first visit to the tutorial's app. */
 const WRITES = 3;
 const RELOADS = 2;
+const ARRIVALS = 2;
 /** The messages of one step have arrived before the next step begins. */
 const REST_MS = 2 * HOME_LINE.roundTripMs;
 /** A new connection has finished its handshake after this time. */
@@ -53,7 +54,17 @@ type Kind =
   | `${'action' | 'watch'} after the loss of a ${HostRole}`;
 
 type Products = Readonly<
-  Record<'member' | 'guest' | 'guestOfThree' | 'cachingGuest' | 'yjs' | 'server', Samples<Kind>>
+  Record<
+    | 'member'
+    | 'guest'
+    | 'guestOfThree'
+    | 'cachingGuest'
+    | 'tutorialMember'
+    | 'tutorialGuest'
+    | 'yjs'
+    | 'server',
+    Samples<Kind>
+  >
 >;
 
 export const peers: Benchmark = {
@@ -64,7 +75,7 @@ export const peers: Benchmark = {
   note: `Each app is a Vite build that shows ${ENTRIES} entries of ${VALUE_BYTES} bytes. The products take turns in one browser. Each device is a browser context, which
 keeps IndexedDB in memory. The network is the same as in \`join\`. Visits and reloads are timed from the start of navigation.
 
-A room has three devices, unless a row gives another number. Members are on direct paths, and three of them vote, or one in a room of two. Guests use the relay. Their first visit and failover are measured with three hosts, and the rest with one. The other products have no roles, so
+A room has three devices, unless a row gives another number. Members are on direct paths, and three of them vote, or one in a room of two. Guests use the relay. Their first visit and failover are measured with three hosts, and the rest with one. The tutorial's app has one host, serves both roles from one page, and also loads the actions and Zod. The other products have no roles, so
 their first device stands for the leader, and their write for an action. Yjs uses y-webrtc and y-indexeddb. The Durable Object runs in a local workerd
 with SQLite, without Cloudflare's replication. \`tools/bench/peers/products/package.json\` lists the versions.`,
   run: async (context) => {
@@ -73,6 +84,8 @@ with SQLite, without Cloudflare's replication. \`tools/bench/peers/products/pack
       guest: new Samples('tabraft'),
       guestOfThree: new Samples('tabraft'),
       cachingGuest: new Samples('tabraft'),
+      tutorialMember: new Samples('tabraft'),
+      tutorialGuest: new Samples('tabraft'),
       yjs: new Samples('Yjs'),
       server: new Samples('Durable Object'),
     };
@@ -88,10 +101,13 @@ with SQLite, without Cloudflare's replication. \`tools/bench/peers/products/pack
         await measureSize(context, 'member', size, products.member);
       }
       await measureGuests(context, products);
+      await measureTutorial(context, products);
       for (const role of HOST_ROLES) await measureFailover(context, role, products.guestOfThree);
     };
     for (let round = 1; round <= rounds; round += 1) await unlessInterrupted(context, measureRound());
-    return [...ofMembers(products), ...ofGuests(products)].map((each) => comparisonRow(NAME, each));
+    return [...ofMembers(products), ...ofGuests(products), ...ofTutorial(products)].map((each) =>
+      comparisonRow(NAME, each),
+    );
   },
 };
 
@@ -154,6 +170,17 @@ function ofGuests({ guest: own, guestOfThree, cachingGuest, yjs, server }: Produ
       figure: 'the same, if the idle guest’s host led',
       kind: 'watch after the loss of a leader',
     },
+  ];
+}
+
+function ofTutorial({ tutorialMember, tutorialGuest, yjs, server }: Products): Comparison<Kind>[] {
+  const member = { own: tutorialMember, peers: [server, yjs] } as const;
+  const guest = { ...member, own: tutorialGuest };
+  return [
+    { ...member, figure: 'the tutorial’s app: a member’s first visit', kind: 'link' },
+    { ...member, figure: 'the tutorial’s app: a member’s download', kind: 'download', unit: 'KB' },
+    { ...guest, figure: 'the tutorial’s app: a guest’s first visit', kind: 'link' },
+    { ...guest, figure: 'the tutorial’s app: a guest’s download', kind: 'download', unit: 'KB' },
   ];
 }
 
@@ -233,6 +260,24 @@ async function measureGuests(context: BenchContext, { guest, cachingGuest }: Pro
     await measureReload(first, host, guest);
     await measureReload(caching, host, cachingGuest);
   }
+}
+
+/** Two guests visit the room's only host. Two members then join it, as in `measureRoom`. */
+async function measureTutorial(
+  context: BenchContext,
+  { tutorialMember, tutorialGuest }: Products,
+): Promise<void> {
+  context.tell('tutorial');
+  await using room = new FarRoom(context.testbed, 'direct');
+  const { page: host } = await room.visit('tutorial');
+  const link = await openRoom(host);
+  const memberLink = await host.evaluate(async () => (await window.board.store).memberLink);
+  for (let visit = 0; visit < ARRIVALS; visit += 1) {
+    const guest = await measureArrival(await room.visit('tutorial', link, 'relay'), tutorialGuest);
+    await guest.close();
+  }
+  for (let visit = 0; visit < ARRIVALS; visit += 1)
+    await measureArrival(await room.visit('tutorial', memberLink), tutorialMember);
 }
 
 /** Guests visit a room of three hosts. Then the host of two of them goes silent: one calls an action, and one watches. */
