@@ -6,9 +6,9 @@ import { TestServer } from './fixtures.ts';
  * is a free one, so `npm start` can keep running.
  */
 export default async function serveLab(): Promise<() => Promise<void>> {
-  // A test that starts Playwright again must not rebuild the files that other tests are loading.
-  const isNested = process.env['TEST_WORKER_INDEX'] !== undefined;
-  if (!isNested) await build();
+  // `.ci/run` sets this too. A test that starts Playwright again must not rebuild the files that other tests are loading.
+  if (process.env['TABRAFT_LAB_IS_BUILT'] === undefined) await build();
+  process.env['TABRAFT_LAB_IS_BUILT'] = '1';
   const server = new TestServer();
   await server.start();
   process.env['TABRAFT_LAB_URL'] = server.url;
