@@ -11,7 +11,7 @@ export interface HeadlineTable {
   readonly headlines: readonly Headline[];
 }
 
-/** The defaults of `--headlines`. They keep the run to about ten minutes, so that every release can repeat it. */
+/** The defaults of `--headlines`. They keep the run to about 15 minutes, so that every release can repeat it. */
 export const HEADLINE_DEFAULTS = { runs: '5', duration: '1s' };
 
 export const HEADLINE_TABLES: readonly HeadlineTable[] = [

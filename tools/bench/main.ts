@@ -41,7 +41,7 @@ ${BENCHMARKS.map(({ name, about }) => `  ${name.padEnd(16)}${about}`).join('\n')
 By default, all benchmarks run except the long ones: ${namesOf(LONG)}.
 
   --all           include the long benchmarks, but skip those whose packages are not installed
-  --headlines     run the benchmarks of the performance page, which takes about ten minutes
+  --headlines     run the benchmarks of the performance page, which takes about 15 minutes
   --state TEXT    in write-pauses and state, measure only the states whose name contains TEXT, such as "100 MB"
   --quick         check that a benchmark works, with too few runs and too little data for meaningful figures
   --runs N        runs per figure (default: ${DEFAULTS.runs}; --headlines: ${HEADLINE_DEFAULTS.runs}; --quick: ${QUICK_DEFAULTS.runs})
