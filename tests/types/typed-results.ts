@@ -1,4 +1,4 @@
-// The type checker runs these tests. A result's declared type must not change the prefix that a call infers.
+// The type checker runs these tests. A result's declared type must not widen the prefix that a call names.
 
 import { withActions } from '../../src/library/actions/index.ts';
 import type { Hooks } from '../../src/library/bindings/react.ts';
@@ -9,6 +9,7 @@ import type {
   EntryKey,
   Json,
   KeyChange,
+  KeyUnder,
   LiveView,
   NoSchemas,
   PredictingView,
@@ -57,4 +58,35 @@ export function genericCodeNamesTheResult<V, S extends Schemas, P extends string
   prefix: P,
 ): LiveView<ValueUnder<V, S, P>, EntryKey<S, P>> {
   return cluster.live({ prefix });
+}
+
+export async function anEntrysKeyKeepsItsSchema(key: KeyUnder<'n/'>): Promise<(number | null | undefined)[]> {
+  const view = room.live({ key });
+  const ofActions = withActions(room, { version: 1, actions: {} }).live({ key });
+  const snapshot = hooks.useEntries({ key });
+  const list = await room.entries({ prefix: key });
+  const entries = [
+    ...view.getSnapshot().entries,
+    ...ofActions.getSnapshot().entries,
+    ...snapshot.entries,
+    ...list,
+  ];
+  for await (const { value } of room.watch({ key })) return [value];
+  return entries.map(({ value }) => value);
+}
+
+export function aBrandedKeyKeepsItsSchema(key: `n/${string}` & { readonly brand: 'id' }): number | undefined {
+  return room.live({ key }).getSnapshot().entries[0]?.value;
+}
+
+export async function aRangeWithoutPrefixContinuesAList(from: string): Promise<Entry<number>[]> {
+  let page = await room.entries({ prefix: 'n/', limit: 10 });
+  if (page.length === 10) page = await room.entries({ from, to: 'n0', limit: 10 });
+  return page;
+}
+
+export function genericCodeWidensTheResult<V, S extends Schemas>(
+  cluster: Cluster<V, S>,
+): LiveView<ValueUnder<V, S, string>> {
+  return cluster.live({ prefix: 'n/' });
 }

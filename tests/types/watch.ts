@@ -1,5 +1,5 @@
 import type { Guest } from '../../src/library/guest.ts';
-import type { Cluster, Json, LiveOptions, Schema, Watched } from '../../src/library/index.ts';
+import type { Cluster, DeclaredScope, Json, LiveOptions, Schema, Watched } from '../../src/library/index.ts';
 
 declare const room: Cluster<Json, { 'n/': Schema<number> }>;
 declare const guest: Guest;
@@ -32,4 +32,15 @@ export function wrappersKnowTheScope(...given: Parameters<Cluster['watch']>): st
 
 export function mocksNeedNotAcceptLiveOptions(watch: (scope: Watched) => never): Pick<Cluster, 'watch'> {
   return { watch };
+}
+
+export function wrappersKeepTheKeysType(...[scope]: Parameters<Cluster['watch']>): number[] {
+  // If the scope were `any`, which would let wrappers accept `LiveOptions` too, `part` would have no type.
+  return 'key' in scope ? scope.key.split('/').map((part) => part.length) : [];
+}
+
+export function wrappersCanAcceptLiveOptions(options: LiveOptions): void {
+  const wrapper = (scope: Watched | DeclaredScope<string>): unknown => guest.watch(scope);
+  wrapper(options);
+  guest.watch.bind(guest)(options);
 }

@@ -137,14 +137,12 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    */
   live<P extends string>(
     options: LiveOptions<P> & { readonly predict: true },
-  ): PredictingView<ValueUnder<V, S, NoInfer<P>>, EntryKey<S, NoInfer<P>>>;
+  ): PredictingView<ValueUnder<V, S, P>, EntryKey<S, P>>;
   /**
    * Creates a view of some keys that stays up to date until it is closed. This tab's writes appear in the view by the
    * time they resolve.
    */
-  live<P extends string>(
-    options: LiveOptions<P>,
-  ): LiveView<ValueUnder<V, S, NoInfer<P>>, EntryKey<S, NoInfer<P>>>;
+  live<P extends string>(options: LiveOptions<P>): LiveView<ValueUnder<V, S, P>, EntryKey<S, P>>;
   /**
    * Returns a presence: one value per open tab, stored as ephemeral keys under `name/`. Calls with the same name return
    * the same object, which stays open until every caller has closed it.

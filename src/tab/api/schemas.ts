@@ -57,7 +57,9 @@ export type MarkedPrefix<K, Name = K extends unknown ? keyof K : never> = Name e
 /** The type of the keys under `P`. It is a plain string unless a schema covers them. */
 export type EntryKey<S extends Schemas, P extends string> = [keyof S] extends [never]
   ? string
-  : string extends P | keyof S
+  : // Without the arrays, the compiler infers `P` from the next line's `string`. Assigning a result to a typed variable
+    // would then widen `{ prefix: 'a/' }` to any string.
+    string[] extends (P | keyof S)[]
     ? string
     : [PrefixesOf<P, keyof S>] extends [never]
       ? string
@@ -76,10 +78,7 @@ export type ValueAt<V, S extends Schemas, K extends string> = [keyof S] extends 
         : SchemaValue<S, LongestPrefix<PrefixesOf<K, keyof S>> & keyof S>
       : never;
 
-/**
- * The types of the values of all keys that start with `P`. In a function's result, pass `NoInfer<P>` here and to
- * `EntryKey`. Otherwise, assigning the result to a typed variable widens `{ prefix: 'a/' }` to any string.
- */
+/** The types of the values of all keys that start with `P`. */
 export type ValueUnder<V, S extends Schemas, P extends string> = [keyof S] extends [never]
   ? V
   : ValueAt<V, S, P> | SchemaValue<S, Extract<keyof S, `${P}${string}`>>;

@@ -221,9 +221,7 @@ export interface TransactionScope<V = string, S extends Schemas = NoSchemas> {
   /** Reads a key. Resolves with null if the key does not exist. */
   get<K extends string>(key: K): Promise<Entry<ValueAt<V, S, K>> | null>;
   /** Reads a range of keys. A key that another write adds to the range before the commit also causes a conflict. */
-  entries<P extends string = ''>(
-    range?: Range<P>,
-  ): Promise<Entry<ValueUnder<V, S, NoInfer<P>>, EntryKey<S, NoInfer<P>>>[]>;
+  entries<P extends string = ''>(range?: Range<P>): Promise<Entry<ValueUnder<V, S, P>, EntryKey<S, P>>[]>;
   /** Writes a key when the transaction commits. */
   put<K extends string>(
     key: K,
@@ -332,7 +330,7 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
   entries<P extends string = ''>(
     range?: Range<P>,
     options?: ReadOptions,
-  ): Promise<Entry<ValueUnder<V, S, NoInfer<P>>, EntryKey<S, NoInfer<P>>>[]>;
+  ): Promise<Entry<ValueUnder<V, S, P>, EntryKey<S, P>>[]>;
   /** Writes a key, whatever its value was. Resolves once a majority has stored it. */
   put<K extends string>(key: K, value: Writable<ValueAt<V, S, K>>, options?: PutOptions): Promise<Written>;
   /** Deletes one key, or atomically all keys with a prefix. Succeeds even if there is none. */
@@ -349,7 +347,7 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
   watch<P extends string>(
     scope: Watched<P> | DeclaredScope<P>,
     options: WatchOptions & { readonly batch: true },
-  ): AsyncIterableIterator<WatchBatch<ValueUnder<V, S, NoInfer<P>>, EntryKey<S, NoInfer<P>>>>;
+  ): AsyncIterableIterator<WatchBatch<ValueUnder<V, S, P>, EntryKey<S, P>>>;
   /**
    * Watches one key, or all keys that start with `prefix`. It yields their current state first, and then each change in
    * the order of the log. The loop ends when `signal` aborts, or when the cluster is closed.
@@ -357,13 +355,13 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
   watch<P extends string>(
     scope: Watched<P> | DeclaredScope<P>,
     options?: WatchOptions,
-  ): AsyncIterableIterator<KeyChange<ValueUnder<V, S, NoInfer<P>>, EntryKey<S, NoInfer<P>>>>;
+  ): AsyncIterableIterator<KeyChange<ValueUnder<V, S, P>, EntryKey<S, P>>>;
   /* oxlint-disable typescript/unified-signatures -- wrappers, such as `Parameters`, see only the last overloads, and need to know that a key or a prefix is present */
   /** Watches keys in batches. Each batch is either the full state or all changes from one transaction. */
   watch<P extends string>(
     scope: Watched<P>,
     options: WatchOptions & { readonly batch: true },
-  ): AsyncIterableIterator<WatchBatch<ValueUnder<V, S, NoInfer<P>>, EntryKey<S, NoInfer<P>>>>;
+  ): AsyncIterableIterator<WatchBatch<ValueUnder<V, S, P>, EntryKey<S, P>>>;
   /**
    * Watches one key, or all keys that start with `prefix`. It yields their current state first, and then each change in
    * the order of the log. The loop ends when `signal` aborts, or when the cluster is closed.
@@ -371,7 +369,7 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
   watch<P extends string>(
     scope: Watched<P>,
     options?: WatchOptions,
-  ): AsyncIterableIterator<KeyChange<ValueUnder<V, S, NoInfer<P>>, EntryKey<S, NoInfer<P>>>>;
+  ): AsyncIterableIterator<KeyChange<ValueUnder<V, S, P>, EntryKey<S, P>>>;
   /* oxlint-enable typescript/unified-signatures */
   /** Locks across browsers and devices, like `navigator.locks`. */
   readonly locks: LockManager;

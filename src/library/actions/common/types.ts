@@ -135,5 +135,5 @@ export interface Actions<A, V = Json, S extends Schemas = NoSchemas> {
    */
   readonly live: <P extends string>(
     options: LiveOptions<P>,
-  ) => ActionView<ValueUnder<V, S, NoInfer<P>>, EntryKey<S, NoInfer<P>>>;
+  ) => ActionView<ValueUnder<V, S, P>, EntryKey<S, P>>;
 }

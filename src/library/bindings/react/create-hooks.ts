@@ -64,7 +64,7 @@ export interface Hooks<V, S extends Schemas, A, C extends Schemas, Kind extends 
   readonly useStatus: () => Client<V, S, Kind>['status'];
   readonly useEntries: <P extends string>(
     scope: P | LiveRange<P>,
-  ) => Snapshot<ValueUnder<V, S, NoInfer<P>>, EntryKey<S, NoInfer<P>>>;
+  ) => Snapshot<ValueUnder<V, S, P>, EntryKey<S, P>>;
   readonly useKey: <K extends string>(key: K) => KeyState<ValueAt<V, S, K>>;
   readonly usePresence: <N extends string>(
     name: N,
@@ -75,7 +75,7 @@ export interface Hooks<V, S extends Schemas, A, C extends Schemas, Kind extends 
   readonly useAction: <N extends keyof A & string>(name: N) => ActionState<ArgumentsOf<A[N]>, ResultOf<A[N]>>;
   readonly usePredictedEntries: <P extends string>(
     scope: P | LiveRange<P>,
-  ) => ActionSnapshot<ValueUnder<V, S, NoInfer<P>>, EntryKey<S, NoInfer<P>>>;
+  ) => ActionSnapshot<ValueUnder<V, S, P>, EntryKey<S, P>>;
   readonly usePredictedKey: <K extends string>(key: K) => PredictedKeyState<ValueAt<V, S, K>>;
   readonly useField: <K extends string>(
     key: K,
