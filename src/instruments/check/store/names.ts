@@ -104,6 +104,10 @@ export class StoreNames {
         else this.#of(key);
         return;
       }
+      case 'put':
+        // A deletion is a change only if the key exists, so the model must store the key.
+        if (input === null) this.#of(key);
+        return;
       case 'append':
         this.#of(key).hasAppends = true;
         return;

@@ -257,6 +257,12 @@ const REVISIONS: Rule[] = [
     [atRevision(3, remove('c'))],
   ],
   [
+    'a put of null is a change even if no operation reads the key',
+    [atRevision(3, transact([{ key: 'a', value: null }], [{ put: 'c', value: '1' }])), put('c', null)],
+    [atRevision(4, entries('a'))],
+    [atRevision(3, entries('a'))],
+  ],
+  [
     'a read is not older than an earlier change',
     [A_AT_3],
     [atRevision(3, entries('b'))],
