@@ -38,11 +38,8 @@ export class NextSteps {
   readonly #unknown: readonly number[];
   /** The keys and locks that each operation reads or changes. */
   readonly #touched: readonly ReadonlySet<string>[];
-  /**
-   * The completed operations, grouped by the revision they returned. No write of unknown outcome can take effect
-   * between two operations of one group.
-   */
-  readonly #byRevision = new Map<number, number[]>();
+  /** For each revision, the number of completed operations that returned it. */
+  readonly #returnCounts = new Map<number, number>();
 
   constructor(
     private readonly operations: readonly HistoryOperation[],
@@ -63,12 +60,9 @@ export class NextSteps {
       const { keys, locks } = namesIn(operation);
       return new Set([...keys.map(nameOfKey), ...locks.map(nameOfLock)]);
     });
-    for (const [at, { outcome, revision }] of operations.entries()) {
-      if (outcome !== 'ok' || revision === null) continue;
-      const same = this.#byRevision.get(revision);
-      if (same === undefined) this.#byRevision.set(revision, [at]);
-      else same.push(at);
-    }
+    for (const { outcome, revision } of operations)
+      if (outcome === 'ok' && revision !== null)
+        this.#returnCounts.set(revision, (this.#returnCounts.get(revision) ?? 0) + 1);
   }
 
   /**
@@ -128,7 +122,9 @@ export class NextSteps {
     let left = this.#unknown.filter(
       (operation) => this.parts.isPlaced[operation] === 0 && (this.operations[operation]?.call ?? 0) < end,
     );
-    const concerned = new Set(open.flatMap((operation) => this.#concernedBy(operation, state)));
+    if (left.length === 0) return [];
+    const soon = [...open, ...this.#atNextRevision([...open, ...left], state)];
+    const concerned = new Set(soon.flatMap((operation) => this.#concernedBy(operation, state)));
     const found: number[] = [];
     for (let isDone = false; !isDone;) {
       const near = left.filter(
@@ -145,20 +141,46 @@ export class NextSteps {
   }
 
   /**
-   * Returns the keys and locks that may have to change before `operation`, or another operation with the same revision,
-   * can be placed.
+   * If one of `next` may advance the store to a revision that another operation returned, no write can take effect
+   * between the two. Returns the completed operations that may lie in that interval, because the writes of unknown
+   * outcome that they need cannot be deferred.
    */
+  #atNextRevision(next: readonly number[], { newest }: ModelState): number[] {
+    const { timeline, revisionOrder } = this.parts;
+    const revision = revisionOrder.next;
+    let unreturned = this.#returnCounts.get(revision) ?? 0;
+    const mayAdvance = (one: number): boolean =>
+      this.#guesses[one]?.includes(revision) === true ||
+      (unreturned > 1 && this.operations[one]?.revision === revision);
+    if (revision <= newest || !next.some(mayAdvance)) return [];
+    const found: number[] = [];
+    let uncalled = unreturned;
+    const count = this.operations.length;
+    const end = timeline.firstReturn();
+    for (let node = timeline.first(); unreturned > 0; node = timeline.after(node)) {
+      const asked = this.operations[node % count];
+      if (asked === undefined) break;
+      if (node < count) {
+        if (asked.revision === revision) uncalled -= 1;
+        if ((asked.revision ?? revision) === revision) found.push(node);
+      } else if (asked.revision === revision) {
+        unreturned -= 1;
+      } else if (asked.call > end && isChange(asked)) {
+        // This write must follow the interval, and so must all later calls. If one of them returned the revision, it is
+        // too early to advance.
+        return uncalled > 0 ? [] : found;
+      }
+    }
+    return found;
+  }
+
+  /** Returns the keys and locks that may have to change before `operation` can be placed. */
   #concernedBy(operation: number, state: ModelState): string[] {
-    const { revision = null } = this.operations[operation] ?? {};
-    const together = (revision === null ? null : this.#byRevision.get(revision)) ?? [operation];
-    return together.flatMap((one) => {
-      const asked = this.operations[one];
-      if (asked === undefined || this.parts.isPlaced[one] === 1) return [];
-      // For a range read, only the keys whose state differs from its result need to change.
-      return asked.f === 'entries'
-        ? differencesTo(state, asked).map(nameOfKey)
-        : [...(this.#touched[one] ?? [])];
-    });
+    const asked = this.operations[operation];
+    // For a range read, only the keys whose state differs from its result need to change.
+    return asked?.f === 'entries'
+      ? differencesTo(state, asked).map(nameOfKey)
+      : [...(this.#touched[operation] ?? [])];
   }
 
   /**
@@ -227,4 +249,10 @@ function isPure({ f, outcome, applied, revision, input }: HistoryOperation): boo
   if (f === 'get' || f === 'entries') return true;
   if (f === 'transact') return !applied && input.else.length === 0;
   return (f === 'cas' || f === 'acquire') && !applied;
+}
+
+/** Whether the completed operation is a change in every state. A deletion is not, because its key may be missing. */
+function isChange({ f, input, applied }: HistoryOperation): boolean {
+  if (f === 'transact') return (applied ? input.then : input.else).some((change) => 'put' in change);
+  return f === 'append' || (f === 'put' && input !== null);
 }

@@ -40,9 +40,14 @@ export class RevisionOrder {
     return group === -1 || (this.#numbers[operation] ?? 0) <= this.#lowest(group);
   }
 
+  /** The lowest revision that a remaining operation returned, or Infinity. */
+  get next(): number {
+    return this.#lowest(REVISIONS);
+  }
+
   /** Whether the next write can have this revision, which requires that no remaining operation returned a lower one. */
   mayUse(revision: number): boolean {
-    return revision <= this.#lowest(REVISIONS);
+    return revision <= this.next;
   }
 
   wasTakenBack(operation: number): void {

@@ -375,6 +375,30 @@ const UNKNOWN_OUTCOMES: Rule[] = [
     [entries('b', item('b', '1', 3))],
   ],
   [
+    'a write that is read between two reads of one revision precedes both',
+    [unknown(put('b', '1'))],
+    [atRevision(3, entries('a')), get('b', '1'), atRevision(3, entries('a'))],
+    [atRevision(3, entries('a')), get('b', null), get('b', '1'), atRevision(3, entries('a'))],
+  ],
+  [
+    'a deletion precedes the write whose revision a read returns',
+    [put('b', '1'), unknown(put('b', null)), put('a', '1')],
+    [atRevision(3, entries('', item('a', '1', 3)))],
+    [get('b', '1'), atRevision(3, entries('', item('a', '1', 3)))],
+  ],
+  [
+    'a deletion precedes the unknown write whose revision a read returns',
+    [put('b', '1'), unknown(put('b', null)), unknown(put('a', '1')), get('a', '1')],
+    [atRevision(3, entries('', item('a', '1', 3)))],
+    [get('b', '1'), atRevision(3, entries('', item('a', '1', 3)))],
+  ],
+  [
+    'a write that overlaps two reads of one revision can follow both',
+    [unknown(put('b', '1')), atRevision(3, entries('a')), remove('a'), put('a', null), get('b', '1')],
+    [[put('a', '1'), atRevision(3, entries('a'))]],
+    [put('a', '1'), atRevision(3, entries('a', item('a')))],
+  ],
+  [
     'no write happens between two reads of one revision',
     [unknown(put('b', '1')), atRevision(3, entries('a'))],
     [atRevision(3, entries('b', item('b')))],
