@@ -114,11 +114,13 @@ export class Executor {
     this.#wake();
   }
 
-  /** Reports on this tab's transfers, but only if one of the queue's calls is waiting to run or to commit. */
+  /** Reports on this tab's transfers, but only if one of the queue's calls may be waiting to run or to commit. */
   #transfersFor(queue: CallerQueue): Pick<ExecutorResponse, 'isTransferring'> {
     const { seam } = this.context;
     const isRunnable = queue.next !== null && !queue.isHeld;
-    if (!isRunnable && !this.#inFlight.has(receiptKeyOf(queue))) return {};
+    // After a failed batch, its calls wait for the other commits in flight before they run again.
+    const mayRunAgain = this.#pipeline.state !== 'healthy';
+    if (!isRunnable && !mayRunAgain && !this.#inFlight.has(receiptKeyOf(queue))) return {};
     return { isTransferring: seam.clock.now() - seam.transferAdvancedAt() < 2 * TICK_MS };
   }
 

@@ -19,12 +19,18 @@ const keysOf = (bytes: number): string[] => Array.from({ length: bytes / ROW_BYT
 /** Gives the members and a guest their actions. `executors` collects the tabs that run them. */
 async function openCallers(room: SlowRoom) {
   const executors = new Set<string>();
+  const hooks = { onRead: (): void => undefined };
   const optionsOf = (name: string) => ({
     version: 1,
     actions: {
       store(tx: ActionScope<string>, key: string, value: string): void {
         executors.add(name);
         tx.put(key, value);
+      },
+      async read(tx: ActionScope<string>, key: string): Promise<string | undefined> {
+        const entry = await tx.get(key);
+        hooks.onRead();
+        return entry?.value;
       },
       generate(tx: ActionScope<string>, bytes: number): void {
         executors.add(name);
@@ -37,14 +43,14 @@ async function openCallers(room: SlowRoom) {
   await leader.run('store', 'small', '');
   const follower = { ...second, ...withActions(second.cluster, optionsOf('follower')) };
   const impatient = withActions(third.cluster, { ...optionsOf('impatient'), timeoutMs: 10_000 });
-  const invitation = await first.cluster.invite({ actions: ['store', 'generate'] });
+  const invitation = await first.cluster.invite({ actions: ['store', 'read', 'generate'] });
   const tab = room.openTab();
   // The guest's calls take the longest route, through a follower.
   tab.browser.blocked.add(first.tab.browser).add(third.tab.browser);
   const opened = await tab.openGuest({ app: 'test', signaling: '/signaling', invitation });
   await opened.ready();
   const guest = { tab, cluster: opened, ...withActions(opened, optionsOf('guest')) };
-  return { leader, follower, impatient, guest, executors };
+  return { leader, follower, impatient, guest, executors, hooks };
 }
 
 type Caller = Awaited<ReturnType<typeof openCallers>>['impatient'];
@@ -115,6 +121,26 @@ it(
     );
     expect([...executors]).toEqual(['leader']);
   }),
+);
+
+it.each(['follower', 'guest'] as const)(
+  'a %s’s action waits for a large commit before it runs again after a conflict',
+  (name) =>
+    inSlowRoom(MOBILE, async (room) => {
+      const callers = await openCallers(room);
+      const { leader } = callers;
+      await room.slowDown();
+      const others: Promise<unknown>[] = [];
+      callers.hooks.onRead = () => {
+        if (others.length > 0) return;
+        others.push(
+          leader.cluster.put('small', 'changed'),
+          room.tabs.sleep(10).then(() => leader.run('generate', 2 * MB)),
+        );
+      };
+      expect(await callers[name].run('read', 'small')).toBe('changed');
+      await Promise.all(others);
+    })(),
 );
 
 it.each(['follower', 'guest'] as const)('close() on a %s waits for its action’s large commit', (name) =>
