@@ -89,7 +89,8 @@ export class RecentRevision {
     // After a failure, the next call of `renew` retries.
     const items = await seam.read(keys, { consistency, timeoutMs: READ_MS }).catch(() => null);
     this.#isAsking = false;
-    if (items === null) return;
+    // A guest that has reconnected meanwhile waits for its mirror, because the executor's record can be hours old.
+    if (items === null || this.#expectedOn !== null) return;
     // The read may have made the node catch up, so refresh the mirror again.
     mirror.watch.ask();
     const revision = items.reduce((newest, item) => Math.max(newest, item.revision), 0);

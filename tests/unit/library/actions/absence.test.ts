@@ -117,6 +117,40 @@ test(
   ),
 );
 
+test.each([1, 2, 3, 4, 5, 6])(
+  'a guest that wakes in a closed room can run an action once a member returns (seed %i)',
+  (seed) =>
+    inTabs(
+      async (tabs) => {
+        const host = await openWith(tabs, RULES);
+        const { tab, guest, run } = await visitWith(
+          tabs,
+          await host.cluster.invite({ actions: ['add'] }),
+          RULES,
+        );
+        await run('add', 'n');
+        tab.browser.sleep();
+        await host.run('add', 'n');
+        host.tab.closeWithGoodbye();
+        await tabs.sleep(20_000);
+        tab.browser.wake();
+        // The call starts a read, whose response races with the guest's watch after the reconnection.
+        const count = run('add', 'n');
+        await tabs.until(() => guest.status.phase !== 'ready');
+        const cluster = await host.tab.openCluster<unknown>({
+          ...OPTIONS,
+          codec: 'json',
+          invitation: tabs.invitation,
+        });
+        await guest.ready();
+        await tabs.sleep(500);
+        withActions(cluster, RULES);
+        expect(await count).toBe(3);
+      },
+      { seed, limits: { receiptAgeMs: 16_000 }, networkMs: [5, 10] },
+    )(),
+);
+
 test(
   'a member’s action succeeds if its views lag while a new executor deletes old receipts',
   inTabs(
