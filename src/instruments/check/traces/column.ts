@@ -12,6 +12,8 @@ const KEPT_CHUNKS = 64;
  */
 export class Column {
   readonly #chunks = new Map<number, Float64Array>();
+  /** True if elements have been dropped to save memory since the last `clear`. */
+  hasDropped = false;
 
   /** Returns the number at `index`, or null if it was never set or has been dropped. */
   get(index: number): number | null {
@@ -34,8 +36,11 @@ export class Column {
     let chunk = this.#chunks.get(number);
     if (chunk === undefined) {
       chunk = new Float64Array(CHUNK).fill(UNKNOWN);
-      for (const other of this.#chunks.keys())
-        if (Math.abs(other - number) >= KEPT_CHUNKS) this.#chunks.delete(other);
+      for (const other of this.#chunks.keys()) {
+        if (Math.abs(other - number) < KEPT_CHUNKS) continue;
+        this.#chunks.delete(other);
+        this.hasDropped = true;
+      }
       this.#chunks.set(number, chunk);
     }
     chunk[index % CHUNK] = value;
@@ -50,5 +55,6 @@ export class Column {
 
   clear(): void {
     this.#chunks.clear();
+    this.hasDropped = false;
   }
 }

@@ -1,29 +1,36 @@
 /**
- * A map that keeps its most recently added entries: at least `kept`, and at most twice as many. It has two generations,
- * and drops the older one all at once. Evicting single entries from a `Map` would be slow, because finding the oldest
- * entry has to skip over all deleted ones.
+ * A map that keeps the entries with the highest indexes: at least `kept`, and fewer than twice as many. Entries are
+ * evicted by index, not by age, so that a node that lags behind cannot displace the newest ones. They are evicted in
+ * bulk, because finding the lowest index takes a pass over all of them.
  */
 export class Recent<T> {
-  #newer = new Map<number, T>();
-  #older = new Map<number, T>();
+  readonly #values = new Map<number, T>();
+  #firstKept = 0;
 
   constructor(private readonly kept: number) {}
 
+  /** Entries below this index have been evicted, and can no longer be set. It is 0 until the first eviction. */
+  get firstKept(): number {
+    return this.#firstKept;
+  }
+
   get(index: number): T | undefined {
-    return this.#newer.get(index) ?? this.#older.get(index);
+    return this.#values.get(index);
   }
 
   set(index: number, value: T): void {
-    if (this.#newer.size >= this.kept) {
-      this.#older = this.#newer;
-      this.#newer = new Map();
+    if (index < this.#firstKept) return;
+    this.#values.set(index, value);
+    if (this.#values.size < 2 * this.kept) return;
+    const indexes = [...this.#values.keys()].sort((a, b) => a - b);
+    for (const evicted of indexes.slice(0, this.kept)) {
+      this.#values.delete(evicted);
+      this.#firstKept = evicted + 1;
     }
-    this.#newer.set(index, value);
   }
 
-  /** Iterates over the entries, oldest first. */
-  *[Symbol.iterator](): Generator<[number, T]> {
-    yield* this.#older;
-    yield* this.#newer;
+  /** Iterates over the entries, in the order in which they were first set. */
+  [Symbol.iterator](): Iterator<[number, T]> {
+    return this.#values.entries();
   }
 }

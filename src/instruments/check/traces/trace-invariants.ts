@@ -68,6 +68,8 @@ export interface TraceVerdict {
   readonly verdict: 'holds' | 'violated' | 'unknown';
   readonly checked: number;
   readonly violations: readonly TraceViolation[];
+  /** Present if the checker skipped a comparison, because it had discarded one side to bound its memory. */
+  readonly isPartial?: true;
 }
 
 const MAX_VIOLATIONS = 20;
@@ -131,6 +133,8 @@ interface Election {
   readonly lastIndex: number | null;
   /** Returns null if the entry is missing or unknown. */
   termAt(index: number): number | null;
+  /** Entries up to this index may be unknown only because they were discarded to save memory. */
+  readonly discardedUpTo: number;
 }
 
 /**
@@ -148,6 +152,9 @@ export class TraceInvariants {
   };
   readonly #violations = new Map<TraceInvariant, TraceViolation[]>();
   readonly #found: FoundViolation[] = [];
+  readonly #partial = new Set<TraceInvariant>();
+  /** The highest term among the elections that no longer fit into `#elections`. */
+  #discardedTerm = 0;
   /** The latest elections that have not violated leader completeness yet. */
   #elections: Election[] = [];
   readonly #nodes = new Map<MemberId, NodeState>();
@@ -226,7 +233,13 @@ export class TraceInvariants {
       const violations = this.#violations.get(invariant) ?? [];
       const checked = this.#checked[invariant];
       const verdict = violations.length > 0 ? 'violated' : checked > 0 ? 'holds' : 'unknown';
-      return { invariant, verdict, checked, violations };
+      return {
+        invariant,
+        verdict,
+        checked,
+        violations,
+        ...(this.#partial.has(invariant) && { isPartial: true }),
+      };
     });
   }
 
@@ -291,13 +304,17 @@ export class TraceInvariants {
   /** Checks that a new leader has every entry that is known to have been committed in an earlier term. */
   #checkCompleteness({ terms, lastIndex }: NodeState, event: TraceEvent & { kind: 'role' }): void {
     const election = { term: event.term, by: referenceTo(event), lastIndex };
-    const whole = { ...election, termAt: (index: number) => terms.get(index) };
+    const discardedUpTo = terms.hasDropped ? Infinity : 0;
+    const whole = { ...election, discardedUpTo, termAt: (index: number) => terms.get(index) };
+    if (this.#committed.firstKept > 0) this.#partial.add('leaderCompleteness');
     for (const [index, committed] of this.#committed) if (this.#lacks(whole, index, committed)) return;
     // A deposed leader may commit an entry after this election, when this log has already changed.
     const last = lastIndex ?? 0;
     const tail = Array.from({ length: Math.min(last, KEPT_TAIL) }, (_, back) => terms.get(last - back));
-    const kept = { ...election, termAt: (index: number) => tail[last - index] ?? null };
-    this.#elections = [...this.#elections, kept].slice(-KEPT_ELECTIONS);
+    const termAt = (index: number): number | null => tail[last - index] ?? null;
+    this.#elections.push({ ...election, discardedUpTo: last - KEPT_TAIL, termAt });
+    if (this.#elections.length > KEPT_ELECTIONS)
+      this.#discardedTerm = Math.max(this.#discardedTerm, this.#elections.shift()?.term ?? 0);
   }
 
   /** Reports a violation, and returns true, if the leader was elected without this entry of an earlier term. */
@@ -307,7 +324,10 @@ export class TraceInvariants {
     if (this.isSampled && !isByLeader && by.time > election.by.time) return false;
     const own = election.termAt(index);
     const isMissing = election.lastIndex !== null && index > election.lastIndex;
-    if (own === null && !isMissing) return false;
+    if (own === null && !isMissing) {
+      if (index <= election.discardedUpTo) this.#partial.add('leaderCompleteness');
+      return false;
+    }
     this.#checked.leaderCompleteness += 1;
     if (own === term) return false;
     const has = own === null ? 'its log ends before that' : `it has one of term ${own}`;
@@ -369,6 +389,7 @@ export class TraceInvariants {
   #match(index: number, entry: KnownEntry): void {
     let known = this.#entries.get(index) ?? null;
     if (known === null) {
+      if (index < this.#entries.firstKept) this.#partial.add('logMatching');
       this.#entries.set(index, entry);
       return;
     }
@@ -408,6 +429,9 @@ export class TraceInvariants {
       const text = `the commit index of ${nameOf(event)} falls from ${Math.max(event.from, known ?? 0)} to ${event.to}`;
       this.#violate('commitMonotonic', text, [referenceTo(event)]);
     }
+    // Commits whose entries were discarded are compared neither with other commits nor with elections.
+    if (node.terms.hasDropped && node.terms.get(event.from + 1) === null)
+      this.#partial.add('stateMachineSafety').add('leaderCompleteness');
     // Iterate only over known indexes, because a corrupt event from a file or another tab may claim a huge range.
     for (const index of node.terms.within(event.from + 1, event.to)) this.#commitEntry(node, event, index);
     node.commitIndex = event.to;
@@ -425,6 +449,8 @@ export class TraceInvariants {
     const isByLeader = this.#ledBy.get(event.term) === event.node && resignedIn !== event.term;
     const committed = { term, inTerm: event.term, isByLeader, by: referenceTo(event) };
     if (isByLeader) for (const election of this.#elections) this.#lacks(election, index, committed);
+    if (isByLeader && event.term < this.#discardedTerm) this.#partial.add('leaderCompleteness');
+    if (index < this.#committed.firstKept) this.#partial.add('stateMachineSafety');
     // Keep the earliest commit, even of another entry, because it binds the most leaders.
     if (
       other === undefined ||
