@@ -197,7 +197,7 @@ export class TraceInvariants {
         return;
       case 'send':
         if (event.message === 'voteRequest' || (event.message === 'voteResponse' && event.facts['granted']))
-          this.#onVoteTold(event.node, event.facts['term']);
+          this.#onVoteTold(event);
         return;
       case 'append':
         this.#onAppend(node, event);
@@ -358,8 +358,13 @@ export class TraceInvariants {
     return one === null || other === null ? '' : `, first ${one} and then ${other}`;
   }
 
-  #onVoteTold(node: MemberId, term: unknown): void {
-    const vote = typeof term === 'number' ? this.#votes.get(node)?.get(term) : undefined;
+  #onVoteTold(event: TraceEvent & { kind: 'send' }): void {
+    const { term } = event.facts;
+    if (typeof term !== 'number') return;
+    // A candidate that starts another election keeps its role, so only its requests show its vote in the new term.
+    if (event.message === 'voteRequest' && this.#votes.get(event.node)?.has(term) !== true)
+      this.#onVote(event, event.node, term);
+    const vote = this.#votes.get(event.node)?.get(term);
     if (vote !== undefined) vote.isTold = true;
   }
 

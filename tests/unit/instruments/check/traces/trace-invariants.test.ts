@@ -398,3 +398,205 @@ describe.each([
     expect(leaderCompleteness).toHaveLength(1);
   });
 });
+
+const requests = (term: number): TraceDetail => ({
+  kind: 'send',
+  to: id('A'),
+  message: 'voteRequest',
+  facts: { term },
+});
+const restarts = (name: string, start: TraceDetail): Step[] => [
+  [name, { run: 2 }],
+  [name, start],
+];
+
+describe('a second vote in a term', () => {
+  const secondVote = (...steps: Step[]): string[] | undefined =>
+    broken([...BEGIN, ...steps, ['C', votes('B', 3)]]).oneVote;
+
+  it('is detected in a candidate that has started another election without a change of role', () => {
+    expect(secondVote(['C', { kind: 'role', role: 'candidate', term: 2 }], ['C', requests(3)])).toEqual([
+      'C votes for two candidates in term 3, first C and then B',
+    ]);
+  });
+
+  it.each<[string, TraceDetail]>([
+    [
+      'a rejection',
+      { kind: 'send', to: id('A'), message: 'voteResponse', facts: { term: 3, granted: false } },
+    ],
+    [
+      'a pre-vote',
+      { kind: 'send', to: id('A'), message: 'preVoteResponse', facts: { term: 3, granted: true } },
+    ],
+    ['a vote of another term', tells('A', 2)],
+  ])('is allowed after a restart if the node had sent only %s', (_, sent) => {
+    expect(secondVote(['C', votes('A', 3)], ['C', sent], ...restarts('C', starts(0, 0)))).toBeUndefined();
+  });
+
+  it('is not inferred from a response whose vote is missing from the trace', () => {
+    expect(secondVote(['C', tells('B', 3)])).toBeUndefined();
+  });
+
+  it('is described without the candidates if one has no known name', () => {
+    const text = 'C votes for two candidates in term 3';
+    expect(secondVote(['C', votes('X', 3)])).toEqual([text]);
+    expect(secondVote(['C', votes('B', 3)], ['C', votes('X', 3)])).toEqual([text]);
+  });
+});
+
+describe('a new leader’s log', () => {
+  /** C has entries of term 1 at the indexes at which A has committed entries of term 2. */
+  const stale: Step[] = [...BEGIN, ['C', starts(0, 0)], ['C', appends(1, 0, [1, 1, 1])]];
+  const lacking = (steps: Step[], isSampled = false): string | undefined =>
+    broken([...stale, ...steps, ['C', leads(3)]], isSampled).leaderCompleteness?.[0]?.replace(
+      /.* lacks entry (\d+).*:/,
+      '$1:',
+    );
+
+  it.each<[string, Step[], string | undefined]>([
+    [
+      'is known after a restart with a known last entry',
+      restarts('C', starts(2, 1)),
+      '1: it has one of term 1',
+    ],
+    [
+      'has only its last entry after a restart with another one',
+      restarts('C', starts(2, 3)),
+      '2: it has one of term 3',
+    ],
+    [
+      'has only its length after a restart without a last term',
+      restarts('C', starts(1, null)),
+      '2: its log ends before that',
+    ],
+    ['is unknown after a restart with a longer log', restarts('C', starts(4, null)), undefined],
+    ['is unknown after a gap', [['C', { skip: 1 }]], undefined],
+    [
+      'is unknown if a run’s first event is missing',
+      [
+        ['C', { run: 2 }],
+        ['C', { skip: 1 }],
+      ],
+      undefined,
+    ],
+    ['ends at a truncation', [['C', truncates(1)]], '1: its log ends before that'],
+    ['ends at an append that replaces its tail', [['C', appends(1, 0, [2])]], '2: its log ends before that'],
+    [
+      'survives a snapshot that the node takes',
+      [['C', { kind: 'snapshot', index: 2, term: 2, origin: 'taken' }]],
+      '1: it has one of term 1',
+    ],
+    ['survives a snapshot that matches it', [['C', installs(2, 1)]], '1: it has one of term 1'],
+    ['ends at a snapshot that replaces it', [['C', installs(1, 2)]], '2: its log ends before that'],
+    ['has the term of a snapshot that replaces it', [['C', installs(2, 3)]], '2: it has one of term 3'],
+  ])('%s', (_, steps, expected) => {
+    expect(lacking(steps)).toBe(expected);
+  });
+
+  it('lacks the entries that a restart has lost', () => {
+    const { leaderCompleteness } = broken([...BEGIN, ...restarts('B', starts(1, 2)), ['B', leads(3)]]);
+    expect(leaderCompleteness).toEqual([expect.stringMatching(/lacks entry 2 .* its log ends before that$/)]);
+  });
+
+  it('is known after a gap in a sampled trace, unless the caller reports lost events', () => {
+    expect(lacking([['C', { skip: 1 }]], true)).toBe('1: it has one of term 1');
+    const invariants = judge([...stale, ['C', commits(0, 0, 1)]], true);
+    for (const name of ['B', 'C', 'X']) invariants.forget(id(name));
+    const header = { seq: RUN_LENGTH + 9, name: null, time: 99, clock: {} };
+    invariants.feed({ ...header, node: id('C'), ...leads(3) });
+    invariants.feed({ ...header, node: id('B'), ...truncates(1) });
+    expect(invariants.found).toEqual([]);
+    invariants.feed({ ...header, node: id('A'), ...truncates(1) });
+    expect(invariants.found[0]?.text).toContain(`${id('A')} truncates its log from entry 1`);
+  });
+
+  it.each([
+    ['a follower’s later commit', 'B', 6, true, 0],
+    ['a follower’s simultaneous commit', 'B', 5, true, 1],
+    ['a leader’s later commit', 'A', 6, true, 1],
+    ['a follower’s later commit in a merged trace', 'B', 6, false, 1],
+  ])('is compared by its time with %s', (_, name, time, isSampled, violations) => {
+    const invariants = judge([...BEGIN.slice(0, 5), ['C', starts(0, 0)]], isSampled);
+    const header = (node: string, count: number) => ({
+      node: id(node),
+      name: node,
+      seq: RUN_LENGTH + count,
+      clock: {},
+    });
+    invariants.feed({ ...header(name, name === 'A' ? 4 : 3), time, ...commits(0, 2, 2) });
+    invariants.feed({ ...header('C', 2), time: 5, ...leads(3) });
+    expect(invariants.found).toHaveLength(violations);
+  });
+
+  it('must have an entry that a follower reported before the leader that committed it', () => {
+    const followerFirst = [...BEGIN.slice(0, 5), ...BEGIN.slice(5).reverse()];
+    const { found } = judge([...followerFirst, ['C', starts(0, 0)], ['C', leads(3)]]);
+    expect(found.map(({ events }) => events.map(({ name }) => name))).toEqual([['A', 'C']]);
+  });
+
+  it('is bound by the earliest commit, although a later leader commits the entry again', () => {
+    const again: Step[] = [...restarts('B', starts(2, 2)), ['B', leads(4)], ['B', commits(0, 2, 4)]];
+    expect(lacking(again)).toBe('1: it has one of term 1');
+  });
+});
+
+it('the commit index is compared with the last one that the node reported in the same run', () => {
+  const falls = (...steps: Step[]): string[] | undefined => broken([...BEGIN, ...steps]).commitMonotonic;
+  expect(falls(['B', commits(0, 1, 2)])).toEqual(['the commit index of B falls from 2 to 1']);
+  expect(falls(['C', commits(5, 4, 2)])).toEqual(['the commit index of C falls from 5 to 4']);
+  expect(falls(['C', starts(9, 2, 7)], ['C', commits(0, 6, 2)])).toEqual([
+    'the commit index of C falls from 7 to 6',
+  ]);
+  expect(falls(['B', { run: 2 }], ['B', { skip: 1 }], ['B', commits(0, 1, 2)])).toBeUndefined();
+});
+
+it('entries are matched by term, however many terms share an index', () => {
+  const rivals = [3, 4, 5].map((term): Step => ['C', appends(3, 2, [term])]);
+  for (const term of [3, 4, 5]) {
+    expect(broken([...rivals, ['D', appends(3, 2, [term])]])).toEqual({});
+    expect(broken([...rivals, ['D', appends(3, 2, [term], 1)]]).logMatching).toHaveLength(1);
+  }
+});
+
+it('an entry after a compacted one matches any preceding term', () => {
+  const known: Step = ['A', appends(3, 1, [2])];
+  const compacted: Step = ['B', appends(3, null, [2])];
+  expect(broken([known, compacted])).toEqual({});
+  expect(broken([compacted, known])).toEqual({});
+});
+
+it('each violation names its entry or term, and the events that show it', () => {
+  const { found } = judge([
+    ...BEGIN,
+    ['B', leads(2)],
+    ['C', votes('A', 3)],
+    ['C', votes('B', 3)],
+    ['C', appends(1, 0, [2, 1], 5)],
+    ['C', leads(3)],
+    ['C', commits(0, 2, 3)],
+    ['C', truncates(1)],
+    ['C', commits(2, 0, 3)],
+  ]);
+  expect(
+    found.map(({ name, index, term, events }) => [name, index, term, events.map(({ time }) => time)]),
+  ).toEqual([
+    ['election safety', undefined, 2, [2, 7]],
+    ['one vote a term', undefined, 3, [8, 9]],
+    ['log matching', 1, undefined, [3, 10]],
+    ['leader completeness', 2, undefined, [5, 11]],
+    ['state machine safety', 2, undefined, [5, 12]],
+    ['state machine safety', 1, undefined, [13]],
+    ['commit index never falls', undefined, undefined, [14]],
+  ]);
+});
+
+it('every election and every vote counts as a check', () => {
+  const [elections, oneVote] = judge([
+    ...BEGIN,
+    ['A', leads(2)],
+    ['B', votes('A', 2)],
+    ['C', votes('A', 2)],
+  ]).verdicts();
+  expect([elections, oneVote]).toMatchObject(Array(2).fill({ verdict: 'holds', checked: 2 }));
+});
