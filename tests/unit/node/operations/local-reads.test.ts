@@ -11,7 +11,7 @@ function rig(newer: Partial<NewerData> = {}, shownIndex = 0) {
   const reads: ((result: { outcome: string }) => void)[] = [];
   const timers: (() => void)[] = [];
   const driver = {
-    stoppedReason: null,
+    stoppedReason: null as string | null,
     request: (read: unknown, timeoutMs: number, onResult: (typeof reads)[0]) => {
       expect([read, timeoutMs]).toEqual([{ kind: 'read' }, 30_000]);
       reads.push(onResult);
@@ -22,7 +22,8 @@ function rig(newer: Partial<NewerData> = {}, shownIndex = 0) {
     {
       ...({ raft, driver } as unknown as Replica),
       clock: {
-        after: (_, callback) => {
+        after: (delayMs, callback) => {
+          expect(delayMs).toBe(100);
           timers.push(callback);
           return () => undefined;
         },
@@ -39,7 +40,7 @@ function rig(newer: Partial<NewerData> = {}, shownIndex = 0) {
     if (local.fallback !== null) return 'fallback';
     return local.isBehind ? 'leader' : 'own';
   };
-  return { raft, node, reads, timers, onChange, sourceAfterTurn };
+  return { raft, node, driver, reads, timers, onChange, sourceAfterTurn };
 }
 
 it('local reads use the fallback replica until the node has applied that replica’s index', () => {
@@ -88,4 +89,30 @@ it('a successful linearizable read disables the fallback replica, even if the ro
   reads.pop()?.({ outcome: 'ok' });
   expect(onChange).toHaveBeenCalledOnce();
   expect(sourceAfterTurn()).toBe('own');
+});
+
+it('a node that has caught up with the other replicas still waits for the index that its tab has shown', () => {
+  const { raft, sourceAfterTurn } = rig({ index: 5 }, 7);
+  raft.appliedIndex = 6;
+  expect(sourceAfterTurn()).toBe('leader');
+  raft.appliedIndex = 7;
+  expect(sourceAfterTurn()).toBe('own');
+});
+
+it('a joining node uses its own state once that has reached a known position', () => {
+  const { node, sourceAfterTurn } = rig({ index: 5 });
+  node.isJoining = true;
+  expect(sourceAfterTurn()).toBe('own');
+});
+
+it('a fallback that cannot tell its history does not count as a fork', () => {
+  expect(rig({ fallback: { ...FALLBACK, markAt: () => null } }).sourceAfterTurn()).toBe('fallback');
+});
+
+it.each(['joining', 'stopped'])('a %s node makes no linearizable read', (state) => {
+  const { raft, node, driver, reads, sourceAfterTurn } = rig();
+  raft.leader = 'A';
+  if (state === 'joining') node.isJoining = true;
+  else driver.stoppedReason = state;
+  expect([sourceAfterTurn(), reads]).toEqual(['fallback', []]);
 });
