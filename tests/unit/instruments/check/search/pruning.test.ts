@@ -200,6 +200,14 @@ describe('the search of a store quickly rules out', () => {
     });
   });
 
+  it('but long keys make its states count more towards the memory limit', () => {
+    const verdictFor = (key: string): string => {
+      const steps = times(150, (at) => [put(key, name(at)), entries('', { key, value: name(at) })]);
+      return check(timed(steps.flat()), 20, 400_000).verdict;
+    };
+    expect([verdictFor('x'), verdictFor('x'.repeat(2000))]).toEqual(['linearizable', 'unknown']);
+  });
+
   it('but its cache of dead ends also counts towards the memory limit', () => {
     const steps = [times(14, () => put('x', '1')), ...ending];
     expect(check(timed(steps), 1000, 10_000).keys).toMatchObject([{ verdict: 'unknown', limit: 'memory' }]);

@@ -79,6 +79,23 @@ it.each(FUNCTIONS.map((functions) => [functions]))(
   },
 );
 
+it('a valid order is still found among 32 other open operations and 32 of unknown outcome', () => {
+  for (let seed = 1; seed <= 200; seed += 1) {
+    const shape = { seed, operations: 25, clients: 5, infoRate: 0.1 * (seed % 3) };
+    const parsed = operationsOf(linearizableHistory({ ...shape, functions: FUNCTIONS[seed % 2] ?? [] }));
+    if (!parsed.ok) expect.fail(parsed.reason);
+    const calls = parsed.operations.map(({ f, key, input, output, outcome, applied, call, return: end }) => ({
+      f,
+      key,
+      value: input,
+      response: { type: outcome, value: output, applied },
+      from: call,
+      to: outcome === 'info' ? call : end,
+    }));
+    expect(check(historyOf(crowded(calls, 'k0', 32))).verdict, `seed ${seed}`).toBe('linearizable');
+  }
+});
+
 /** A rule, the start of a history, an ending that follows the rule, and a similar ending that breaks it. */
 const RULES: [claim: string, start: Step[], good: Step[], bad: Step[]][] = [
   ['a read is not stale', [put('x', '1'), put('x', '2')], [get('x', '2')], [get('x', '1')]],

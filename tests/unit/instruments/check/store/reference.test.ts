@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { HistoryOperation } from '../../../../../src/instruments/check/history/history.ts';
 import { checkOperations } from '../../../../../src/instruments/check/linearizability.ts';
 import { drawStoreCalls, hasValidOrder, isValidOrder } from '../../../../support/faulty-store.ts';
-import { historyOf, times } from '../../../../support/history-calls.ts';
+import { crowded, historyOf, times } from '../../../../support/history-calls.ts';
 
 const LIMITS = { timeLimitMs: 1, now: () => 0 };
 const SEEDS = times(800, (at) => at + 1);
@@ -32,4 +32,11 @@ it('the checker agrees with the reference on a faulty store, and finds its first
     }
   }
   expect(violations).toBeGreaterThan(SEEDS.length / 10);
+});
+
+it('a valid order is still found among 32 other open operations and 32 of unknown outcome', () => {
+  for (const seed of SEEDS.slice(0, 150)) {
+    const history = historyOf(crowded(drawStoreCalls(seed, 10, false), 'a1', 32));
+    expect(checkOperations(history, LIMITS).verdict, `seed ${seed}`).toBe('linearizable');
+  }
 });

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { StoreCondition } from '../../../../../src/instruments/check/history/store-request.ts';
 import { checkOperations } from '../../../../../src/instruments/check/linearizability.ts';
+import { StoreNames } from '../../../../../src/instruments/check/store/names.ts';
 import {
   acquire,
   append,
@@ -341,6 +342,12 @@ const REVISIONS: Rule[] = [
 ];
 
 const UNKNOWN_OUTCOMES: Rule[] = [
+  [
+    'either of two writes can explain a rejection',
+    [unknown(put('a', '2')), unknown(put('a', '1')), rejected(cas('a', null, '3')), get('a', '1')],
+    [get('a', '2')],
+    [get('a', '2'), get('a', '1')],
+  ],
   ['a failed transaction never happens', [failed(BOTH)], [get('a', null)], [get('a', '1')]],
   ['a transaction happens completely', [unknown(BOTH), get('a', '1')], [get('b', '1')], [get('b', null)]],
   [
@@ -449,4 +456,26 @@ it.each([0, 200, 400])('a violation is found after %i of 400 pairs of writes', (
   expect(verdictOf(around(start, [DENIED, atRevision(4, write('b'))]))).toBe('linearizable');
   expect(verdictOf(around(start, [acquire('job', 6)]))).toBe('not linearizable');
   expect(verdictOf(around(start, [atRevision(3, write('b'))]))).toBe('not linearizable');
+});
+
+it('a read of a pending write’s revision is valid until the write returns another one', () => {
+  const read = timed([entries('a', item('a', '1', 2))]);
+  const history = historyOf([{ ...A_AT_3, from: -1, to: 1 }, ...read]);
+  const { keys } = checkOperations(history, { timeLimitMs: 1, now: () => 0 });
+  expect(keys).toMatchObject([{ failure: { error: { f: 'transact' }, isFirst: true } }]);
+});
+
+it('a write without a revision is tried only with the unclaimed revisions that match its key and value', () => {
+  const reads = [item('a', '1', 3), item('a', '1', 4), item('a', '2', 5), item('b', '1', 6)];
+  const conditions = holds({ key: 'a', revision: 0 }, { key: 'a', revision: 5 }, { key: 'a', revision: 7 });
+  const writes = [put('a', '1'), append('a', '1'), put('a', null), A_AT_3];
+  const history = historyOf(timed([...writes, ...reads.map((one) => entries(one.key, one)), conditions]));
+  const names = new StoreNames(history);
+  expect(history.slice(0, 5).map((operation) => names.guessesFor(operation))).toEqual([
+    [null, 4, 7],
+    [null, 4, 5, 7],
+    [null],
+    [null],
+    [null],
+  ]);
 });
