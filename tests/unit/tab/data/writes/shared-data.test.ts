@@ -87,6 +87,18 @@ describe('a write', () => {
     expect([data.pendingWrites.predict('k', 'old', 1), data.openWrites.isIdle]).toEqual([undefined, true]);
   });
 
+  it('of one key neither changes the predictions of longer keys nor waits for their views', async () => {
+    const { data, node } = pageRig();
+    const view = vi.fn<UntilShown>(() => null);
+    data.views.add({ key: 'k2' }, view);
+    data.pendingWrites.listen({ prefix: '' }, () => undefined);
+    const writing = put(data);
+    expect(data.pendingWrites.predict('k2', 'old', 1)).toBeUndefined();
+    node.respond(WRITTEN);
+    await writing;
+    expect(view).not.toHaveBeenCalled();
+  });
+
   it.each([
     [put, WRITTEN, { revision: 7 }],
     [transact, WRITTEN, { applied: true, revision: 7 }],
