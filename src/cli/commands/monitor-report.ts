@@ -19,6 +19,7 @@ const DAMAGED_MEANS = 'DAMAGED marks lines that cannot be read. The monitor skip
 const HOLDS_MEANS =
   'HOLDS means that no event breaks the invariant. The number says how often it was checked.';
 const VIOLATED_MEANS = 'VIOLATED means that the events listed under the invariant break it.';
+const PARTIAL_MEANS = 'Some events were too far apart to be compared, which can hide a violation.';
 const NUMBER_MEANS = 'An event number such as 2:5 means the 5th event after the 2nd start of its node.';
 
 /** Formats the report as text. It ends with `notes`, followed by the verdict. */
@@ -63,7 +64,8 @@ function conclusionOf(report: MonitorReport): string {
   if (checked === 0) return 'unknown. The trace has no event that tests an invariant.';
   const isComplete = report.gaps.length + report.damagedLines + report.misplaced === 0;
   const caveat = isComplete ? '' : ' It is incomplete, and a gap can hide a violation.';
-  return `the trace violates no invariant (${checked} of ${report.verdicts.length} checked).${caveat}`;
+  const limit = report.verdicts.some(({ isPartial }) => isPartial) ? ` ${PARTIAL_MEANS}` : '';
+  return `the trace violates no invariant (${checked} of ${report.verdicts.length} checked).${caveat}${limit}`;
 }
 
 function invariantsWith(wanted: TraceVerdict['verdict'], { verdicts }: MonitorReport): string[] {

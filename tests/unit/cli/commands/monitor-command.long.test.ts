@@ -11,6 +11,7 @@ import {
   type CommandResult,
 } from '../../../e2e/support/command.ts';
 import { id } from '../../../support/core-cluster.ts';
+import { RaftRun } from '../../../support/raft-run.ts';
 import { byNode, randomTrace } from '../../../support/random-trace.ts';
 import { saved, type SAVED_AS } from '../../../support/saved-text.ts';
 import { sleepyTrace, START_MS } from '../../../support/sleepy-trace.ts';
@@ -86,6 +87,21 @@ describe('npm run monitor', () => {
     expect(out).toContain('HOLDS means');
     expect(out.split('\n').at(-2)).toBe(
       `Verdict: the trace violates no invariant (1 of 6 checked).${caveat}`,
+    );
+  });
+
+  it('the last line says so if the trace is too long for a comparison', LIMIT, async () => {
+    const run = new RaftRun(1, 0);
+    const deposed = run.join('A');
+    const successor = run.join('B');
+    run.takeRole(deposed, 'leader', 1);
+    for (const node of [deposed, successor]) run.append(node, [1]);
+    for (let term = 2; term < 20; term += 1) run.takeRole(successor, 'leader', term);
+    run.commit(deposed, 1);
+    writeTraces(run.events.map((event) => ({ ...event, clock: { [event.node]: event.seq } })));
+    const { out } = await monitor('--output', join(directory, 'merged.txt'));
+    expect(out).toMatch(
+      /violates no invariant .* too far apart to be compared, which can hide a violation\.\n$/,
     );
   });
 
