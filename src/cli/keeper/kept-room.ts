@@ -10,7 +10,7 @@ import type { OpenRoom } from './page/page-agent.ts';
 import { withLostCopy } from './lost-copy.ts';
 import { lastErrorOf, pollPage } from './poll-page.ts';
 import type { RoomPage } from './room-page.ts';
-import { causeOf, stateOf, withoutSecrets, type KeptState } from './room-state.ts';
+import { causeOf, hasNoReplica, stateOf, withoutSecrets, type KeptState } from './room-state.ts';
 import { verifyTrialPage, TrialSlots } from './trial.ts';
 
 export interface KeptRoomDeps extends DeployPlanDeps {
@@ -50,6 +50,8 @@ export class KeptRoom {
   #state: KeptState | null = null;
   /** The page that serves the room. */
   #page: RoomPage | null = null;
+  /** Whether the last poll of the serving page has ruled out that its origin stores a replica of the room. */
+  #isOriginEmpty = false;
   /** The source of the room's current link. */
   #source: PageSource;
   /** The source of the serving page. */
@@ -249,6 +251,8 @@ export class KeptRoom {
     for await (const pageState of pollPage(page, this.deps, () => plan.early.maxPollMs)) {
       if (page !== this.#page) return;
       this.diagnosis = pageState.kind === 'open' ? pageState.diagnosis : null;
+      this.#isOriginEmpty =
+        pageState.kind === 'open' && !pageState.hasUnfinishedOpening && hasNoReplica(pageState.diagnosis);
       if (pageState.kind !== 'open') {
         // Keep reporting an earlier failure until the room opens, so that retries do not print a state change each
         // time.
@@ -298,7 +302,8 @@ export class KeptRoom {
     try {
       page = await this.#newPage(source);
       await page.load(link, 'trial');
-      const diagnosis = await verifyTrialPage(page, () => this.diagnosis, this.deps, isMove);
+      const movesReplica = (): boolean => isMove && !this.#isOriginEmpty;
+      const diagnosis = await verifyTrialPage(page, () => this.diagnosis, this.deps, movesReplica);
       // Allow the new page's actions to commit.
       await page.endTrial();
       if (this.#page !== old) throw new Error('The old page has closed.');

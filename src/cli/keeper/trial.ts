@@ -2,7 +2,7 @@ import type { Diagnosis } from '../../library/index.ts';
 import type { OpenRoom } from './page/page-agent.ts';
 import { lastErrorOf, pollPage, type PageTiming } from './poll-page.ts';
 import { BULK_FACTOR, type RoomPage } from './room-page.ts';
-import { hasNoReplica, NO_ACTIONS, outdatedMessage, stateOf } from './room-state.ts';
+import { NO_ACTIONS, outdatedMessage, stateOf } from './room-state.ts';
 
 // After a deploy of the app, `tabraft keep` opens a second page alongside the one that serves a room. That is a
 // *trial*. The new page replaces the old one only once it has shown that it works, so a broken deploy does not take the
@@ -35,14 +35,14 @@ export class TrialSlots {
 
 /**
  * Resolves with the new page's diagnosis once it has worked for `MUST_WORK_MS` without a break. Throws the reason if it
- * does not work in time. `serving` returns the last diagnosis of the old page. `isMove`: the new page has another
- * origin.
+ * does not work in time. `serving` returns the last diagnosis of the old page. `movesReplica` returns whether the new page
+ * has another origin, and the old one may have a replica.
  */
 export async function verifyTrialPage(
   page: RoomPage,
   serving: () => Diagnosis | null,
   timing: PageTiming,
-  isMove: boolean,
+  movesReplica: () => boolean,
 ): Promise<Diagnosis> {
   const { clock, timeoutMs } = timing;
   const loadedAt = clock.now();
@@ -58,7 +58,7 @@ export async function verifyTrialPage(
       state.kind === 'open' ? /starting|joining/.test(state.diagnosis.phase) : state.kind === 'opening';
     if (isJoining && now - loadedAt < BULK_FACTOR * timeoutMs) joinedAt = now;
     const obstacle =
-      state.kind === 'open' ? obstacleOf(state, serving(), isMove) : 'The page has no room open.';
+      state.kind === 'open' ? obstacleOf(state, serving(), movesReplica()) : 'The page has no room open.';
     if (state.kind === 'open' && obstacle === null) {
       worksSince ??= now;
       if (now - worksSince >= MUST_WORK_MS) return state.diagnosis;
@@ -77,7 +77,7 @@ export async function verifyTrialPage(
 function obstacleOf(
   { diagnosis, roomActions }: OpenRoom,
   serving: Diagnosis | null,
-  isMove: boolean,
+  movesReplica: boolean,
 ): string | null {
   const { phase, signaling, actions } = diagnosis;
   const { state, message } = stateOf(diagnosis, roomActions);
@@ -86,7 +86,6 @@ function obstacleOf(
   const outdated = outdatedMessage(diagnosis);
   if (outdated !== null) throw new Error(outdated);
   // Another origin has its own storage, so only a quorum can move the old page's replica and vote there.
-  const movesReplica = isMove && (serving === null || !hasNoReplica(serving));
   const lacksQuorum = (movesReplica || serving?.phase === 'ready') && phase !== 'ready';
   const lacksSignaling = serving?.signaling === 'connected' && signaling !== 'connected';
   if (lacksQuorum || lacksSignaling || phase === 'starting')

@@ -22,6 +22,8 @@ export interface AgentOptions {
 export interface OpenRoom extends ActionsFindings {
   readonly kind: 'open';
   readonly diagnosis: Diagnosis;
+  /** Present if another opening of the room is pending or has failed. Its replica does not show in `diagnosis`. */
+  readonly hasUnfinishedOpening?: true;
 }
 
 /** The page's progress in opening its room. `opening`: the app has requested it. */
@@ -61,6 +63,7 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
   let pageState: PageState = { kind: 'no-room' };
   let rooms: Pick<Cluster, 'invitation' | 'status' | 'diagnose' | 'export' | 'leave' | 'close'>[] = [];
   let pendingOpening: RoomOpening<unknown> | null = null;
+  let unfinishedOpenings = 0;
   let hasChanged = false;
   let wake: (() => void) | null = null;
 
@@ -102,7 +105,9 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
       pendingOpening = opening as RoomOpening<unknown>;
       if (purpose === 'restore') return forever;
       try {
+        unfinishedOpenings += 1;
         const room = await opening.asKeeper();
+        unfinishedOpenings -= 1;
         rooms.push(room);
         // Actions are functions of the app that one tab runs for all. Those of a new deploy must not commit before its
         // page has shown that it works.
@@ -136,7 +141,13 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
       const room = page.current();
       if (room === undefined) return pageState;
       const diagnosis = await room.diagnose();
-      return { kind: 'open', diagnosis, ...(await scope.tabraftActions.find(room, diagnosis)) };
+      const findings = await scope.tabraftActions.find(room, diagnosis);
+      return {
+        kind: 'open',
+        diagnosis,
+        ...findings,
+        ...(unfinishedOpenings > 0 && { hasUnfinishedOpening: true }),
+      };
     },
     room() {
       const room = page.current();

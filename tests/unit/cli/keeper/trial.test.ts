@@ -294,6 +294,14 @@ test('a keeper without a replica moves to another origin without a quorum', asyn
   expect(next.close).not.toHaveBeenCalled();
 });
 
+test('an empty member does not move without a quorum while another opening may have the replica', async () => {
+  const { room, page, pass } = await start({ ...EMPTY, hasUnfinishedOpening: true } as PageState);
+  relink(room, LINK.url.replace('app.test', 'moved.test'), EMPTY);
+  await pass(300_000);
+  expect(page.leave).not.toHaveBeenCalled();
+  expect(page.close).not.toHaveBeenCalled();
+});
+
 test('a failed page is reopened with the new link if that link has the same origin', async () => {
   const { room, page, pass } = await start();
   const url = LINK.url.replace('#', 'moved#');
