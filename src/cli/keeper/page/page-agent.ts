@@ -59,6 +59,7 @@ declare global {
  * Runs in each frame before the app's scripts. Playwright sends its source text, so it uses nothing from outside. Its
  * inner functions are methods, because a compiler may wrap other named functions in a helper.
  */
+// oxlint-disable-next-line max-lines-per-function -- it cannot call functions outside itself
 export function installAgent({ hook, origin, secret, purpose }: AgentOptions, scope = globalThis): void {
   let pageState: PageState = { kind: 'no-room' };
   let rooms: Pick<Cluster, 'invitation' | 'status' | 'diagnose' | 'export' | 'leave' | 'close'>[] = [];

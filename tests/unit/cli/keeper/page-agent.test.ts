@@ -58,6 +58,21 @@ test.each([
   expect(ways.asKeeper).not.toHaveBeenCalled();
 });
 
+test('an open room reports another opening that is pending or has failed', async () => {
+  const { agent, room, ways, open } = pageWith();
+  await open(SECRET);
+  let finish = (): void => undefined;
+  ways.asKeeper.mockReturnValueOnce(new Promise((resolve) => (finish = () => resolve(room))));
+  const second = open(SECRET);
+  expect(await agent.poll(0)).toMatchObject({ kind: 'open', hasUnfinishedOpening: true });
+  finish();
+  await second;
+  expect(await agent.poll(0)).not.toHaveProperty('hasUnfinishedOpening');
+  ways.asKeeper.mockRejectedValueOnce(new Error('There is no space left.'));
+  await expect(open(SECRET)).rejects.toThrow('no space');
+  expect(await agent.poll(0)).toMatchObject({ kind: 'open', hasUnfinishedOpening: true });
+});
+
 test('a library is stopped as outdated only if it has not called the keeper hook', async () => {
   const { scope, open } = pageWith();
   stopOlderLibrary(scope);

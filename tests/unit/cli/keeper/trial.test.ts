@@ -295,7 +295,7 @@ test('a keeper without a replica moves to another origin without a quorum', asyn
 });
 
 test('an empty member does not move without a quorum while another opening may have the replica', async () => {
-  const { room, page, pass } = await start({ ...EMPTY, hasUnfinishedOpening: true } as PageState);
+  const { room, page, pass } = await start({ ...EMPTY, hasUnfinishedOpening: true });
   relink(room, LINK.url.replace('app.test', 'moved.test'), EMPTY);
   await pass(300_000);
   expect(page.leave).not.toHaveBeenCalled();
