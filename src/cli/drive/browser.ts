@@ -3,6 +3,7 @@ import type { Browser, CDPSession, Page } from 'playwright';
 import { BROWSER_ARGS } from '../common/system-browsers.mjs';
 import type { Status } from '../../lab/model/api.ts';
 import { startBrowser } from './browser-process.ts';
+import { connectWithHiddenTabs } from './hidden-tabs.ts';
 import { loadPlaywright } from './playwright.ts';
 import { killTree } from './process-tree.ts';
 
@@ -30,7 +31,7 @@ export class RealBrowser {
     profile: string,
     { hasMotion = false } = {},
   ): Promise<RealBrowser> {
-    const { chromium } = loadPlaywright();
+    const { chromium, alwaysEmulatesFocus } = loadPlaywright();
     const { child, port, sandboxNotice } = await startBrowser(executablePath, profile, [
       ...BROWSER_ARGS,
       '--headless=new',
@@ -40,7 +41,10 @@ export class RealBrowser {
       ...(hasMotion ? [] : ['--force-prefers-reduced-motion']),
       'about:blank',
     ]);
-    const browser = await chromium.connectOverCDP(`http://127.0.0.1:${port}`, { noDefaults: true });
+    const options = { noDefaults: true };
+    const browser = alwaysEmulatesFocus
+      ? await chromium.connectOverCDP(await connectWithHiddenTabs(port), options)
+      : await chromium.connectOverCDP(`http://127.0.0.1:${port}`, options);
     return new RealBrowser(child, browser, await browser.newBrowserCDPSession(), sandboxNotice);
   }
 

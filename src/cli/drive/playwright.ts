@@ -5,6 +5,8 @@ import type * as PlaywrightApi from 'playwright';
 export interface Playwright extends Pick<typeof PlaywrightApi, 'chromium' | 'errors'> {
   /** The command with which this Playwright downloads its Chromium. */
   readonly installBrowser: string;
+  /** Whether tabs look visible and focused despite `noDefaults`. */
+  readonly alwaysEmulatesFocus: boolean;
 }
 
 /** The packages that have Playwright's API, each with its command. */
@@ -16,6 +18,8 @@ const PACKAGES = [
 
 /** Playwright 1.60 added `noDefaults`, with which hidden tabs stay hidden. */
 const LEAST_MINOR = 60;
+/** Since Playwright 1.66, that also takes a custom transport. */
+const FOCUSING_MINOR = 66;
 
 const INSTALL = `Real tabs need it and a Chromium:
   npm install --save-dev @playwright/test
@@ -33,20 +37,28 @@ export function loadPlaywright(install = INSTALL): Playwright {
     const require = createRequire(from);
     const found = PACKAGES.find(({ name }) => isInstalled(name, require));
     if (found === undefined) continue;
-    expectRecent(found.name, require);
+    const { version } = require(`${found.name}/package.json`) as { version: string };
+    if (!isAtLeast(version, LEAST_MINOR)) throw tooOld(found.name, version, require);
     const { chromium, errors } = require(found.name) as typeof PlaywrightApi;
-    return { chromium, errors, installBrowser: `npx ${found.bin} install chromium` };
+    return {
+      chromium,
+      errors,
+      installBrowser: `npx ${found.bin} install chromium`,
+      alwaysEmulatesFocus: isAtLeast(version, FOCUSING_MINOR),
+    };
   }
   throw new Error(`Playwright is not installed. ${install}`);
 }
 
-function expectRecent(name: string, require: NodeJS.Require): void {
-  const { version } = require(`${name}/package.json`) as { version: string };
+function isAtLeast(version: string, leastMinor: number): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number);
-  if (major > 1 || minor >= LEAST_MINOR) return;
+  return major > 1 || minor >= leastMinor;
+}
+
+function tooOld(name: string, version: string, require: NodeJS.Require): Error {
   // Name the package that the user should upgrade. `playwright` may be only a dependency of `@playwright/test`.
   const own = name === 'playwright' && isInstalled('@playwright/test', require) ? '@playwright/test' : name;
-  throw new Error(`Real tabs need Playwright 1.${LEAST_MINOR} or newer. This is ${version}:
+  return new Error(`Real tabs need Playwright 1.${LEAST_MINOR} or newer. This is ${version}:
   npm install ${own}@latest`);
 }
 
