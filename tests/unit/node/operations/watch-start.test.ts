@@ -145,6 +145,19 @@ describe('on a node that is behind its fallback', () => {
     expect(closings()).toEqual([1, 1, 1]);
   });
 
+  it.each([
+    [6, ['early fallback']],
+    [7, []],
+  ])(
+    'a watch from index %i starts over only if the fallback has reached it, and lacks its history',
+    (from, expected) => {
+      const rig = behind();
+      rig.fallback = { values: stateWith('fallback'), index: 5, markAt: () => null, isForRejoin: false };
+      const { take } = rig.watch({ ...EARLY, from });
+      expect(take().filter((message) => message !== 'early')).toEqual(expected);
+    },
+  );
+
   it('a watch of the fallback closes with the node', () => {
     const rig = behind();
     const { port } = rig.watch(EARLY);

@@ -93,6 +93,16 @@ describe('the objects of a schema’s output', () => {
   it.each<[string, readonly Row[], (rows: readonly Row[]) => unknown, string]>([
     ['keeps', texts('aab'), strip, '012'],
     ['changes each', texts('aab'), exclaim, '012'],
+    [
+      'changes each, and flags misplaced',
+      texts('ab'),
+      (rows) =>
+        rows.map(({ text }, at) => ({
+          text: `${text}!`,
+          ...(text < (rows[at - 1]?.text ?? '') && { isMisplaced: true }),
+        })),
+      '01',
+    ],
     ['changes the only', Object.freeze(texts('a')), exclaim, '0'],
     ['keeps frozen', Object.freeze(texts('aab')), strip, '012'],
     ['changes each frozen', Object.freeze(texts('ab')), exclaim, '--'],
