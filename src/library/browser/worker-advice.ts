@@ -1,3 +1,4 @@
+import { adviceForLinkedFile } from '../../shared/base/vite-advice.ts';
 import { isForeign } from './foreign-worker.ts';
 
 const GENERAL =
@@ -34,8 +35,8 @@ function remedyFor(file: URL): string {
   // The dev server of Vite 6 and 7 moves the library into this folder.
   if (file.pathname.includes('/.vite/deps/'))
     return "Vite has moved tabraft away from its worker. Add the plugin of tabraft/vite, or set optimizeDeps.exclude to ['tabraft'].";
-  if (file.pathname.includes('/@fs/'))
-    return 'Vite does not serve workers from outside the project. Add the plugin of tabraft/vite, or add the folder of tabraft to server.fs.allow.';
+  const linked = adviceForLinkedFile(file);
+  if (linked !== null) return linked;
   // Chrome blocks workers on `file:` pages, but Electron allows them, so mention this only as a possible cause.
   if (location.protocol === 'file:')
     return `${GENERAL} Browsers may block workers on file: pages, so serve the folder, for example with npx --no-install tabraft --serve.`;

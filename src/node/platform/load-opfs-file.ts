@@ -1,6 +1,11 @@
 import { messageOf } from '../../core/common/error-text.ts';
+import { adviceForLinkedFile } from '../../shared/base/vite-advice.ts';
 import type * as Opfs from '../storage/opfs-storage.ts';
 import { StorageError } from '../storage/common/storage.ts';
+
+const GENERAL =
+  'tabraft’s worker-opfs.js must be next to worker.js. ' +
+  "A Content-Security-Policy of worker.js must allow it, with script-src 'self'.";
 
 /**
  * Loads the OPFS back end from `worker-opfs.js`. The package build uses this module in place of `load-opfs.ts`
@@ -13,9 +18,7 @@ export async function loadOpfs(): Promise<typeof Opfs> {
     const exported = (await import(/* @vite-ignore */ /* webpackIgnore: true */ href)) as typeof Opfs;
     return globalThis.tabraftOpfs ?? exported;
   } catch (error) {
-    const advice =
-      'tabraft’s worker-opfs.js must be next to worker.js. ' +
-      "A Content-Security-Policy of worker.js must allow it, with script-src 'self'.";
+    const advice = adviceForLinkedFile(new URL(location.href)) ?? GENERAL;
     throw new StorageError('not-loaded', `The code for OPFS did not load (${messageOf(error)}). ${advice}`, {
       cause: error,
     });
