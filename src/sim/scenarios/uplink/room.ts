@@ -61,6 +61,8 @@ export class UplinkRoom extends SeededRoom {
   readonly #size: number;
   /** The site of each member that forms the room. Later members are on their own. */
   readonly sites: readonly number[];
+  /** Every node that has run. A run that fails can end while no member is open. */
+  readonly rafts: { readonly term: number; readonly commitIndex: number }[] = [];
   #invitation: string | undefined;
 
   constructor(options: SeedOptions) {
@@ -86,6 +88,7 @@ export class UplinkRoom extends SeededRoom {
       onReplica: (replica, _worker, clusterId, browser) => {
         this.referee.follow(replica, clusterId, browser);
         this.referee.trustDisk(replica);
+        this.rafts.push(replica.raft);
       },
     });
     this.referee = new TabReferee(this.network.time, OPTIONS.app, narrate);

@@ -52,8 +52,8 @@ export async function runUplink(options: SeedOptions): Promise<RunResult> {
   await referee.play(play, mutant, LIMIT_MS);
   return referee.resultOf({
     seed,
-    elections: room.term - 1,
-    committed: Math.max(...members.map(({ tab }) => tab.worker?.replica?.raft.commitIndex ?? 0)),
+    elections: Math.max(1, ...room.rafts.map(({ term }) => term)) - 1,
+    committed: Math.max(0, ...room.rafts.map(({ commitIndex }) => commitIndex)),
     faults: new Map(fault === null ? [] : [[fault, 1]]),
   });
 }
