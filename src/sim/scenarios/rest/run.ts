@@ -21,6 +21,8 @@ const ASLEEP_MS = 15_000;
  * its vote.
  */
 const AFTERMATH_MS = 33_000;
+/** A guest's move takes up to five seconds, and its former member deletes the connection's marker 15 seconds later. */
+const GUEST_MOVE_MS = 20_000;
 
 const KINDS = Object.keys(FAULTS) as IdleFault[];
 /** The faults that no connection reports immediately. Half of the episodes start with one of these. */
@@ -113,7 +115,10 @@ class IdleRun {
       this.judge.onCalm();
       return;
     }
-    const isQuiet = (): boolean => room.isQuiescent && room.now - wiretap.lastWork.at > ROUND_MS + GRACE_MS;
+    const isQuiet = (): boolean =>
+      room.isQuiescent &&
+      room.now - wiretap.lastWork.at > ROUND_MS + GRACE_MS &&
+      room.now - wiretap.dialledAt > GUEST_MOVE_MS;
     await room.sleep(AFTERMATH_MS);
     referee.check(await room.until(isQuiet, SETTLE_MS), 'rests', `last activity: ${wiretap.lastWork.what}`);
     this.judge.onCalm();
