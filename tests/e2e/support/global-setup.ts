@@ -7,8 +7,8 @@ import { TestServer } from './fixtures.ts';
  */
 export default async function serveLab(): Promise<() => Promise<void>> {
   // `.ci/run` sets this too. A test that starts Playwright again must not rebuild the files that other tests are loading.
-  if (process.env['TABRAFT_LAB_IS_BUILT'] === undefined) await build();
-  process.env['TABRAFT_LAB_IS_BUILT'] = '1';
+  if (process.env['TEST_LAB_IS_BUILT'] === undefined) await build();
+  process.env['TEST_LAB_IS_BUILT'] = '1';
   const server = new TestServer();
   await server.start();
   process.env['TABRAFT_LAB_URL'] = server.url;
