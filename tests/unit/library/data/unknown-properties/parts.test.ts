@@ -97,7 +97,7 @@ describe('the objects of a schema’s output', () => {
       'changes each, and flags misplaced',
       texts('ab'),
       (rows) =>
-        rows.map(({ text }, at) => ({
+        rows.map(({ text = '' }, at) => ({
           text: `${text}!`,
           ...(text < (rows[at - 1]?.text ?? '') && { isMisplaced: true }),
         })),
