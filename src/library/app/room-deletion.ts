@@ -83,9 +83,19 @@ export class RoomDeletion {
     await deleting;
   }
 
-  /** Erases a room that another page was deleting when the caller locked it. That page may have closed since. */
+  /**
+   * Erases a room that another page was deleting when the caller locked it. That page may have closed since. Related
+   * rooms that it is still deleting are erased too, because `listRooms` shows none of them once this room is gone.
+   */
   async finishDeletion(room: ClusterKeys): Promise<void> {
-    if (await this.#waitUntilClosed(room.clusterId)) await this.#erase([room]);
+    const related = await this.#relatedTo(room.secret, await this.#catalog());
+    const ids = related.map(({ clusterId }) => clusterId);
+    await this.#locks.whileDeleting(ids, async () => {
+      const decided = [room.clusterId, ...(await this.#locks.decidedAmong(ids))];
+      const rooms = related.filter(({ clusterId }) => decided.includes(clusterId));
+      const areClosed = await Promise.all(rooms.map(({ clusterId }) => this.#waitUntilClosed(clusterId)));
+      await this.#erase(rooms.filter((_, at) => areClosed[at]));
+    });
   }
 
   /**
