@@ -17,10 +17,10 @@ import {
   type Call,
   type TimedCall,
 } from './history-calls.ts';
-import { after, EMPTY, type Store } from './store-brute-force.ts';
+import { after, EMPTY, isStoreLinearizableByBruteForce, type Store } from './store-brute-force.ts';
 
 /** Like `after`, but for every operation: it expresses the writes of a register as transactions. */
-function storesAfter(store: Store, operation: HistoryOperation, revision: number, isGuess: boolean): Store[] {
+function storesAfter(store: Store, operation: HistoryOperation, revision: number, isGuess = false): Store[] {
   const { f, key, input } = operation;
   if (f !== 'put' && f !== 'cas' && f !== 'append') return after(store, operation, revision, isGuess);
   const [expected, written = null] = typeof input === 'string' || input === null ? [undefined, input] : input;
@@ -35,31 +35,7 @@ function storesAfter(store: Store, operation: HistoryOperation, revision: number
 
 /** The reference checker. It tries every order, every outcome that is unknown, and every revision that is unknown. */
 export function hasValidOrder(operations: readonly HistoryOperation[]): boolean {
-  const named = JSON.stringify(operations).matchAll(/"revision":(\d+)/g);
-  const revisions = new Set(Array.from(named, ([, revision]) => Number(revision)));
-  const tried = new Set<string>();
-  const search = (left: readonly HistoryOperation[], store: Store): boolean => {
-    if (left.every(({ outcome }) => outcome === 'info')) return true;
-    const configuration = JSON.stringify([left.map(({ id }) => id), store]);
-    if (tried.has(configuration)) return false;
-    tried.add(configuration);
-    // A client that never learned of its lock may lose it at any time.
-    for (const lost of store.holders.filter(({ token }) => token === null))
-      if (search(left, { ...store, holders: store.holders.filter((other) => other !== lost) })) return true;
-    return left.some((next) => {
-      if (left.some((other) => other.return < next.call)) return false;
-      const guesses = [store.revision + 2 ** -10, ...revisions].filter((one) => one > store.revision);
-      const isGuess = next.outcome !== 'ok' || next.revision === null;
-      const rest = left.filter((other) => other !== next);
-      return (isGuess ? guesses : [next.revision])
-        .flatMap((revision) => storesAfter(store, next, revision, isGuess))
-        .some((reached) => search(rest, reached));
-    });
-  };
-  return search(
-    operations.filter(({ outcome }) => outcome !== 'fail'),
-    EMPTY,
-  );
+  return isStoreLinearizableByBruteForce(operations, storesAfter);
 }
 
 /** Whether `order` is itself a valid order of all successful operations. */

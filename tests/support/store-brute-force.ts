@@ -16,7 +16,10 @@ export interface Store {
 export const EMPTY: Store = { revision: 0, items: {}, holders: [], tokens: [] };
 
 /** Tries every order that keeps real time, with every choice of what is unknown, and no configuration twice. */
-export function isStoreLinearizableByBruteForce(operations: readonly HistoryOperation[]): boolean {
+export function isStoreLinearizableByBruteForce(
+  operations: readonly HistoryOperation[],
+  step = after,
+): boolean {
   const numbers = new Set(
     Array.from(JSON.stringify(operations).matchAll(/"revision":(\d+)/g), ([, revision]) => Number(revision)),
   );
@@ -29,7 +32,7 @@ export function isStoreLinearizableByBruteForce(operations: readonly HistoryOper
     const isFound = remaining.some((next) => {
       if (remaining.some((other) => other.return < next.call)) return false;
       const rest = remaining.filter((other) => other !== next);
-      return outcomesOf(store, next, numbers).some((after) => search(rest, after));
+      return outcomesOf(store, next, numbers, step).some((reached) => search(rest, reached));
     });
     // A client that does not know of its lock may lose it at any moment.
     const unsure = store.holders.filter(({ token }) => token === null);
@@ -47,13 +50,18 @@ export function isStoreLinearizableByBruteForce(operations: readonly HistoryOper
 }
 
 /** The store after the operation, for each revision that its changes may get. Empty: it is not its turn. */
-function outcomesOf(store: Store, operation: HistoryOperation, numbers: ReadonlySet<number>): Store[] {
+function outcomesOf(
+  store: Store,
+  operation: HistoryOperation,
+  numbers: ReadonlySet<number>,
+  step: typeof after,
+): Store[] {
   const isKnown = operation.outcome === 'ok';
-  if (isKnown && operation.revision !== null) return after(store, operation, operation.revision);
+  if (isKnown && operation.revision !== null) return step(store, operation, operation.revision);
   // A revision that nobody names lies between two others.
   return [store.revision + 1e-6, ...numbers].flatMap((revision) =>
     revision > store.revision
-      ? after(store, operation, revision, !isKnown || operation.revision === null)
+      ? step(store, operation, revision, !isKnown || operation.revision === null)
       : [],
   );
 }
