@@ -34,3 +34,6 @@ describeSeeds([{ algorithm: 'rest', profile: 'shipped', nodes: 3, from: 70_051, 
 
 // The run's last action returns to its caller before another tab's view shows it.
 describeSeeds([{ algorithm: 'tabs', profile: 'released', nodes: 3, from: 144_011_878, seeds: 1 }]);
+
+// The run ends with an ephemeral key that the leader owns.
+describeSeeds([{ algorithm: 'both', profile: 'shipped', nodes: 5, from: 71_629_082, seeds: 1 }]);

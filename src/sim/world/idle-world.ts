@@ -7,8 +7,6 @@ import { EMPTY_WRITE } from './world-run.ts';
 
 const LIMIT_MS = 60_000;
 const POLL_MS = 50;
-/** One timer for ticks, and one for lease renewal. */
-const IDLE_TIMERS = 2;
 
 /** Ends the remaining faults of a node-level run, and checks that each node can write and becomes idle. */
 export async function checkIdleWorld(world: World): Promise<Violation | null> {
@@ -41,10 +39,21 @@ export async function checkIdleWorld(world: World): Promise<Violation | null> {
 
 function levelsOf(nodes: readonly SimNode[]): Level[] {
   const present = new Set(nodes.map(({ id }) => id));
-  return nodes.flatMap(({ id, replica, process }) =>
-    levelsIn(nameOf(id), [
-      ...levelsOfReplica(replica, present),
-      { what: 'timers', now: process.timers, idle: IDLE_TIMERS },
+  return nodes.flatMap((node) =>
+    levelsIn(nameOf(node.id), [
+      ...levelsOfReplica(node.replica, present),
+      { what: 'timers', now: node.process.timers, idle: idleTimersOf(node) },
     ]),
   );
+}
+
+/**
+ * Raft has a timer for its ticks, and so do the registers. A node that owns keys also renews its lease, and the leader
+ * watches for the expiry of all such leases.
+ */
+function idleTimersOf({ registers, lease, values, raft, machine }: SimNode): number {
+  const tickers = registers === null ? 1 : 2;
+  const renews = lease.id !== null && values.isOwner(lease.id);
+  const watchesExpiry = raft.leadership !== null && machine.nextEndMs !== null;
+  return tickers + Number(renews) + Number(watchesExpiry);
 }

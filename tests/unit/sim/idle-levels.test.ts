@@ -67,12 +67,12 @@ describe('the idle check for simulated nodes', () => {
     expect([inFlight(second.id), inFlight()]).toEqual([1, 0]);
   });
 
-  it('fails if a node leaks timers', async () => {
+  it('fails if a node leaks a timer', async () => {
     const { world, first } = await createCalmWorld();
-    for (let count = 0; count < 2; count += 1) first.process.after(600_000, () => undefined);
+    first.process.after(600_000, () => undefined);
     expect(await checkIdleWorld(world)).toEqual({
       invariant: COMES_BACK,
-      detail: 'timers in A: 3, compared with 2 when idle',
+      detail: 'timers in A: 2, compared with 1 when idle',
     });
   });
 
