@@ -6,7 +6,7 @@ import type { RoomApi, RoomConfig, RoomStatus } from '../contract/room-contract.
 import { readBackup, writeBackup } from './backups/backup.ts';
 import { memberLock } from '../../node/platform/claim.ts';
 import type { RoomWorkerPlatform } from './platform/platform.ts';
-import { deleteCorruptCopies } from './copies/corrupt-copies.ts';
+import { deleteCorruptCopies, type Removal } from './copies/corrupt-copies.ts';
 import { RoomNode } from './room-node.ts';
 import { statusKeyOf, WorkerMain, type NodeKind } from '../../node/worker-main.ts';
 
@@ -44,8 +44,8 @@ export function createRoomWorker(platform: RoomWorkerPlatform, kind: AppKind = A
     const { identity } = host;
     return identity !== null && pending.includes(memberLock(identity.clusterId, identity.memberId));
   };
-  /** The node's status when the room confirmed its removal, or null before that. */
-  let removal: RoomStatus | null = null;
+  /** Null until the room has confirmed the node's removal. */
+  let removal: Removal | null = null;
   return {
     ...host.api,
     wipe: async (former) => {
@@ -71,7 +71,8 @@ export function createRoomWorker(platform: RoomWorkerPlatform, kind: AppKind = A
     },
     handOver: async (...given) => {
       const result = await host.node.handOver(...given);
-      if (result === 'removed') removal = host.node.status();
+      if (result === 'removed')
+        removal = { status: host.node.status(), checkedCopies: host.node.checkedCopies };
       return result;
     },
     untilWanted: async () => {

@@ -115,6 +115,10 @@ export class RoomNode implements HostedReplica<RoomStatus> {
   readonly handOver: RoomApi['handOver'] = async (...given) =>
     this.hooks?.departures.handOver(...given) ?? null;
 
+  get checkedCopies(): readonly string[] {
+    return this.hooks?.departures.checkedCopies ?? [];
+  }
+
   bootstrapState(): BootstrapState | null {
     return this.node.bootstrapState();
   }

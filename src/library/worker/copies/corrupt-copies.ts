@@ -10,27 +10,32 @@ import { StoredCopies } from './stored-copies.ts';
 /** How long a node that has just stopped may still hold the lock of a corrupt copy, because it repeats a failed read. */
 const READER_MS = 1500;
 
+/** What a member knew when the room confirmed its removal. */
+export interface Removal {
+  readonly status: RoomStatus;
+  /** The only copies that may be deleted. The voters in `status` may be outdated for any other. */
+  readonly checkedCopies: readonly string[];
+}
+
 /**
  * Deletes the browser's corrupt copies of a room that a member has left. They can never leave by themselves, and would
- * keep the room listed. `status` is the member's status at its removal (docs/decisions/storage.md).
+ * keep the room listed (docs/decisions/storage.md).
  */
 export async function deleteCorruptCopies(
   platform: WorkerPlatform,
   { clusterId, memberId }: StoredIdentity,
-  status: RoomStatus,
+  { status, checkedCopies }: Removal,
 ): Promise<void> {
-  // A member can be removed before it has caught up with the leader's term. It then does not know who votes.
-  if (status.voting?.lastTerm !== status.term) return;
   // The storage kind matters only for new members.
   const copies = new StoredCopies(platform, clusterId, 'indexeddb');
   const stored = await copies.list();
-  const electorates = status.voting.electorates as readonly (readonly MemberId[])[];
+  const electorates = (status.voting?.electorates ?? []) as readonly (readonly MemberId[])[];
   const isElsewhere = (id: MemberId): boolean => id !== memberId && !stored.includes(id);
   // The removal is no proof that the room works without a copy, because a stand-in may have just voted with it.
   const needed = isQuorum(electorates, isElsewhere) ? [] : electorates.flat();
   const spared = [...needed, ...(status.forkedSiblings ?? []), status.newerSibling];
   const { held } = await platform.queryLocks();
-  for (const member of stored) {
+  for (const member of stored.filter((id) => checkedCopies.includes(id))) {
     if (spared.includes(member) || held.includes(openTabLock(clusterId, member))) continue;
     const deleteIfCorrupt = async (): Promise<void> => {
       if (await isCorrupt(copies, member)) await copies.delete(member);

@@ -62,7 +62,7 @@ export class Departures {
     this.keepers = new Keepers(common);
     const parts = { ...common, admission, keepers: this.keepers, policy: () => this.#policy };
     this.#placer = new VotePlacer(parts);
-    this.#handOver = new HandOver(parts, this.#placer);
+    this.#handOver = new HandOver(parts, this.#placer, () => this.#siblings.stopped);
     this.#leases = new EndedLeases(parts);
     this.#siblings = new Siblings({ ...deps, ...core, onChange: () => this.#changed() });
   }
@@ -70,6 +70,10 @@ export class Departures {
   /** True if votes may have to move at any moment, so that the room must not become idle. */
   get isBusy(): boolean {
     return this.#placer.isFlaky || this.#handOverTimeout !== null || this.#placer.hasStep;
+  }
+
+  get checkedCopies(): readonly string[] {
+    return this.#handOver.checkedCopies;
   }
 
   get divergedSiblings(): Siblings['parted'] {

@@ -22,11 +22,19 @@ const RECONNECT_MS = 10_000;
 export class HandOver {
   /** When each member's transfer last made progress. */
   readonly #advancedAt = new Map<MemberId, number>();
+  /** The result of `#catchUp`, or null before it has run. */
+  #checkedCopies: readonly string[] | null = null;
 
   constructor(
     private readonly deps: PlacerDeps,
     private readonly placer: Pick<VotePlacer, 'members'>,
+    private readonly stoppedCopies: () => readonly string[],
   ) {}
+
+  /** The browser's copies that were not running when this leaving member last learned who votes. */
+  get checkedCopies(): readonly string[] {
+    return this.#checkedCopies ?? [];
+  }
 
   /** Call this whenever a transfer to or from `member` has made progress, even before a handover. */
   onProgress(member: MemberId): void {
@@ -41,12 +49,10 @@ export class HandOver {
    * Resolves once waiting longer would not help, or once the deadline has passed.
    */
   async yield(deadline: SlidingDeadline): Promise<void> {
-    const { raft, clock, request } = this.deps;
+    const { raft, clock } = this.deps;
     // The leader may promote this member before it learns that the tab is closing. Wait for one round trip to the
-    // leader, by making a read, so that any such promotion appears in the log. The short timeout leaves most of the
-    // time for the handover.
-    if (raft.leader !== null && raft.leadership === null)
-      await new Promise((resolve) => request({ kind: 'read' }, leftMsOf(deadline, clock.now()) / 4, resolve));
+    // leader, by making a read, so that any such promotion appears in the log.
+    if (raft.leader !== null && raft.leadership === null) await this.#read(deadline);
     while (this.#hasSomethingToHandOver() && clock.now() < deadline.at) await sleep(clock, POLL_MS);
   }
 
@@ -62,6 +68,10 @@ export class HandOver {
       if (this.#isLast()) {
         await this.#awaitPongs();
         return 'alone';
+      }
+      if (this.#needsToCatchUp()) {
+        await this.#catchUp(deadline);
+        continue;
       }
       if (raft.observers.parent !== null) return 'removed'; // This tab only observes, and is no member.
       const hasVote = isVoter(configuration, raft.id);
@@ -82,6 +92,30 @@ export class HandOver {
       await sleep(clock, mayRequestRemoval ? RETRY_MS : POLL_MS);
     }
     return raft.membership.isRemoved ? 'removed' : result;
+  }
+
+  /** Returns true if a linearizable read succeeds. Its short timeout leaves most of the time for the handover. */
+  #read(deadline: SlidingDeadline): Promise<boolean> {
+    const { clock, request } = this.deps;
+    const timeoutMs = leftMsOf(deadline, clock.now()) / 4;
+    return new Promise((resolve) =>
+      request({ kind: 'read' }, timeoutMs, ({ outcome }) => resolve(outcome === 'ok')),
+    );
+  }
+
+  #needsToCatchUp(): boolean {
+    const { leader, observers } = this.deps.raft;
+    const canRead = leader !== null || observers.parent !== null;
+    return this.#checkedCopies === null && canRead && this.stoppedCopies().length > 0;
+  }
+
+  /**
+   * Learns the current voters, which decide whether the room needs a corrupt copy (`corrupt-copies.ts`). The removal
+   * does not reveal them, because the leader may remove a member that lags.
+   */
+  async #catchUp(deadline: SlidingDeadline): Promise<void> {
+    const copies = this.stoppedCopies();
+    this.#checkedCopies = (await this.#read(deadline)) ? copies : [];
   }
 
   /**

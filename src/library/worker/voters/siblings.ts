@@ -87,6 +87,15 @@ export class Siblings {
     this.#hadLeader = hasLeader;
   }
 
+  /** The other stored members to which this node has no link. Unlike `list.closed`, this includes locked copies. */
+  get stopped(): string[] {
+    const { id, membership } = this.deps.raft;
+    return (
+      this.list?.stored.filter((other) => other !== id && !membership.linked.includes(other as MemberId)) ??
+      []
+    );
+  }
+
   get parted(): Pick<RoomStatus, 'forkedSiblings' | 'newerSibling'> {
     const members = [...this.#parted.keys()];
     const forkedSiblings = members.filter((id) => this.#parted.get(id) === 'forked');
@@ -129,10 +138,7 @@ export class Siblings {
       if (this.list === null) this.#set({ stored: [raft.id], closed: [] });
     }
     this.#isChecking = false;
-    const areAllLinked = this.list?.stored.every(
-      (id) => id === raft.id || raft.membership.linked.includes(id as MemberId),
-    );
-    if (areAllLinked !== true || this.list?.closed.length !== 0 || this.#pauseMs < pauseMs) this.#plan();
+    if (this.stopped.length > 0 || this.list?.closed.length !== 0 || this.#pauseMs < pauseMs) this.#plan();
   }
 
   async #read(): Promise<SiblingList> {

@@ -90,6 +90,78 @@ describe('leave()', () => {
   );
 
   it(
+    'keeps the only voter’s replica if the leaving member has missed a change of voters in the current term',
+    inTabs(async (tabs) => {
+      const [voter, first, second, lagging] = await tabs.gather('bacb');
+      const { storage } = voter.tab.browser;
+      const [member = ''] = storage.members;
+      lagging.tab.closeWithGoodbye();
+      await first.cluster.leave();
+      await second.cluster.leave();
+      await voter.cluster.put('seat', 'taken');
+      const { cluster, tab } = await tabs.open(lagging.tab);
+      await tabs.until(() => cluster.status.hasQuorum);
+      const { raft } = tab.worker?.replica ?? expect.unreachable();
+      const repair = failLoads(voter, member, CORRUPT);
+      const leaving = cluster.leave();
+      await tabs.until(() => raft.membership.isRemoved);
+      voter.tab.closeWithGoodbye();
+      await leaving;
+      repair();
+      expect(storage.members).toEqual([member]);
+      expect((await (await tabs.open(tab)).cluster.get('seat'))?.value).toBe('taken');
+    }),
+  );
+
+  // The stand-in starts about a second after the tab, and `leave()` must be running when its notice arrives.
+  it.each([1050, 1100, 1150])(
+    'keeps the only voter’s replica if its stand-in reports an earlier removal: called after %i ms',
+    (delayMs) =>
+      inTabs(async (tabs) => {
+        const [creator, voter, lagging] = await tabs.gather('abb');
+        const { storage } = voter.tab.browser;
+        const [member = ''] = storage.members;
+        const { id } = lagging.tab.worker?.replica?.raft ?? expect.unreachable();
+        lagging.tab.closeWithGoodbye();
+        await creator.cluster.leave();
+        await voter.cluster.put('seat', 'taken');
+        const { driver } = voter.tab.worker?.replica ?? expect.unreachable();
+        await new Promise((done) =>
+          driver.request({ kind: 'change', changes: [{ kind: 'remove', id }] }, 3000, done),
+        );
+        voter.tab.closeWithGoodbye();
+        let repair = failLoads(voter, member, CORRUPT);
+        const { cluster, tab } = await tabs.open(lagging.tab);
+        repair();
+        const { raft } = tab.worker?.replica ?? expect.unreachable();
+        await tabs.sleep(delayMs);
+        const leaving = Promise.allSettled([cluster.leave()]);
+        await tabs.until(() => raft.membership.isRemoved);
+        repair = failLoads(voter, member, CORRUPT);
+        await leaving;
+        repair();
+        expect(storage.members).toContain(member);
+      })(),
+  );
+
+  it(
+    'deletes a corrupt replica while another member keeps writing',
+    inTabs(async (tabs) => {
+      const [writer, , leaving, closed] = await tabs.gather('abcc');
+      const { storage } = leaving.tab.browser;
+      await closed.cluster.close();
+      failLoads(closed, storage.members[1] ?? '', CORRUPT);
+      const writes = Array.from({ length: 200 }, async (_, count) => {
+        await tabs.sleep(5 * count);
+        await writer.cluster.put('count', String(count));
+      });
+      await leaving.cluster.leave();
+      expect(storage.members).toEqual([]);
+      await Promise.all(writes);
+    }),
+  );
+
+  it(
     'keeps a skipped replica that is readable again',
     inTabs(async (tabs) => {
       const [, , voter] = await tabs.openThree();

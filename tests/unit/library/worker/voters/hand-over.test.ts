@@ -8,7 +8,8 @@ import { ids, VotingNode, watch } from '../../../../support/voting-node.ts';
 const REMOVAL = { kind: 'change', changes: [{ kind: 'remove', id: id('A') }] };
 
 class Rig extends VotingNode {
-  readonly handOver = new HandOver(this, new VotePlacer(this));
+  stoppedCopies: string[] = [];
+  readonly handOver = new HandOver(this, new VotePlacer(this), () => this.stoppedCopies);
 
   start(wish: 'yield' | 'leave', timeoutMs = 2000) {
     this.announce('A', { wish });
@@ -219,6 +220,46 @@ describe('a leaving learner', () => {
     await rig.pass(10);
     expect(store).toHaveBeenCalledOnce();
     expect(rig.operations).toEqual([REMOVAL]);
+  });
+});
+
+describe('a leaving tab whose browser has a stopped copy', () => {
+  function withCopy(leader: string | null = 'B'): Rig {
+    const rig = new Rig('B', 'A', leader);
+    rig.stoppedCopies = ['stopped'];
+    return rig;
+  }
+
+  it.each([
+    ['ok', ['stopped']],
+    ['unknown', []],
+  ] as const)('reads once before it requests its removal: %s', async (outcome, checked) => {
+    const rig = withCopy();
+    rig.start('leave');
+    await rig.pass(100);
+    expect(rig.requests).toMatchObject([{ operation: { kind: 'read' }, timeout: 500 }]);
+    expect(rig.handOver.checkedCopies).toEqual([]);
+    rig.stoppedCopies = ['stopped', 'stopped during the read'];
+    rig.answer(outcome);
+    await rig.pass(0);
+    expect(rig.operations.at(-1)).toEqual(REMOVAL);
+    expect(rig.handOver.checkedCopies).toEqual(checked);
+  });
+
+  it('saves its read until it has a leader', async () => {
+    const rig = withCopy(null);
+    rig.start('leave');
+    await rig.pass(100);
+    expect(rig.operations).toEqual([]);
+  });
+
+  it('also reads as an observer', async () => {
+    const rig = withCopy(null);
+    rig.raft.observers.parent = {} as never;
+    const leaving = rig.start('leave');
+    rig.answer('ok');
+    await rig.pass(0);
+    expect([leaving.result, rig.handOver.checkedCopies]).toEqual(['removed', ['stopped']]);
   });
 });
 
