@@ -286,3 +286,14 @@ test('“All” includes the events that arrive after the click', async () => {
   tellFirst(3);
   await expect.element(timeline.getByText(/this 20\.0 min window/i)).toBeVisible();
 });
+
+test('“Follow” keeps the width of “All”', async () => {
+  const now = Date.now();
+  const events = TRACE.slice(0, 2).map((event, at) => ({ ...event, time: now + at * 600_000 }));
+  controller.change({ live: { ...controller.view.live, events } });
+  const timeline = page.getByRole('region', { name: 'Timeline' });
+  await button('All').click();
+  await button('Follow').click();
+  await expect.element(button('Follow, on')).toBeVisible();
+  await expect.element(timeline.getByText(/this 10\.0 min window/i)).toBeVisible();
+});

@@ -28,7 +28,7 @@ import { summaryOf } from './summary.ts';
 import { neighbour, nextLandmark } from './walk.ts';
 import * as text from '../texts/timeline/timeline.ts';
 
-/** The span that is shown at first, and again after "Follow". */
+/** The width that is shown until the user chooses another. */
 const FOLLOWED_MS = 20_000;
 const MODEL_PERIOD_MS = 200;
 /** How often the timeline's text is updated while it moves. */
@@ -392,6 +392,7 @@ export class Timeline extends LitElement {
   }
 
   #follow(): void {
+    if (!this.isFollowing) this.shown ??= this.#model.whole;
     this.isFollowing = true;
   }
 
