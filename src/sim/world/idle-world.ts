@@ -49,11 +49,11 @@ function levelsOf(nodes: readonly SimNode[]): Level[] {
 
 /**
  * Raft has a timer for its ticks, and so do the registers. A node that owns keys also renews its lease, and the leader
- * watches for the expiry of all such leases.
+ * watches for the expiry of all such leases. A trace has a timer for its next flush.
  */
-function idleTimersOf({ registers, lease, values, raft, machine }: SimNode): number {
+function idleTimersOf({ registers, lease, values, raft, machine, parts }: SimNode): number {
   const tickers = registers === null ? 1 : 2;
   const renews = lease.id !== null && values.isOwner(lease.id);
   const watchesExpiry = raft.leadership !== null && machine.nextEndMs !== null;
-  return tickers + Number(renews) + Number(watchesExpiry);
+  return tickers + Number(renews) + Number(watchesExpiry) + Number(parts.traces !== null);
 }

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { COMES_BACK } from '../../../src/sim/common/invariant-names.ts';
+import { SimTraces } from '../../../src/sim/common/traces.ts';
 import { checkIdle, levelsOfReplica, type Level } from '../../../src/sim/invariants/idle-levels.ts';
 import { Referee } from '../../../src/sim/workload/referee.ts';
 import { checkIdleTabs } from '../../../src/sim/workload/idle-tabs.ts';
@@ -35,8 +36,15 @@ it('the idle check reports failed work, and each counter that stays high', async
 });
 
 describe('the idle check for simulated nodes', () => {
-  async function createCalmWorld() {
-    const world = createWorld({ seed: 1, nodes: 3, algorithm: 'raft', mutant: null, faults: [] });
+  async function createCalmWorld(traces?: SimTraces) {
+    const world = createWorld({
+      seed: 1,
+      nodes: 3,
+      algorithm: 'raft',
+      mutant: null,
+      faults: [],
+      ...(traces && { traces }),
+    });
     await world.runUntil(3000);
     for (const client of world.clients) client.stop();
     const [first = expect.unreachable(), second = expect.unreachable()] = world.members();
@@ -65,6 +73,12 @@ describe('the idle check for simulated nodes', () => {
     const inFlight = (...present: string[]) =>
       levelsOfReplica(leader.replica, new Set(present)).find(({ what }) => what === 'appends in flight')?.now;
     expect([inFlight(second.id), inFlight()]).toEqual([1, 0]);
+  });
+
+  it('allows a recorded node one more timer, which flushes its trace', async () => {
+    const { world, first } = await createCalmWorld(new SimTraces(String));
+    for (let count = 0; count < 2; count += 1) first.process.after(600_000, () => undefined);
+    expect((await checkIdleWorld(world))?.detail).toMatch(/^timers in A: [34], compared with 2 when idle$/);
   });
 
   it('fails if a node leaks a timer', async () => {
