@@ -37,3 +37,6 @@ describeSeeds([{ algorithm: 'tabs', profile: 'released', nodes: 3, from: 144_011
 
 // The run ends with an ephemeral key that the leader owns.
 describeSeeds([{ algorithm: 'both', profile: 'shipped', nodes: 5, from: 71_629_082, seeds: 1 }]);
+
+// The tab that writes the hot key reaches its lowered limit on pending requests, and rejects its observer's update.
+describeSeeds([{ algorithm: 'tabs', profile: 'shipped', nodes: 3, from: 24, seeds: 1 }]);

@@ -1,4 +1,5 @@
 import type { Cluster } from '../../library/index.ts';
+import { ClusterError } from '../../tab/api/cluster-error.ts';
 import type { App } from './app.ts';
 
 const HOT = 'hot';
@@ -35,8 +36,14 @@ export async function updateHotKey(
   };
   void write();
   const timeoutMs = hasUnevenLinks ? UNEVEN_TIMEOUT_MS : TIMEOUT_MS;
+  const calledAt = referee.time.now;
   await updater.cluster.update(HOT, change, { timeoutMs }).catch((error: unknown) => {
-    referee.check(false, 'starves', `${updater.name} has tried ${attempts} times: ${String(error)}`);
+    // If the seed has lowered the limit on pending requests, the writer can reach it. Its observers share that limit.
+    const isOverloaded =
+      error instanceof ClusterError &&
+      error.code === 'overloaded' &&
+      updater.causes.overloaded?.(calledAt, error) === true;
+    referee.check(isOverloaded, 'starves', `${updater.name} has tried ${attempts} times: ${String(error)}`);
   });
   state.isUpdating = false;
   if (attempts > 1) referee.note('update got its turn');
