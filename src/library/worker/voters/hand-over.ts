@@ -20,21 +20,17 @@ const RECONNECT_MS = 10_000;
  * membership).
  */
 export class HandOver {
+  /** The browser's copies that were not running when this leaving member learned who votes (`#catchUp`). */
+  checkedCopies: readonly string[] = [];
+  #hasRead = false;
   /** When each member's transfer last made progress. */
   readonly #advancedAt = new Map<MemberId, number>();
-  /** The result of `#catchUp`, or null before it has run. */
-  #checkedCopies: readonly string[] | null = null;
 
   constructor(
     private readonly deps: PlacerDeps,
     private readonly placer: Pick<VotePlacer, 'members'>,
     private readonly stoppedCopies: () => readonly string[],
   ) {}
-
-  /** The browser's copies that were not running when this leaving member last learned who votes. */
-  get checkedCopies(): readonly string[] {
-    return this.#checkedCopies ?? [];
-  }
 
   /** Call this whenever a transfer to or from `member` has made progress, even before a handover. */
   onProgress(member: MemberId): void {
@@ -49,10 +45,12 @@ export class HandOver {
    * Resolves once waiting longer would not help, or once the deadline has passed.
    */
   async yield(deadline: SlidingDeadline): Promise<void> {
-    const { raft, clock } = this.deps;
+    const { raft, clock, request } = this.deps;
     // The leader may promote this member before it learns that the tab is closing. Wait for one round trip to the
-    // leader, by making a read, so that any such promotion appears in the log.
-    if (raft.leader !== null && raft.leadership === null) await this.#read(deadline);
+    // leader, by making a read, so that any such promotion appears in the log. The short timeout leaves most of the
+    // time for the handover.
+    if (raft.leader !== null && raft.leadership === null)
+      await new Promise((resolve) => request({ kind: 'read' }, leftMsOf(deadline, clock.now()) / 4, resolve));
     while (this.#hasSomethingToHandOver() && clock.now() < deadline.at) await sleep(clock, POLL_MS);
   }
 
@@ -69,11 +67,11 @@ export class HandOver {
         await this.#awaitPongs();
         return 'alone';
       }
-      if (this.#needsToCatchUp()) {
+      if (raft.observers.parent !== null) return 'removed'; // This tab only observes, and is no member.
+      if (!this.#hasRead && raft.leader !== null && this.stoppedCopies().length > 0) {
         await this.#catchUp(deadline);
         continue;
       }
-      if (raft.observers.parent !== null) return 'removed'; // This tab only observes, and is no member.
       const hasVote = isVoter(configuration, raft.id);
       // Before requesting the removal, take this browser's closed members off the keeper list. Afterwards, no tab would
       // know that this browser has left.
@@ -94,28 +92,23 @@ export class HandOver {
     return raft.membership.isRemoved ? 'removed' : result;
   }
 
-  /** Returns true if a linearizable read succeeds. Its short timeout leaves most of the time for the handover. */
-  #read(deadline: SlidingDeadline): Promise<boolean> {
-    const { clock, request } = this.deps;
-    const timeoutMs = leftMsOf(deadline, clock.now()) / 4;
-    return new Promise((resolve) =>
-      request({ kind: 'read' }, timeoutMs, ({ outcome }) => resolve(outcome === 'ok')),
-    );
-  }
-
-  #needsToCatchUp(): boolean {
-    const { leader, observers } = this.deps.raft;
-    const canRead = leader !== null || observers.parent !== null;
-    return this.#checkedCopies === null && canRead && this.stoppedCopies().length > 0;
-  }
-
   /**
    * Learns the current voters, which decide whether the room needs a corrupt copy (`corrupt-copies.ts`). The removal
-   * does not reveal them, because the leader may remove a member that lags.
+   * does not reveal them, because the leader may remove a member that lags. The short wait leaves most of the time for
+   * the handover, but a read that succeeds later still counts.
    */
   async #catchUp(deadline: SlidingDeadline): Promise<void> {
+    const { clock, request } = this.deps;
     const copies = this.stoppedCopies();
-    this.#checkedCopies = (await this.#read(deadline)) ? copies : [];
+    this.#hasRead = true;
+    await new Promise<void>((resolve) => {
+      const cancel = clock.after(leftMsOf(deadline, clock.now()) / 4, resolve);
+      request({ kind: 'read' }, deadline, ({ outcome }) => {
+        if (outcome === 'ok') this.checkedCopies = copies;
+        cancel();
+        resolve();
+      });
+    });
   }
 
   /**

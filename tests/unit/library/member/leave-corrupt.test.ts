@@ -162,6 +162,20 @@ describe('leave()', () => {
   );
 
   it(
+    'deletes a corrupt replica if the leader has just crashed',
+    inTabs(async (tabs) => {
+      const [leader, , , , leaving, closed] = await tabs.gather('abdecc');
+      const { storage } = leaving.tab.browser;
+      await closed.cluster.close();
+      failLoads(closed, storage.members[1] ?? '', CORRUPT);
+      expect(leader.cluster.status.role).toBe('leader');
+      leader.tab.crash();
+      await leaving.cluster.leave();
+      expect(storage.members).toEqual([]);
+    }),
+  );
+
+  it(
     'keeps a skipped replica that is readable again',
     inTabs(async (tabs) => {
       const [, , voter] = await tabs.openThree();

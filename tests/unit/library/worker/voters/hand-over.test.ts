@@ -237,7 +237,7 @@ describe('a leaving tab whose browser has a stopped copy', () => {
     const rig = withCopy();
     rig.start('leave');
     await rig.pass(100);
-    expect(rig.requests).toMatchObject([{ operation: { kind: 'read' }, timeout: 500 }]);
+    expect(rig.operations).toEqual([{ kind: 'read' }]);
     expect(rig.handOver.checkedCopies).toEqual([]);
     rig.stoppedCopies = ['stopped', 'stopped during the read'];
     rig.answer(outcome);
@@ -253,13 +253,21 @@ describe('a leaving tab whose browser has a stopped copy', () => {
     expect(rig.operations).toEqual([]);
   });
 
-  it('also reads as an observer', async () => {
-    const rig = withCopy(null);
+  it('waits a quarter of its time for the read, but accepts a later response', async () => {
+    const rig = withCopy();
+    rig.start('leave');
+    await rig.pass(490);
+    expect(rig.operations).toEqual([{ kind: 'read' }]);
+    await rig.pass(10);
+    expect(rig.operations).toEqual([{ kind: 'read' }, REMOVAL]);
+    rig.requests[0]?.onResult({ outcome: 'ok', index: 1, term: 1, value: new Uint8Array() });
+    expect(rig.handOver.checkedCopies).toEqual(['stopped']);
+  });
+
+  it('leaves at once as an observer', async () => {
+    const rig = withCopy();
     rig.raft.observers.parent = {} as never;
-    const leaving = rig.start('leave');
-    rig.answer('ok');
-    await rig.pass(0);
-    expect([leaving.result, rig.handOver.checkedCopies]).toEqual(['removed', ['stopped']]);
+    expect([await rig.resultOfLeaving(), rig.operations]).toEqual(['removed', []]);
   });
 });
 
