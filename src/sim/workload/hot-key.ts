@@ -1,5 +1,4 @@
-import type { Cluster } from '../../library/index.ts';
-import { ClusterError } from '../../tab/api/cluster-error.ts';
+import { ClusterError, type Cluster } from '../../library/index.ts';
 import type { App } from './app.ts';
 
 const HOT = 'hot';
