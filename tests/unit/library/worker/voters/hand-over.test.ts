@@ -244,6 +244,8 @@ describe('a leaving tab whose browser has a stopped copy', () => {
     await rig.pass(0);
     expect(rig.operations.at(-1)).toEqual(REMOVAL);
     expect(rig.handOver.checkedCopies).toEqual(checked);
+    // Only the wait for the removal still has a timer.
+    expect(rig.clock.pendingTimers).toBe(1);
   });
 
   it('saves its read until it has a leader', async () => {
