@@ -6,6 +6,8 @@ test('an isolated tab’s write ends as unknown, and the page explains why and s
 }) => {
   const tabs = await openCluster(context, server.url, 3);
   const tab = await agreedLeader(tabs);
+  // The registers move to the new voters through log entries, and the page cannot tell those from the write.
+  await expect.poll(async () => (await tab.status()).registers.ready.length).toBe(3);
   const { name } = await tab.status();
   const { page } = tab;
   await tab.show();
