@@ -40,3 +40,6 @@ describeSeeds([{ algorithm: 'both', profile: 'shipped', nodes: 5, from: 71_629_0
 
 // The tab that writes the hot key reaches its lowered limit on pending requests, and rejects its observer's update.
 describeSeeds([{ algorithm: 'tabs', profile: 'shipped', nodes: 3, from: 24, seeds: 1 }]);
+
+// A removed member's node ends after it has rejected only the first of two lock requests.
+describeSeeds([{ algorithm: 'tabs', profile: 'released', nodes: 5, from: 717_518_687, seeds: 1 }]);

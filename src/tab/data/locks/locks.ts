@@ -44,7 +44,7 @@ interface Attempt {
 export class ClusterLocks implements LockManager {
   /** Stops Vue from wrapping this object in a proxy, which could not access the private fields. */
   readonly [Symbol.toStringTag] = 'ClusterLocks';
-  /** The current attempt of each request, in call order. */
+  /** The current attempt of each request, in call order. A resent request keeps its position. */
   readonly #attempts = new Map<PageLockRequest, Attempt>();
   readonly #byId = new Map<number, Attempt>();
   /** Callbacks to run when the worker confirms a release, keyed by attempt id. */
@@ -122,7 +122,7 @@ export class ClusterLocks implements LockManager {
     else if (event.failure.code === 'not-a-member') this.#send(request);
     else if (event.type === 'failed' || request.given.wish.ifAvailable)
       request.fail(this.#errorOf(event.failure));
-    else this.#requeue(attempt);
+    else this.#requeue(request);
   }
 
   /** Handles the end of the node: aborts the held locks, and queues the waiting requests for the next node. */
@@ -157,11 +157,11 @@ export class ClusterLocks implements LockManager {
   }
 
   /** Resends a request, followed by this page's later requests for the same lock, so that they keep their order. */
-  #requeue(first: Attempt): void {
-    for (const [request, { id }] of [...this.#attempts]) {
+  #requeue(first: PageLockRequest): void {
+    const requests = [...this.#attempts.keys()];
+    for (const request of requests.slice(requests.indexOf(first))) {
       const { name, wish } = request.given;
-      const isBehind = id >= first.id && name === first.request.given.name;
-      if (isBehind && request.stage === 'waiting' && !wish.ifAvailable) this.#send(request);
+      if (name === first.given.name && request.stage === 'waiting' && !wish.ifAvailable) this.#send(request);
     }
   }
 
@@ -183,7 +183,6 @@ export class ClusterLocks implements LockManager {
     const attempt = this.#attempts.get(request);
     const { node } = this.deps.calls;
     if (attempt === undefined) return null;
-    this.#attempts.delete(request);
     this.#byId.delete(attempt.id);
     endWaitOf(attempt);
     if (node === null) {
@@ -198,6 +197,7 @@ export class ClusterLocks implements LockManager {
 
   async #release(request: PageLockRequest): Promise<void> {
     const id = this.#withdraw(request);
+    this.#attempts.delete(request);
     if (id === null) return;
     const endWait = this.deps.waits.begin('cluster');
     await new Promise<void>((resolve) => {

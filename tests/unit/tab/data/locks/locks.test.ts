@@ -245,6 +245,23 @@ describe('a lock request in the page', () => {
     expect(rig.take()).toEqual(['lock 1', 'release 1', 'lock 2']);
   });
 
+  it.each(['the node ends', 'it loses its place'])(
+    'stays ahead of a later request if only it was resent after a removal, and then %s',
+    (next) => {
+      const rig = new Rig();
+      rig.hold({ mode: 'shared' });
+      rig.hold({ mode: 'exclusive' });
+      rig.locks.onEvent({ type: 'failed', id: 1, failure: { ...TROUBLE, code: 'not-a-member' } });
+      rig.take();
+      if (next === 'the node ends') {
+        rig.endNode();
+        rig.startNode();
+      } else rig.locks.onEvent({ type: 'interrupted', id: 3, failure: TROUBLE });
+      const modes = rig.posted.flatMap((request) => (request.type === 'lock' ? [request.wish.mode] : []));
+      expect(modes).toEqual(['shared', 'exclusive']);
+    },
+  );
+
   it('does not count as a slow call while it is queued or holds the lock', () => {
     const rig = new Rig();
     rig.hold();
