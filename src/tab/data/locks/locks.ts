@@ -117,9 +117,9 @@ export class ClusterLocks implements LockManager {
     } else if (event.type === 'queued') endWaitOf(attempt);
     else if (event.type === 'unavailable') request.deny();
     else if (request.stage === 'holding') request.lose(event.failure.reason);
-    // The cluster has removed this member, so its node is about to stop. Resend instead of failing, so that the request
-    // stays pending until the next node starts.
-    else if (event.failure.code === 'not-a-member') this.#send(request);
+    // The leader is removing this member. Either the removal commits, and the next node takes over the request, or a new
+    // leader discards the removal, and this node continues.
+    else if (event.failure.code === 'not-a-member') this.#requeue(request);
     else if (event.type === 'failed' || request.given.wish.ifAvailable)
       request.fail(this.#errorOf(event.failure));
     else this.#requeue(request);
@@ -143,7 +143,18 @@ export class ClusterLocks implements LockManager {
     const { request, token } = attempt;
     if (request.stage !== 'waiting' || token === null || !this.#lease.isFresh) return;
     endWaitOf(attempt);
-    request.grant(token);
+    if (request.given.wish.ifAvailable && this.#hasOvertaken(attempt)) this.#requeue(request);
+    else request.grant(token);
+  }
+
+  /** Whether an earlier request for the same lock was resent after this attempt, and is still waiting. */
+  #hasOvertaken({ id, request }: Attempt): boolean {
+    for (const [earlier, attempt] of this.#attempts) {
+      if (earlier === request) break;
+      if (attempt.id > id && earlier.stage === 'waiting' && earlier.given.name === request.given.name)
+        return true;
+    }
+    return false;
   }
 
   /**
@@ -156,10 +167,15 @@ export class ClusterLocks implements LockManager {
     this.deps.calls.node?.post({ type: 'abortable', lock: attempt.id, name: storedName(request.given.name) });
   }
 
-  /** Resends a request, followed by this page's later requests for the same lock, so that they keep their order. */
+  /**
+   * Resends a request, followed by this page's later requests for the same lock, so that they keep their order. A later
+   * request with `ifAvailable` keeps its attempt, so that it can fail with its own cause. `#start` resends it if it is
+   * granted out of order.
+   */
   #requeue(first: PageLockRequest): void {
     const requests = [...this.#attempts.keys()];
-    for (const request of requests.slice(requests.indexOf(first))) {
+    this.#send(first);
+    for (const request of requests.slice(requests.indexOf(first) + 1)) {
       const { name, wish } = request.given;
       if (name === first.given.name && request.stage === 'waiting' && !wish.ifAvailable) this.#send(request);
     }

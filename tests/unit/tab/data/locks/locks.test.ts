@@ -246,7 +246,7 @@ describe('a lock request in the page', () => {
   });
 
   it.each(['the node ends', 'it loses its place'])(
-    'stays ahead of a later request if only it was resent after a removal, and then %s',
+    'stays ahead of a later request if only it was rejected during a removal, and then %s',
     (next) => {
       const rig = new Rig();
       rig.hold({ mode: 'shared' });
@@ -261,6 +261,64 @@ describe('a lock request in the page', () => {
       expect(modes).toEqual(['shared', 'exclusive']);
     },
   );
+
+  describe.each([
+    ['is interrupted', { type: 'interrupted', id: 1, failure: TROUBLE }],
+    [
+      'is rejected during a removal',
+      { type: 'failed', id: 1, failure: { ...TROUBLE, code: 'not-a-member' } },
+    ],
+  ] as const)('that %s', (_, event) => {
+    it('is resent together with a later request', () => {
+      const rig = new Rig();
+      rig.hold();
+      rig.hold();
+      rig.take();
+      rig.locks.onEvent(event);
+      expect(rig.take()).toEqual(['release 1', 'lock 3', 'release 2', 'lock 4']);
+    });
+
+    it('is not overtaken by a later request with ifAvailable', () => {
+      const rig = new Rig();
+      const first = rig.hold();
+      const later = rig.hold({ ifAvailable: true });
+      rig.locks.onEvent(event);
+      rig.take();
+      rig.grant(2);
+      expect([later.calls, rig.take()]).toEqual([[], ['release 2', 'lock 4']]);
+      rig.grant(3);
+      rig.locks.onEvent({ type: 'unavailable', id: 4 });
+      expect([first.calls, later.calls]).toMatchObject([[{ token: 103 }], [null]]);
+    });
+
+    it('does not delay a later request for another lock', () => {
+      const rig = new Rig();
+      rig.hold();
+      const other = rig.hold({ ifAvailable: true }, 'other');
+      rig.locks.onEvent(event);
+      rig.grant(2);
+      expect(other.calls).toMatchObject([{ token: 102 }]);
+    });
+
+    it('does not delay a later request with ifAvailable once it shares the lock', () => {
+      const rig = new Rig();
+      rig.hold({ mode: 'shared' });
+      const later = rig.hold({ mode: 'shared', ifAvailable: true });
+      rig.locks.onEvent(event);
+      rig.grant(3);
+      rig.grant(2);
+      expect(later.calls).toMatchObject([{ token: 102 }]);
+    });
+  });
+
+  it('with ifAvailable is not resent because of a request that was sent before it, or called after it', () => {
+    const rig = new Rig();
+    rig.hold({ mode: 'shared' });
+    const holder = rig.hold({ mode: 'shared', ifAvailable: true });
+    rig.hold();
+    rig.grant(2);
+    expect(holder.calls).toMatchObject([{ token: 102 }]);
+  });
 
   it('does not count as a slow call while it is queued or holds the lock', () => {
     const rig = new Rig();
