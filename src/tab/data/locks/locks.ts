@@ -168,16 +168,18 @@ export class ClusterLocks implements LockManager {
   }
 
   /**
-   * Resends a request, followed by this page's later requests for the same lock, so that they keep their order. A later
-   * request with `ifAvailable` keeps its attempt, so that it can fail with its own cause. `#start` resends it if it is
-   * granted out of order.
+   * Resends a request, followed by this page's later requests for the same lock, so that they keep their order.
+   *
+   * A request with `ifAvailable` does not follow one without it. It keeps its attempt, so that it can fail with its own
+   * cause, and `#start` resends it if it is granted out of order. It does follow another with `ifAvailable`, or else
+   * each of their rejections during a removal would resend the rest of the queue.
    */
   #requeue(first: PageLockRequest): void {
     const requests = [...this.#attempts.keys()];
-    this.#send(first);
-    for (const request of requests.slice(requests.indexOf(first) + 1)) {
+    for (const request of requests.slice(requests.indexOf(first))) {
       const { name, wish } = request.given;
-      if (name === first.given.name && request.stage === 'waiting' && !wish.ifAvailable) this.#send(request);
+      const follows = name === first.given.name && (first.given.wish.ifAvailable || !wish.ifAvailable);
+      if (follows && request.stage === 'waiting') this.#send(request);
     }
   }
 

@@ -311,6 +311,21 @@ describe('a lock request in the page', () => {
     });
   });
 
+  it.each([false, true])(
+    'is resent at most twice when a removal rejects a mixed queue (first ifAvailable: %s)',
+    (startsWith) => {
+      const rig = new Rig();
+      const count = 40;
+      for (let at = 0; at < count; at += 1) rig.hold({ ifAvailable: (at % 2 === 0) === startsWith });
+      rig.take();
+      for (let id = 1; id <= count; id += 1)
+        rig.locks.onEvent({ type: 'failed', id, failure: { ...TROUBLE, code: 'not-a-member' } });
+      const sent = rig.posted.filter(({ type }) => type === 'lock').length;
+      expect(sent).toBeGreaterThanOrEqual(count);
+      expect(sent).toBeLessThanOrEqual(2 * count);
+    },
+  );
+
   it('with ifAvailable is not resent because of a request that was sent before it, or called after it', () => {
     const rig = new Rig();
     rig.hold({ mode: 'shared' });
