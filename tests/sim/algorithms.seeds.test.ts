@@ -43,3 +43,6 @@ describeSeeds([{ algorithm: 'tabs', profile: 'shipped', nodes: 3, from: 24, seed
 
 // A removed member's node ends after it has rejected only the first of two lock requests.
 describeSeeds([{ algorithm: 'tabs', profile: 'released', nodes: 5, from: 717_518_687, seeds: 1 }]);
+
+// A user starts anew while the only other room's tab, which has just come back online, is still connecting.
+describeSeeds([{ algorithm: 'advice', profile: 'released', nodes: 3, from: 651_569_378, seeds: 1 }]);

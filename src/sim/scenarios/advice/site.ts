@@ -45,7 +45,7 @@ export class Site {
   #guestLink = '';
   /** The version that each service worker has stored. */
   readonly #cached = new Map<SimBrowser, number | null>();
-  /** For each tab with a quorum: its current cluster, and the time at which it gained the quorum. */
+  /** For each tab with a quorum: its current cluster, and when it gained the quorum or came back online. */
   readonly #quorums = new Map<Visit, { readonly invitation: string; readonly since: number }>();
   readonly #openedAt = new WeakMap<Visit, number>();
 
@@ -57,12 +57,21 @@ export class Site {
     return [...this.room.visits, ...this.guests];
   }
 
-  /** Returns the invitations of the clusters in which an open tab has had a quorum continuously since `timeMs`. */
+  /** Returns the invitations of the clusters in which a tab has been online with a quorum since `timeMs`. */
   answeringSince(timeMs: number): string[] {
     return this.room.visits.flatMap((visit) => {
       const quorum = this.#quorums.get(visit);
       return quorum !== undefined && quorum.since <= timeMs ? quorum.invitation : [];
     });
+  }
+
+  /** Ends a person's time offline. Their tabs must connect again before others can find them, as new tabs must. */
+  goOnline({ browser, visits }: DayPerson): void {
+    browser.isOffline = false;
+    for (const visit of visits) {
+      const quorum = this.#quorums.get(visit);
+      if (quorum !== undefined) this.#quorums.set(visit, { ...quorum, since: this.room.now });
+    }
   }
 
   isOpenSince(visit: Visit, timeMs: number): boolean {

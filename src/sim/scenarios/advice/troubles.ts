@@ -167,7 +167,7 @@ export class Troubles {
     if (staysUnused) site.depart([person]);
     await this.work();
     if (staysUnused && room.chance(0.5)) await this.night();
-    person.browser.isOffline = false;
+    site.goOnline(person);
   }
 
   async #restoreProfile(isCopy: boolean): Promise<void> {
