@@ -33,6 +33,7 @@ import * as v0_6_0 from '../fixtures/0.6.0/node.js';
 import * as v0_7_0 from '../fixtures/0.7.0/node.js';
 import * as v0_8_0 from '../fixtures/0.8.0/node.js';
 import * as v0_9_0 from '../fixtures/0.9.0/node.js';
+import * as v1_0_0 from '../fixtures/1.0.0/node.js';
 import { FIXTURE_MEMBERS } from '../support/releases.ts';
 import { restoreDatabase, stateOf, WRITTEN } from '../support/stored-fixtures.ts';
 import { batch, command, entries, snapshotAt, storageContract } from './storage-suite.ts';
@@ -809,6 +810,7 @@ describe('a chunked snapshot', () => {
     ['0.7.0', 6, v0_7_0],
     ['0.8.0', 6, v0_8_0],
     ['0.9.0', 6, v0_9_0],
+    ['1.0.0', 6, v1_0_0],
   ] as const)(
     'a database written by release %s at cluster version %i opens and accepts new writes',
     async (_, clusterVersion, release) => {

@@ -28,6 +28,7 @@ import * as v0_6_0 from '../fixtures/0.6.0/node.js';
 import * as v0_7_0 from '../fixtures/0.7.0/node.js';
 import * as v0_8_0 from '../fixtures/0.8.0/node.js';
 import * as v0_9_0 from '../fixtures/0.9.0/node.js';
+import * as v1_0_0 from '../fixtures/1.0.0/node.js';
 import type { Version } from './releases.ts';
 import { id, options } from './core-cluster.ts';
 import { ManualClock } from './manual-clock.ts';
@@ -48,6 +49,7 @@ const CLUSTER_VERSIONS: Record<Version, number> = {
   '0.7.0': 6,
   '0.8.0': 6,
   '0.9.0': 6,
+  '1.0.0': 6,
 };
 
 const versionOf = (release: Release): number =>
@@ -69,6 +71,7 @@ const EARLIER_CODE: Partial<Record<Release, Code>> = {
   '0.7.0': v0_7_0,
   '0.8.0': v0_8_0,
   '0.9.0': v0_9_0,
+  '1.0.0': v1_0_0,
 };
 
 const codeOf = (release: Release): Code => EARLIER_CODE[release] ?? { createReplica, MemberLink };

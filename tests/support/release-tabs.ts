@@ -53,7 +53,7 @@ export interface ReleaseCode {
 
 /** Builds the page's and the worker's code of a release from the repository's history. */
 export async function loadRelease(
-  version: '0.4.0' | '0.5.0' | '0.6.0' | '0.7.0' | '0.8.0' | '0.9.0',
+  version: '0.4.0' | '0.5.0' | '0.6.0' | '0.7.0' | '0.8.0' | '0.9.0' | '1.0.0',
 ): Promise<ReleaseCode> {
   const builder: Builder = (resolveDir, outDir) =>
     build({

@@ -12,6 +12,7 @@ export const RELEASE_COMMITS = {
   '0.7.0': '72e2b249',
   '0.8.0': 'e5183ee2',
   '0.9.0': '6fbc178d',
+  '1.0.0': '2df6dd4e',
 } as const;
 
 export type Version = keyof typeof RELEASE_COMMITS;

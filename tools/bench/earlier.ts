@@ -13,7 +13,7 @@ export interface Commit {
 }
 
 /** The previous release, which is the baseline of idle rooms and keepers. */
-export const RELEASE = { name: 'release 0.9.0', commit: '6fbc178d' };
+export const RELEASE = { name: 'release 1.0.0', commit: '2df6dd4e' };
 
 /** The paths of the library's entries: today's, and those of releases up to 0.7.0. */
 export const ENTRY_PATHS = {

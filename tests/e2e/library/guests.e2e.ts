@@ -2,138 +2,21 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import type { BrowserContext, Page } from '@playwright/test';
 import { forceTurn } from '../../../tools/bench/force-turn.ts';
 import { createSignalingServer } from '../../../signaling/index.ts';
 import type * as AddOn from '../../../src/library/actions/index.ts';
 import type * as GuestLibrary from '../../../src/library/guest.ts';
-import type { Guest, GuestOptions, GuestStatus } from '../../../src/library/guest.ts';
 import type * as Library from '../../../src/library/index.ts';
 import { findFreePort } from '../../support/free-port.ts';
 import { startTurnServer, TURN_SERVER } from '../../support/turn-server.ts';
 import { addActions } from '../support/app-rules.ts';
-import { gather, test, type AppTab, type Driven } from '../support/app-site.ts';
+import { gather, test, type Driven } from '../support/app-site.ts';
 import { firefoxPath } from '../support/firefox.ts';
 import { expect } from '../support/fixtures.ts';
+import { expectVisit, GuestTab, openMember, visit } from '../support/guest-tab.ts';
 import { buildReleaseLibrary, hasReleases } from '../support/release-builds.ts';
 
 // tests/unit/library/guests tests the decisions. These tests need a browser's WebCrypto, WebRTC, channels and locks.
-
-declare global {
-  var appGuest: Guest;
-  /** The values of `count` that the guest's watch has yielded, and the code of the error that has ended it. */
-  var watched: (string | null)[];
-}
-
-type Options = Pick<GuestOptions, 'iceServers' | 'relay' | 'signaling'>;
-
-/** It needs several texts of a wire, and has characters of two to four bytes. */
-const LARGE = 'ü€😀'.repeat(5000);
-
-class GuestTab {
-  constructor(
-    readonly page: Driven,
-    readonly link: string,
-  ) {}
-
-  /** Opens a guest that watches `count`, and may run the action `add`. `folder`: where the site has its release. */
-  static async invite(
-    member: AppTab,
-    page: Driven,
-    options: Options = {},
-    folder = '/lib',
-  ): Promise<GuestTab> {
-    const link = await member.page.evaluate(async (large) => {
-      await appCluster.put('public/large', large);
-      return appCluster.invite({ read: ['count', 'public/'], actions: ['add'] });
-    }, LARGE);
-    await page.evaluate(
-      async ({ guestPath, actionsPath, more }) => {
-        const { openGuest } = (await import(guestPath)) as typeof GuestLibrary;
-        const { withActions } = (await import(actionsPath)) as typeof AddOn;
-        globalThis.appGuest = await openGuest({ app: 'test', signaling: '/signaling', ...more });
-        const actions: AddOn.ActionMap<string> = { add: () => 'A guest does not execute.' };
-        globalThis.appActions = withActions(appGuest, { version: 1, actions });
-        globalThis.watched = [];
-        const watch = async (): Promise<void> => {
-          for await (const { value } of appGuest.watch({ key: 'count' })) watched.push(value);
-        };
-        watch().catch((error: unknown) => watched.push((error as GuestLibrary.ClusterError).code));
-        // Each action has to wait for this view, although it does not change it.
-        appGuest.live({ key: 'public/absent' });
-      },
-      {
-        guestPath: `${folder}/guest.js`,
-        actionsPath: `${folder}/actions.js`,
-        more: { ...options, invitation: link },
-      },
-    );
-    return new GuestTab(page, link);
-  }
-
-  async until(expected: Partial<GuestStatus>): Promise<void> {
-    const status = () => this.page.evaluate(() => appGuest.status, null);
-    await expect.poll(status, { intervals: [50] }).toMatchObject(expected);
-  }
-
-  async untilWatched(expected: string[]): Promise<void> {
-    await expect.poll(() => this.page.evaluate(() => watched, null), { intervals: [50] }).toEqual(expected);
-  }
-
-  add(): Promise<unknown> {
-    return this.page.evaluate(() => appActions.run('add'), null);
-  }
-
-  /** Resolves with the value, or with the code of the error. */
-  read(key: string): Promise<string | undefined> {
-    return this.page.evaluate(
-      (name) =>
-        appGuest.get(name).then(
-          (entry) => entry?.value,
-          (error: unknown) => (error as GuestLibrary.ClusterError).code,
-        ),
-      key,
-    );
-  }
-}
-
-async function visit(browser: BrowserContext, url: string, prepare?: () => void): Promise<Page & Driven> {
-  const page = await browser.newPage();
-  if (prepare) await page.addInitScript(prepare);
-  await page.goto(url);
-  return page;
-}
-
-async function openMember(page: Driven, options: Options = {}, folder = '/lib'): Promise<AppTab> {
-  const [member] = await gather([page], { ...options, library: `${folder}/index.js` });
-  await addActions([member], folder);
-  await member.page.evaluate(() => appCluster.put('count', '0'), null);
-  return member;
-}
-
-/** Also makes a write that the guest's watch must not get. */
-async function revoke(member: AppTab, guest: GuestTab): Promise<void> {
-  await member.page.evaluate(async (link) => {
-    await appCluster.revoke(link);
-    await appCluster.put('count', '0');
-  }, guest.link);
-}
-
-/** The guest reads, watches and acts on this path, until the member revokes its link. */
-async function expectVisit(member: AppTab, guest: GuestTab, path: GuestStatus['path']): Promise<void> {
-  await guest.until({ phase: 'ready', path });
-  expect(await guest.read('public/large')).toBe(LARGE);
-  expect(await guest.read('before')).toBe('forbidden');
-  await guest.untilWatched(['0']);
-  expect(await guest.add()).toBe(1);
-  await guest.untilWatched(['0', '1']);
-  await guest.until({ phase: 'ready', path });
-
-  await revoke(member, guest);
-  await guest.until({ phase: 'revoked', path: null });
-  await guest.untilWatched(['0', '1', 'forbidden']);
-  expect(await guest.read('public/large')).toBe('forbidden');
-}
 
 test('a guest in another browser gets a direct path, and loads no worker', async ({ otherBrowser, site }) => {
   const memberPage = await visit(await otherBrowser(), site.url);
@@ -148,31 +31,6 @@ test('a guest in another browser gets a direct path, and loads no worker', async
   expect(loaded.filter((path) => /worker|index/.test(path))).toEqual([]);
   expect(await page.evaluate(() => indexedDB.databases())).toEqual([]);
 });
-
-for (const [title, release, memberFolder, guestFolder] of [
-  ['a guest of release 0.3.0 visits a member of this one', '0.3.0', '/lib', '/0.3.0'],
-  ['a guest of this release visits a member of 0.3.0', '0.3.0', '/0.3.0', '/lib'],
-  ['a guest of release 0.4.0 visits a member of this one', '0.4.0', '/lib', '/0.4.0'],
-  ['a guest of this release visits a member of 0.4.0', '0.4.0', '/0.4.0', '/lib'],
-  ['a guest of release 0.5.0 visits a member of this one', '0.5.0', '/lib', '/0.5.0'],
-  ['a guest of this release visits a member of 0.5.0', '0.5.0', '/0.5.0', '/lib'],
-  ['a guest of release 0.6.0 visits a member of this one', '0.6.0', '/lib', '/0.6.0'],
-  ['a guest of this release visits a member of 0.6.0', '0.6.0', '/0.6.0', '/lib'],
-  ['a guest of release 0.7.0 visits a member of this one', '0.7.0', '/lib', '/0.7.0'],
-  ['a guest of this release visits a member of 0.7.0', '0.7.0', '/0.7.0', '/lib'],
-  ['a guest of release 0.8.0 visits a member of this one', '0.8.0', '/lib', '/0.8.0'],
-  ['a guest of this release visits a member of 0.8.0', '0.8.0', '/0.8.0', '/lib'],
-  ['a guest of release 0.9.0 visits a member of this one', '0.9.0', '/lib', '/0.9.0'],
-  ['a guest of this release visits a member of 0.9.0', '0.9.0', '/0.9.0', '/lib'],
-] as const) {
-  test(title, async ({ otherBrowser, site }) => {
-    test.skip(!hasReleases(), 'this copy of the repository has no history');
-    await buildReleaseLibrary(release, join(site.folder, release));
-    const member = await openMember(await visit(await otherBrowser(), site.url), {}, memberFolder);
-    const page = await visit(await otherBrowser(), site.url);
-    await expectVisit(member, await GuestTab.invite(member, page, {}, guestFolder), 'direct');
-  });
-}
 
 test('a guest of 0.4.0 gets `older-tabs` from an outdated member', async ({ otherBrowser, site }) => {
   test.skip(!hasReleases(), 'this copy of the repository has no history');

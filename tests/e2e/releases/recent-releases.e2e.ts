@@ -1,22 +1,31 @@
 import { join } from 'node:path';
 import { gather, test as appTest } from '../support/app-site.ts';
 import { expect, test } from '../support/fixtures.ts';
+import { expectGuestToVisit } from '../support/guest-tab.ts';
 import { buildReleaseLibrary, hasReleases } from '../support/release-builds.ts';
 import { expectLabsToCooperate } from '../support/release-labs.ts';
 import { expectRollingUpgrade } from '../support/rolling-upgrade.ts';
 
-// guests.e2e.ts has the guests of these releases, and older-releases.full.e2e.ts has more pairs.
+// older-releases.full.e2e.ts has more pairs.
 
 const OLD = '/old';
 
 test.skip(!hasReleases(), 'this copy of the repository has no history');
 
-appTest('tabs of 0.9.0 keep working while each is upgraded in turn', async ({ otherBrowser, site }) => {
-  await expectRollingUpgrade('0.9.0', { otherBrowser, site });
+appTest('tabs of 1.0.0 keep working while each is upgraded in turn', async ({ otherBrowser, site }) => {
+  await expectRollingUpgrade('1.0.0', { otherBrowser, site });
 });
 
-test('the labs of 0.9.0 and of this release share a cluster', async ({ context, profile }) => {
-  await expectLabsToCooperate('0.9.0', context, profile);
+test('the labs of 1.0.0 and of this release share a cluster', async ({ context, profile }) => {
+  await expectLabsToCooperate('1.0.0', context, profile);
+});
+
+appTest('a guest of 1.0.0 visits a member of this release', async ({ otherBrowser, site }) => {
+  await expectGuestToVisit('1.0.0', 'guest', { otherBrowser, site });
+});
+
+appTest('a guest of this release visits a member of 1.0.0', async ({ otherBrowser, site }) => {
+  await expectGuestToVisit('1.0.0', 'member', { otherBrowser, site });
 });
 
 for (const release of ['0.6.0', '0.7.0'] as const)

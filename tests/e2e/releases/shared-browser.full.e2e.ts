@@ -6,13 +6,13 @@ import { AppTab, gather, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 import { buildReleaseLibrary, hasReleases } from '../support/release-builds.ts';
 
-// After a deploy or a rollback, release 0.9.0 and this release use the same browser's storage.
+// After a deploy or a rollback, an earlier release and this one use the same browser's storage. Release 1.0.0 writes
+// record checksums and the OPFS log's `end` file, and 0.9.0 ignores both.
 
 const OLD = '/old/index.js';
 const NEW = '/lib/index.js';
 
 test.skip(!hasReleases(), 'this copy of the repository has no history');
-test.beforeEach(({ site }) => buildReleaseLibrary('0.9.0', join(site.folder, 'old')));
 
 /** The site's databases and OPFS directories that hold a replica. */
 function replicasIn(page: Page): Promise<string[]> {
@@ -25,11 +25,17 @@ function replicasIn(page: Page): Promise<string[]> {
   }, ROOT);
 }
 
-for (const storage of ['indexeddb', 'opfs'] as const) {
-  test(`0.9.0 and this release take turns to append to and compact a log in ${storage}`, async ({
+for (const [release, storage] of [
+  ['1.0.0', 'indexeddb'],
+  ['1.0.0', 'opfs'],
+  ['0.9.0', 'indexeddb'],
+  ['0.9.0', 'opfs'],
+] as const) {
+  test(`${release} and this release take turns to append to and compact a log in ${storage}`, async ({
     otherBrowser,
     site,
   }) => {
+    await buildReleaseLibrary(release, join(site.folder, 'old'));
     const page = await (await otherBrowser()).newPage();
     const written: string[] = [];
     const members = new Set<string>();
@@ -74,10 +80,11 @@ for (const storage of ['indexeddb', 'opfs'] as const) {
     [NEW, OLD],
     [OLD, NEW],
   ] as const)
-    test(`a sign-out in ${signer === OLD ? '0.9.0' : 'this release'} erases the other release’s replica in ${storage}`, async ({
+    test(`a sign-out in ${signer === OLD ? release : 'this release'} erases the replica of ${other === OLD ? release : 'this release'} in ${storage}`, async ({
       otherBrowser,
       site,
     }) => {
+      await buildReleaseLibrary(release, join(site.folder, 'old'));
       const browser = await otherBrowser();
       const pages = [await browser.newPage(), await browser.newPage()] as const;
       for (const page of pages) await page.goto(site.url);

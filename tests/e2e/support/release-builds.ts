@@ -34,6 +34,7 @@ const PAGE_BUILDERS = {
   '0.7.0': withOwnConfig,
   '0.8.0': withOwnConfig,
   '0.9.0': withOwnConfig,
+  '1.0.0': withOwnConfig,
 } satisfies Partial<Record<Version, Builder>>;
 
 /** Builds the page of an earlier release. */

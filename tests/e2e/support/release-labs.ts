@@ -43,7 +43,7 @@ export async function expectLabsToCooperate(
     }
     await expect(old.page.locator(diagram)).toHaveCount(1);
     await expect(current.page.locator('tabraft-stage')).toHaveCount(1);
-    if (release !== '0.9.0') return;
+    if (release < '0.9.0') return;
     // The current tab was hidden for a while, and reads what it missed from the old tab's trace.
     await goTo(current.page, 'Inspect', 'Invariants');
     await expect(current.page.getByRole('listitem').filter({ hasText: 'log matching' })).toContainText(

@@ -23,6 +23,7 @@ import * as v0_6_0 from '../../fixtures/0.6.0/node.js';
 import * as v0_7_0 from '../../fixtures/0.7.0/node.js';
 import * as v0_8_0 from '../../fixtures/0.8.0/node.js';
 import * as v0_9_0 from '../../fixtures/0.9.0/node.js';
+import * as v1_0_0 from '../../fixtures/1.0.0/node.js';
 import { bytes, id } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { createMemoryLink } from '../../support/memory-carrier.ts';
@@ -266,6 +267,7 @@ describe('message encoding', () => {
     '0.7.0': v0_7_0,
     '0.8.0': v0_8_0,
     '0.9.0': v0_9_0,
+    '1.0.0': v1_0_0,
   };
   const inReleases = MESSAGE_TYPES.flatMap((name) =>
     (Object.keys(releases) as (keyof typeof releases)[]).map((release) => [name, release] as const),

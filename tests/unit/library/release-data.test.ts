@@ -42,7 +42,7 @@ function upgrade(tabs: SimTabs, { tab, cluster }: OpenTab): Promise<OpenTab> {
   return tabs.open(tabs.openTab(tab.browser));
 }
 
-describe.runIf(hasReleases()).each(['0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0'] as const)(
+describe.runIf(hasReleases()).each(['0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0', '1.0.0'] as const)(
   'with data stored by release %s',
   (release) => {
     beforeAll(async () => {
@@ -211,7 +211,7 @@ describe.runIf(hasReleases())('a fork that release 0.6.0 has recorded', () => {
   );
 });
 
-describe.runIf(hasReleases()).each(['0.7.0', '0.8.0', '0.9.0'] as const)(
+describe.runIf(hasReleases()).each(['0.7.0', '0.8.0', '0.9.0', '1.0.0'] as const)(
   'a fork that release %s has recorded',
   (release) => {
     beforeAll(async () => {

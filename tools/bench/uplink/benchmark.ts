@@ -15,8 +15,12 @@ import {
 
 const NAME = 'uplink';
 const QUICK: Workload = { ...IMPORT, name: '90 KB import on DSL', data: { ...IMPORT.data, values: 90 } };
-/** The slow member's rows show these releases too, because each paces writes in another way. */
-const RELEASES = [{ name: 'release 0.8.0', commit: 'e5183ee2' }, RELEASE];
+/** The slow member's rows show the last release too, and two that pace writes in other ways. */
+const RELEASES = [
+  { name: 'release 0.8.0', commit: 'e5183ee2' },
+  { name: 'release 0.9.0', commit: '6fbc178d' },
+  RELEASE,
+];
 const SLOW_MEMBER_FIGURES = [
   ['until it is acknowledged', 'acknowledgedMs'],
   ['slowest small write of the others', 'slowestWriteMs'],

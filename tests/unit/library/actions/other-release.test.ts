@@ -11,7 +11,7 @@ import { inTabs } from '../../../support/sim-tabs.ts';
 const OPTIONS = { app: 'test', signaling: '/signaling' };
 
 async function addOnOf(
-  release: '0.4.0' | '0.5.0' | '0.6.0' | '0.7.0' | '0.8.0' | '0.9.0',
+  release: '0.4.0' | '0.5.0' | '0.6.0' | '0.7.0' | '0.8.0' | '0.9.0' | '1.0.0',
 ): Promise<typeof withActions> {
   let code = '';
   await withSources(release, async (folder) => {
@@ -29,7 +29,7 @@ it('the add-on rejects a cluster object from an earlier release', () => {
   );
 });
 
-it.runIf(hasReleases()).each(['0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0'] as const)(
+it.runIf(hasReleases()).each(['0.4.0', '0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0', '1.0.0'] as const)(
   'the %s add-on calls and executes actions alongside the current one, and keeps its views',
   async (release) => {
     const earlier = await addOnOf(release);

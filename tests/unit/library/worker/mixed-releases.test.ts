@@ -32,7 +32,7 @@ const TABS: Record<string, (tabs: SimTabs) => SimTab> = {
   worker: (tabs) => new EarlierWorkerTab(tabs, new SimBrowser(tabs.time, tabs.options.diskMs)),
 };
 
-const RELEASES = ['0.7.0', '0.8.0', '0.9.0'] as const;
+const RELEASES = ['0.7.0', '0.8.0', '0.9.0', '1.0.0'] as const;
 const MIXES = RELEASES.flatMap((release) =>
   Object.entries(TABS).map(([part, createTab]) => [part, release, createTab] as const),
 );

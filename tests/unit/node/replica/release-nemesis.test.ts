@@ -34,6 +34,8 @@ it.each<[Release, number]>([
   ['0.8.0', 4],
   ['0.9.0', 3],
   ['0.9.0', 4],
+  ['1.0.0', 1],
+  ['1.0.0', 2],
 ])('tabs of %s and of this release write in bursts under a nemesis, with seed %i', async (old, seed) => {
   const random = createRandom(seed);
   const draw = (max: number): number => nextInteger(random, 0, max);

@@ -11,7 +11,7 @@ import { createRandom } from '../../../../src/core/common/random.ts';
 import { readBackup } from '../../../../src/library/worker/backups/backup.ts';
 import { loadState } from '../../../../src/node/replica/load-state.ts';
 import { createReplica, type Replica } from '../../../../src/node/replica/replica.ts';
-import { fakeFiles } from '../../../../src/sim/disk/fake-files.ts';
+import { FakeFile, fakeFiles } from '../../../../src/sim/disk/fake-files.ts';
 import { openLogStorage } from '../../../../src/node/storage/wal/storage.ts';
 import * as v0_1_0 from '../../../fixtures/0.1.0/node.js';
 import * as v0_2_0 from '../../../fixtures/0.2.0/node.js';
@@ -22,6 +22,7 @@ import * as v0_6_0 from '../../../fixtures/0.6.0/node.js';
 import * as v0_7_0 from '../../../fixtures/0.7.0/node.js';
 import * as v0_8_0 from '../../../fixtures/0.8.0/node.js';
 import * as v0_9_0 from '../../../fixtures/0.9.0/node.js';
+import * as v1_0_0 from '../../../fixtures/1.0.0/node.js';
 import { id, options } from '../../../support/core-cluster.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
@@ -35,6 +36,7 @@ const RELEASES = {
   '0.7.0': v0_7_0,
   '0.8.0': v0_8_0,
   '0.9.0': v0_9_0,
+  '1.0.0': v1_0_0,
   current: { loadState, createReplica, openLogStorage },
 };
 const identity = { clusterId: 'cluster-of-releases', memberId: id('A') };
@@ -44,6 +46,7 @@ const LARGE = 'x'.repeat(20_000);
 class Member {
   readonly #clock = new ManualClock();
   #files = fakeFiles();
+  #endFile = new FakeFile();
   #isFounded = false;
 
   constructor(private readonly form: string) {}
@@ -51,7 +54,9 @@ class Member {
   async start(version: keyof typeof RELEASES, clusterVersion: number): Promise<Replica> {
     const release = RELEASES[version];
     this.#files = fakeFiles(this.#files.map(({ bytes }) => bytes));
-    const storage = release.openLogStorage(this.#files, {
+    this.#endFile = new FakeFile(this.#endFile.bytes);
+    const hasEndFile = version === 'current' || version >= '1.0.0';
+    const storage = release.openLogStorage(hasEndFile ? [...this.#files, this.#endFile] : this.#files, {
       identity,
       mustExist: this.#isFounded,
       maxDeadBytes: 1e9,
@@ -177,6 +182,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     ['0.7.0', 6],
     ['0.8.0', 6],
     ['0.9.0', 6],
+    ['1.0.0', 6],
   ] as const)(
     'from release %s on cluster version %i opens with its values and revisions',
     async (release, clusterVersion) => {
@@ -214,6 +220,7 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     [6, '0.7.0'],
     [6, '0.8.0'],
     [6, '0.9.0'],
+    [6, '1.0.0'],
   ] as const)('on cluster version %i opens in release %s', async (clusterVersion, release) => {
     const member = new Member(form);
     const node = await member.start('current', clusterVersion);
@@ -232,6 +239,7 @@ it.each([
   ['0.7.0', 6],
   ['0.8.0', 6],
   ['0.9.0', 6],
+  ['1.0.0', 6],
 ] as const)('a backup of release %s is restored', async (release, clusterVersion) => {
   const member = new Member('a log');
   const old = await member.start(release, clusterVersion);

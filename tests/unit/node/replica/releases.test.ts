@@ -164,6 +164,7 @@ describe.each<[Release, number]>([
   ['0.7.0', 6],
   ['0.8.0', 6],
   ['0.9.0', 6],
+  ['1.0.0', 6],
   [4, 4],
 ])('a follower whose leader runs release %s, on cluster version %i,', (release, clusterVersion) => {
   const follower = Math.max(4, clusterVersion);
@@ -247,6 +248,7 @@ describe.each<[Release, number]>([
   ['0.7.0', 6],
   ['0.8.0', 6],
   ['0.9.0', 6],
+  ['1.0.0', 6],
 ])('tabs of release %s and of this one', (old, oldVersion) => {
   it('write in one cluster, and nothing is lost while each is reloaded in turn', async () => {
     const cluster = await clusterOf(old, old, old);

@@ -11,6 +11,8 @@ it.runIf(hasReleases()).each([
   [1, '0.6.0'],
   [0, '0.7.0'],
   [1, '0.7.0'],
+  [0, '1.0.0'],
+  [1, '1.0.0'],
 ] as const)('large writes reach all tabs if tab %i runs %s', async (oldAt, release) => {
   const earlier = await loadRelease(release);
   await inTabs(async (tabs) => {

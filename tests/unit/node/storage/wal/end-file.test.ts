@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { crc32 } from '../../../../../src/core/raft/checksum.ts';
 import type { WriteBatch } from '../../../../../src/node/storage/common/storage.ts';
 import { WriteAheadLog, type LogOptions } from '../../../../../src/node/storage/wal/log.ts';
+import { openLogStorage } from '../../../../../src/node/storage/wal/storage.ts';
 import {
   Countdown,
   Crash,
@@ -11,6 +12,7 @@ import {
 } from '../../../../../src/sim/disk/fake-files.ts';
 import { batch, entries, snapshotAt } from '../../../../contracts/storage-suite.ts';
 import * as v0_9_0 from '../../../../fixtures/0.9.0/node.js';
+import * as v1_0_0 from '../../../../fixtures/1.0.0/node.js';
 
 const identity = { clusterId: 'cluster-of-tests', memberId: 'member-A00000000' };
 const NEW: LogOptions = { identity, mustExist: false, maxDeadBytes: Infinity };
@@ -148,6 +150,21 @@ it('a log of release 0.9.0 opens with a torn write, and is protected from then o
   expect(WriteAheadLog.open(files, EXISTING).load().hardState).toEqual(vote(2));
   const [log = NOTHING, ...others] = bytesOf(files);
   expect(() => reopen([log.slice(0, -3), ...others])).toThrow(CORRUPT);
+});
+
+it.each([
+  ['release 1.0.0', 'this release', v1_0_0.openLogStorage, openLogStorage],
+  ['this release', 'release 1.0.0', openLogStorage, v1_0_0.openLogStorage],
+])('the end file of %s tells %s that the log has lost its tail', async (_, __, write, read) => {
+  const files = filesOf();
+  const storage = write(files, NEW);
+  for (const change of SCRIPT) await storage.write(change);
+  await storage.close();
+  const [log = NOTHING, ...others] = bytesOf(files);
+  expect(() => read(filesOf([log.slice(0, -3), ...others]), EXISTING)).toThrow(CORRUPT);
+  const intact = read(filesOf([log, ...others]), EXISTING);
+  expect(await intact.load()).toMatchObject({ hardState: vote(3), entries: entries(9, 12, 2) });
+  await intact.close();
 });
 
 describe('a read of the log that fails', () => {
