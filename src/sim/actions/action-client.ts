@@ -74,13 +74,12 @@ export class ActionClient {
     this.#actions = withActions(cluster, {
       version: this.version,
       timeoutMs: this.#timeoutMs,
-      // Use a long deadline. Otherwise freezing a page could time out a timer's action, and the timer would be deleted
-      // without firing.
+      // Use a long deadline. Otherwise freezing a page could time out a timer's action, which `TimerErrors` rejects.
       deadlineMs: 600_000,
       actions: {
         act: (tx: ActionScope<string>, deed: RuleCall, _ballast?: string) => this.#execute(tx, deed),
       },
-      onTimerError: (error) => this.#timerErrors.onError(error),
+      onTimerError: (error, { timer }) => this.#timerErrors.onError(error, timer),
     });
     this.#watchNotes();
     void browseViews(app, this.#actions, () => (app.chance(0.5) ? SEATS : RULED));

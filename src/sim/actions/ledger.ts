@@ -26,6 +26,14 @@ export interface Run {
   } | null;
 }
 
+interface PendingTimer {
+  /** The id of the call that set the timer. */
+  readonly id: string;
+  readonly at: number;
+  /** The time of the next attempt, if the timer has failed for a reason other than its rule. */
+  retryAt?: number;
+}
+
 type State = ReadonlyMap<string, string>;
 
 /**
@@ -36,8 +44,8 @@ type State = ReadonlyMap<string, string>;
 export class Ledger {
   /** The calls that have taken effect, by id. */
   readonly effects = new Map<string, { readonly position: number; readonly result: string }>();
-  /** The pending timers, each with its due time and the id of the call that set it. */
-  readonly timers = new Map<string, { readonly id: string; readonly at: number }>();
+  /** The pending timers, by name. */
+  readonly timers = new Map<string, PendingTimer>();
   /** The calls whose timers have thrown. */
   readonly failedTimers: string[] = [];
   /** The revision of the last write of each key, at the current position. */
@@ -94,7 +102,7 @@ export class Ledger {
       this.#checkNumbers(run);
       this.#replay(run);
     }
-    if (hasFailure) this.#forgetFailedTimers();
+    if (hasFailure) this.#noteFailedTimers();
     if (runs.length > 1) referee.note('actions batched');
     if (runs.length === 0 && written.length > 0) this.#step(written.map(({ key, value }) => [key, value]));
     if (runs.length > 0) this.#compare(written);
@@ -121,12 +129,12 @@ export class Ledger {
     );
   }
 
-  /** A timer must run before later timers, and before any call that arrives after it is due. */
+  /** A timer must run before later timers, and before any call that arrives after it is due, unless it has failed. */
   #checkArrival({ deed, executor }: Run): void {
     if (executor === null) return;
-    for (const { id, at } of this.timers.values())
+    for (const { id, at, retryAt } of this.timers.values())
       this.referee.check(
-        executor.arrivedAt <= at,
+        retryAt !== undefined || executor.arrivedAt <= at,
         'deadline',
         `${deed.id} arrived ${executor.arrivedAt - at} ms after the timer of ${id} was due, but ran first`,
       );
@@ -141,12 +149,23 @@ export class Ledger {
     }
   }
 
-  #forgetFailedTimers(): void {
+  /** Only the error of its rule may remove a timer that has not fired. */
+  #noteFailedTimers(): void {
     const { values } = this.referee.oracle.latest;
-    for (const [name, { id }] of this.timers) {
-      if (values.has(TIMERS + name)) continue;
-      this.timers.delete(name);
-      if (name === FAILING_TIMER) this.failedTimers.push(id);
+    for (const [name, timer] of this.timers) {
+      const stored = values.get(TIMERS + name);
+      if (stored === undefined) {
+        this.referee.check(
+          name === FAILING_TIMER,
+          'fires',
+          `the timer of ${timer.id} was deleted by a failure`,
+        );
+        this.timers.delete(name);
+        this.failedTimers.push(timer.id);
+        continue;
+      }
+      const { at, retry } = JSON.parse(stored) as { readonly at: number; readonly retry?: object };
+      if (retry !== undefined) timer.retryAt = at;
     }
   }
 

@@ -1,3 +1,4 @@
+import { FULL_ROOM_RETRY_MS } from '../../library/actions/executor/timer-retries.ts';
 import type { App } from '../workload/app.ts';
 import type { Ledger } from './ledger.ts';
 import { REJECTED } from './rules.ts';
@@ -10,7 +11,7 @@ export class TimerErrors {
   #earlier = Infinity;
 
   constructor(
-    private readonly app: App<unknown>,
+    private readonly app: App<{ now(): number }>,
     private readonly ledger: Ledger,
   ) {
     const { referee, name } = app;
@@ -24,7 +25,7 @@ export class TimerErrors {
     this.#earlier = Math.min(this.#earlier, this.ledger.failedTimers.length);
   }
 
-  onError({ code, message }: Error & { readonly code?: string }): void {
+  onError({ code, message }: Error & { readonly code?: string }, timerName: string): void {
     const { referee, name } = this.app;
     referee.note('timer failed', `${name} ${message}`);
     if (code === REJECTED) {
@@ -37,8 +38,9 @@ export class TimerErrors {
         ? referee.hasStruck('storage-full')
         : code === 'conflict' && !referee.isCalmSince(0);
     referee.check(hasCause, 'fires', `a timer has failed: ${message}`);
-    // Stop requiring reports of the failures so far, because the ledger cannot tell this one from an error thrown by a
-    // rule.
-    this.#earlier = this.ledger.failedTimers.length;
+    // A full room may be unable to store the failure, so that the ledger does not see it.
+    const timer = code === 'too-large' ? this.ledger.timers.get(timerName) : undefined;
+    if (timer !== undefined)
+      timer.retryAt = Math.max(timer.retryAt ?? 0, this.app.cluster.now() + FULL_ROOM_RETRY_MS);
   }
 }

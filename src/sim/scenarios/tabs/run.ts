@@ -166,8 +166,8 @@ class TabRun implements FaultTargets {
     const { referee, users, gathering, network } = this;
     const apps = users.flatMap(({ app }) => app ?? []);
     const now = timeOfLeader(apps);
-    for (const { id, at } of gathering.ledger.timers.values())
-      referee.check(at > now - OVERDUE_MS, 'fires', `the timer of ${id} is ${now - at} ms late`);
+    for (const { id, at, retryAt = at } of gathering.ledger.timers.values())
+      referee.check(retryAt > now - OVERDUE_MS, 'fires', `the timer of ${id} is ${now - retryAt} ms late`);
     const reports = users.flatMap((user) =>
       user.app === null ? [] : user.reports.check(user.app, apps, gathering.ledger.timers.size),
     );
