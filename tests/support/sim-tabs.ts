@@ -71,13 +71,14 @@ export class SimTabs extends TabNetwork {
   }
 }
 
-/** A test in which virtual time passes while the body waits. It fails after ten virtual minutes. */
+/** A test in which virtual time passes while the body waits. By default, it fails after ten virtual minutes. */
 export function inTabs(
   body: (tabs: SimTabs) => Promise<void>,
   options?: Partial<SimNetworkOptions>,
+  limitMs = 600_000,
 ): () => Promise<void> {
   return () => {
     const tabs = new SimTabs(options);
-    return tabs.time.run(body(tabs), 600_000);
+    return tabs.time.run(body(tabs), limitMs);
   };
 }

@@ -43,7 +43,7 @@ const FIXED_SCOPES = [{ prefix: BACKED_UP_PREFIX }];
 /** The action runtime of one member's opening. It connects the components to the mirror, other pages and the clock. */
 export class MemberRuntime implements MemberContext {
   readonly mirror: Mirror;
-  readonly timers = new TimerIndex();
+  readonly timers = new TimerIndex(() => this.options.version);
   readonly caller: ActionCaller;
   readonly views: ActionViews;
   readonly #executor = new Executor(this);

@@ -2,6 +2,15 @@ import { ClusterError, type StoredError } from '../../addon.ts';
 import type { ErrorCode } from '../../index.ts';
 
 const MAX_TEXT_LENGTH = 2000;
+/** Firefox throws `InternalError` for a stack overflow. The last three come from WebAssembly. */
+const RARE_ENGINE_ERRORS = [
+  'AggregateError',
+  'EvalError',
+  'InternalError',
+  'CompileError',
+  'LinkError',
+  'RuntimeError',
+];
 
 export function failed(code: ErrorCode, message: string): ClusterError {
   return new ClusterError(code, 'failed', message);
@@ -37,7 +46,13 @@ function textOf(field: unknown): string {
 /** Whether the library or the JavaScript engine may have thrown this. Other errors are the app's answers to callers. */
 export function isUnexpected(thrown: unknown): boolean {
   const builtIn = [ClusterError, TypeError, RangeError, SyntaxError, ReferenceError, URIError, DOMException];
-  return builtIn.some((kind) => thrown instanceof kind);
+  if (builtIn.some((kind) => thrown instanceof kind)) return true;
+  return thrown instanceof Error && RARE_ENGINE_ERRORS.includes(thrown.name);
+}
+
+/** Whether this is an `Error` that only the app can have created. */
+export function isOwnError(thrown: unknown): boolean {
+  return thrown instanceof Error && !isUnexpected(thrown);
 }
 
 /** Logs the original error, because the copy that the caller receives has neither its stack nor its cause. */

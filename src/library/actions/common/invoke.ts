@@ -3,7 +3,15 @@
 import type { Invocation, Source, StoredError, WaitOptions, Write } from '../../addon.ts';
 import { openActionScope, type OpenActionScope, type RunFacts } from './action-scope.ts';
 import type { ActionContext } from './context.ts';
-import { errorForGuest, failed, invalid, isUnexpected, logUnexpected, storedError } from './errors.ts';
+import {
+  errorForGuest,
+  failed,
+  invalid,
+  isOwnError,
+  isUnexpected,
+  logUnexpected,
+  storedError,
+} from './errors.ts';
 import { argumentsOf, functionOf, jsonOf } from './invocation.ts';
 import type { NumberWatcher } from './watched-reads.ts';
 
@@ -21,6 +29,8 @@ export type InvokeResult =
       readonly error: StoredError;
       /** The original error, if `error` hides it from a guest. It must not leave this tab. */
       readonly privateError?: StoredError | undefined;
+      /** True if the action itself threw the app's own `Error`, which is its answer and not a failure. */
+      readonly isRefusal?: boolean;
     };
 
 export interface RunSetup {
@@ -91,8 +101,16 @@ async function run(
   const { action } = invocation;
   const body = functionOf(context, action);
   const args = await argumentsOf(context, invocation, rethrow);
+  let result: unknown;
   try {
-    const value = copyOfResult(context, action, await body(tx, ...args));
+    result = await body(tx, ...args);
+  } catch (thrown) {
+    return isOwnError(thrown)
+      ? { kind: 'threw', error: storedError(thrown), isRefusal: true }
+      : rethrow(thrown);
+  }
+  try {
+    const value = copyOfResult(context, action, result);
     await finish(value);
     if (writes.size > MAX_CHANGES)
       throw invalid(`The action "${action}"`, `expected at most ${MAX_CHANGES} changes`);

@@ -78,6 +78,19 @@ export interface ScheduledTimer {
   readonly caller: string;
   /** The invitation of the guest whose action set the timer, or null if the caller was a member. */
   readonly invitation: CallerInvitation | null;
+  /** Present after a failure. `at` is then the time of the next attempt, which is all that 1.0.0 and older read. */
+  readonly retry?: TimerRetry | undefined;
+}
+
+export interface TimerRetry {
+  /** The time for which the app set the timer. */
+  readonly dueAt: number;
+  /** The current backoff. */
+  readonly delayMs: number;
+  /** The app version under which the timer last failed. */
+  readonly version: number;
+  /** True if executors stopped during the last attempt. */
+  readonly hasBlocked: boolean;
 }
 
 export interface FailedTimer {
@@ -93,6 +106,7 @@ interface EncodedTimer {
   readonly at: number;
   readonly caller: string;
   readonly invitation?: CallerInvitation | undefined;
+  readonly retry?: TimerRetry | undefined;
 }
 
 type EncodedFailure = readonly [number: number, timer: string, action: string, error: StoredError];
@@ -130,17 +144,16 @@ export function receiptIn(item: ItemView | undefined): Receipt {
 }
 
 export function timerIn(item: ItemView): ScheduledTimer {
-  const { run, at, caller, invitation = null } = parse(item) as EncodedTimer;
-  return { invocation: decodeInvocation(run), at, caller, invitation };
+  return decodeTimer(parse(item) as EncodedTimer);
 }
 
-export function timeOfTimer(item: ItemView): number {
-  return (parse(item) as EncodedTimer).at;
+/** Returns the timer that a write sets, or null if the write deletes the timer. */
+export function timerSetBy({ val }: Write): ScheduledTimer | null {
+  return val === null ? null : decodeTimer(JSON.parse(val) as EncodedTimer);
 }
 
-/** Returns the due time of the timer that a write sets, or null if the write deletes the timer. */
-export function timeSetBy({ val }: Write): number | null {
-  return val === null ? null : (JSON.parse(val) as EncodedTimer).at;
+function decodeTimer({ run, at, caller, invitation, retry }: EncodedTimer): ScheduledTimer {
+  return { invocation: decodeInvocation(run), at, caller, invitation: invitation ?? null, retry };
 }
 
 /** Returns the stored timer failures, oldest first. */
@@ -160,12 +173,16 @@ export function deletionOf(key: string): Write {
   return { op: 'SET', key, val: null };
 }
 
-export function writeOfTimer(id: string, { invocation, at, caller, invitation }: ScheduledTimer): Write {
+export function writeOfTimer(
+  id: string,
+  { invocation, at, caller, invitation, retry }: ScheduledTimer,
+): Write {
   const encoded: EncodedTimer = {
     run: encodeInvocation(invocation),
     at,
     caller,
     invitation: invitation ?? undefined,
+    retry,
   };
   return { op: 'SET', key: TIMERS_PREFIX + id, val: JSON.stringify(encoded) };
 }

@@ -117,7 +117,7 @@ export interface ActionsOptions<A> {
   readonly timeoutMs?: number;
   /** The time limit for running one action, during which all other actions wait. Default: 2000. */
   readonly deadlineMs?: number;
-  /** Called in each open tab if the action of a timer has failed. Default: the error goes to the console. */
+  /** Called in each open member whenever the action of a timer fails. Default: the error goes to the console. */
   readonly onTimerError?: (error: Error, failure: TimerFailure) => void;
 }
 

@@ -20,11 +20,14 @@ import {
   failuresIn,
   timerIn,
   TIMERS_PREFIX,
+  timerSetBy,
   writeOfFailures,
+  writeOfTimer,
   type CallOutcome,
   type FailedTimer,
+  type ScheduledTimer,
 } from '../common/stored-state.ts';
-import { BatchTimers, type TimerPlace } from '../common/timers.ts';
+import { BatchTimers, type TimerPlace, type TimerTimes } from '../common/timers.ts';
 import { BatchNumbers } from './batch-numbers.ts';
 import { BatchReader } from './batch-reader.ts';
 import { BatchReceipt, receiptKeyOf } from './batch-receipt.ts';
@@ -34,8 +37,10 @@ import { EMPTY_COMMIT, grown, MAX_MEBIBYTES } from './commit-size.ts';
 import type { LostRuns } from './lost-runs.ts';
 import type { ReceiptQuota } from './receipt-quota.ts';
 import type { CallSchedule, ScheduledCall } from './schedule.ts';
-import type { TimerSuspects } from './suspects.ts';
+import type { TimerStanding, TimerSuspects } from './suspects.ts';
+import { reportFailure } from './timer-failures.ts';
 import type { TimerGate } from './timer-gate.ts';
+import { FULL_ROOM_RETRY_MS, retryOf, type FailureCause } from './timer-retries.ts';
 
 const DEFAULT_DEADLINE_MS = 2000;
 /**
@@ -48,6 +53,7 @@ const MAX_TRIPS = 32;
 const EXCUSED_TRIPS = 32;
 /** The number of callers (their receipts and grants) or timers to prefetch in one round trip to the worker. */
 const READ_TOGETHER = 64;
+/** The number of timer failures to keep, besides those of the latest batch. */
 const MAX_STORED_FAILURES = 20;
 /** A command has room for this many conditions in addition to `commitInstructions` and the receipts. */
 const SPARE_CONDITIONS = 256;
@@ -76,6 +82,7 @@ interface ActionRun {
   readonly outcome: CallOutcome;
   readonly writes: readonly Write[];
   readonly privateError?: StoredError | undefined;
+  readonly isRefusal?: boolean | undefined;
 }
 
 /**
@@ -117,6 +124,8 @@ export class ActionBatch {
   readonly #inFlight: Map<string, Write>;
   readonly #numbers: BatchNumbers;
   readonly #timers: BatchTimers;
+  readonly #retries: BatchTimers;
+  readonly #failures: Omit<FailedTimer, 'number'>[] = [];
   readonly #callers = new Map<CallerQueue, BatchCaller>();
   /** The queues that may run no more calls in this batch. They do not delay timers. */
   readonly #skipped = new Set<CallerQueue>();
@@ -146,12 +155,13 @@ export class ActionBatch {
     this.writes = this.#layer.writes;
     this.#numbers = new BatchNumbers(this.writes, inFlight);
     this.#startedAt = seam.clock.now();
-    this.#timers = new BatchTimers(context.timers);
+    this.#timers = new BatchTimers(context.timers, false);
+    this.#retries = new BatchTimers(context.timers, true);
     for (const write of inFlight.values()) {
       // Make this batch conditional on the timer writes in flight, so that it fails if their commit fails.
       if (write.key.startsWith(TIMERS_PREFIX))
         this.conditions.push({ op: 'ASSERT', key: write.key, val: write.val });
-      this.#timers.noteWrite(write);
+      this.#noteIfTimer(write);
     }
   }
 
@@ -163,8 +173,28 @@ export class ActionBatch {
     return this.#reader.hasFailed;
   }
 
-  /** Runs the waiting calls and the timers that are due, until the batch is full. */
+  /**
+   * Runs the waiting calls and the timers that are due, until the batch is full. Retries get batches of their own, so
+   * that they neither delay another action's commit nor make it fail.
+   */
   async run(): Promise<void> {
+    if (this.executor.schedule.doRetriesGoFirst) await this.#runRetries();
+    if (this.writes.size === 0) await this.#runCallsAndTimers();
+    if (this.writes.size === 0 && this.#timers.firstDue(timeOf(this.context)) === null)
+      await this.#runRetries();
+    if (this.#failures.length > 0) await this.#storeFailures();
+  }
+
+  async #runRetries(): Promise<void> {
+    while (this.#takesMore) {
+      const timer = this.#retries.firstDue(timeOf(this.context));
+      if (timer === null) return;
+      const wasPostponed = (await this.#fire(timer)) === 'postponed';
+      this.executor.schedule.noteRetry(wasPostponed);
+    }
+  }
+
+  async #runCallsAndTimers(): Promise<void> {
     while (this.#takesMore) {
       const timer = this.#timers.firstDue(timeOf(this.context));
       const next = this.executor.schedule.next(timer, this.#skipped);
@@ -285,37 +315,78 @@ export class ActionBatch {
     return { caller: queue.header.caller, invitation, ...times, timer: null, isPrediction: false };
   }
 
-  /** Runs a due timer and deletes it. The timer is deleted even if its action fails, so that it does not fire again. */
-  async #fire({ key, at }: TimerPlace): Promise<void> {
+  /** Runs a due timer. Deletes it if its action returns or throws the app's own `Error`, and retries it otherwise. */
+  async #fire(place: TimerPlace): Promise<'done' | 'postponed'> {
+    const { key, at } = place;
     // Disarm the watchdog, so that it does not blame the previous call if this timer blocks the page.
     this.executor.watchdog.disarm();
-    const reader = this.#reader;
-    const upcoming = reader.hasRead(key) ? [] : this.#timers.dueKeys(timeOf(this.context), READ_TOGETHER);
-    const [item] = await Promise.all([this.#layer.item(key), ...upcoming.map((each) => reader.item(each))]);
-    const timer = item === undefined ? null : timerIn(item);
+    const timer = await this.#readTimer(place);
     const now = timeOf(this.context);
     // The timer index can lag behind the replica. If the timer was moved or deleted, record that instead of firing it.
-    if (timer?.at !== at || at > now) {
-      this.#timers.set(key, timer?.at ?? null);
-      return;
+    if (timer?.at !== place.stored.at || at > now) {
+      this.#noteTimer(key, timer);
+      return 'done';
+    }
+
+    const id = key.slice(TIMERS_PREFIX.length);
+    const runId = `${key} ${timer.at}`;
+    const { invocation, caller, invitation } = timer;
+    const { action } = invocation;
+    const rejection = this.executor.lostRuns.rejectionOfFailure(runId);
+    if (rejection !== null) {
+      this.#retryWithoutWriting(place, runId);
+      reportFailure(this.context, { timer: id, action, error: storedError(rejection) });
+      return 'done';
     }
 
     await this.#dependOnCallsInFlight();
-    const id = key.slice(TIMERS_PREFIX.length);
-    const { invocation, caller, invitation } = timer;
-    const facts = { caller, invitation, now, arrivedAt: at, timer: id, isPrediction: false };
-    const run = await this.#attemptTimer(`${key} ${at}`, invocation, facts);
-    if (run === null) return;
-    for (const write of [deletionOf(key), ...run.writes]) this.#write(write);
+    const arrivedAt = timer.retry?.dueAt ?? timer.at;
+    const facts = { caller, invitation, now, arrivedAt, timer: id, isPrediction: false };
+    const standing = this.executor.suspects.standingOf(runId, place);
+    this.executor.suspects.noteRun(at);
+    const run = await this.#attemptTimer(runId, standing, invocation, facts);
+    if (run === null) return 'postponed';
     const { error } = run.outcome;
-    if (error !== undefined) await this.#storeFailure({ timer: id, action: invocation.action, error });
+    if (error === undefined || run.isRefusal === true) {
+      for (const write of [deletionOf(key), ...run.writes]) this.#write(write);
+    } else {
+      const cause = causeOf(error, standing);
+      this.#write(
+        writeOfTimer(id, retryOf(timer, timeOf(this.context), this.context.options.version, cause)),
+      );
+    }
+    if (error !== undefined) {
+      this.#failures.push({ timer: id, action, error });
+      this.#chars += JSON.stringify(this.#failures.at(-1)).length;
+    }
+    return 'done';
+  }
+
+  /** Reads a timer, and prefetches the next ones that are due. */
+  async #readTimer({ key, isRetry }: TimerPlace): Promise<ScheduledTimer | null> {
+    const reader = this.#reader;
+    const timers = isRetry ? this.#retries : this.#timers;
+    const upcoming = reader.hasRead(key) ? [] : timers.dueKeys(timeOf(this.context), READ_TOGETHER);
+    const [item] = await Promise.all([this.#layer.item(key), ...upcoming.map((each) => reader.item(each))]);
+    return item === undefined ? null : timerIn(item);
+  }
+
+  /** Postpones a timer in this tab's index only, so that it does not hold up the calls that could free space. */
+  #retryWithoutWriting(place: TimerPlace, runId: string): void {
+    this.executor.lostRuns.forget([runId]);
+    this.context.timers.put({ ...place, at: timeOf(this.context) + FULL_ROOM_RETRY_MS, isRetry: true });
+    this.#noteTimer(place.key, null);
   }
 
   /** Runs a timer's action, subject to `TimerSuspects`. Returns null if the timer must wait for a later batch. */
-  async #attemptTimer(id: string, invocation: Invocation, facts: RunFacts): Promise<ActionRun | null> {
+  async #attemptTimer(
+    id: string,
+    standing: TimerStanding,
+    invocation: Invocation,
+    facts: RunFacts,
+  ): Promise<ActionRun | null> {
     const { suspects, lostRuns } = this.executor;
     const { action } = invocation;
-    const standing = suspects.standingOf(id, facts.arrivedAt);
     // This timer may have blocked an earlier executor, so commit its name (begin a trial) before running it. Adding it
     // to `runIds` makes the timer fail if the cluster keeps rejecting that commit.
     if (standing === 'suspect' && lostRuns.errorOf(id, action) === null) {
@@ -324,7 +395,7 @@ export class ActionBatch {
       this.state = 'needs-commits';
       return null;
     }
-    suspects.noteRun(facts.arrivedAt);
+    if (standing === 'guilty') this.runIds.push(id);
     const run = standing === 'guilty' ? guiltyRun(action) : await this.#attempt(id, invocation, facts);
     if (run !== null && standing !== 'trusted') {
       this.#write(suspects.endTrial(id));
@@ -346,10 +417,11 @@ export class ActionBatch {
     await Promise.all(receiptKeys.map((key) => this.#reads.item(key)));
   }
 
-  async #storeFailure(failure: Omit<FailedTimer, 'number'>): Promise<void> {
+  async #storeFailures(): Promise<void> {
     const earlier = failuresIn(await this.#layer.item(FAILURES_KEY));
-    const number = (earlier.at(-1)?.number ?? 0) + 1;
-    this.#write(writeOfFailures([...earlier, { number, ...failure }].slice(-MAX_STORED_FAILURES)));
+    const first = (earlier.at(-1)?.number ?? 0) + 1;
+    const added = this.#failures.map((failure, at) => ({ number: first + at, ...failure }));
+    this.#write(writeOfFailures([...earlier.slice(-MAX_STORED_FAILURES), ...added]));
   }
 
   /**
@@ -401,7 +473,12 @@ export class ActionBatch {
     this.#size = size;
     this.#measuredConditions = this.conditions.length;
     if (result.kind === 'returned') return { outcome: { value: result.value }, writes };
-    return { outcome: { error: result.error }, writes, privateError: result.privateError };
+    return {
+      outcome: { error: result.error },
+      writes,
+      privateError: result.privateError,
+      isRefusal: result.isRefusal,
+    };
   }
 
   /**
@@ -433,8 +510,17 @@ export class ActionBatch {
   #write(write: Write): void {
     this.#chars += write.key.length + (write.val?.length ?? 0);
     this.writes.set(write.key, write);
-    this.#timers.noteWrite(write);
+    this.#noteIfTimer(write);
     this.#requireConditions();
+  }
+
+  #noteIfTimer(write: Write): void {
+    if (write.key.startsWith(TIMERS_PREFIX)) this.#noteTimer(write.key, timerSetBy(write));
+  }
+
+  #noteTimer(key: string, times: TimerTimes | null): void {
+    this.#timers.set(key, times);
+    this.#retries.set(key, times);
   }
 
   /**
@@ -444,6 +530,11 @@ export class ActionBatch {
   #requireConditions(): void {
     this.#requiredConditions = this.conditions.length;
   }
+}
+
+function causeOf({ code }: StoredError, standing: TimerStanding): FailureCause {
+  if (standing === 'guilty') return 'blocked';
+  return code === 'conflict' ? 'conflict' : 'error';
 }
 
 function blockingRun(action: string): ActionRun {

@@ -269,7 +269,7 @@ export class Executor {
     const onResult = ({ applied, revision }: TransactionResult): void => {
       if (applied) {
         this.#lastCommit = { page: ownPage, revision };
-        this.#lostRuns.noteCommitted(runIds);
+        this.#lostRuns.forget(runIds);
         this.#releaseClaim();
         // A failure is final only now, because a conflict would have run the action again.
         for (const [call, error] of guestCalls) if (error !== undefined) seam.onGuestFailure?.(call, error);

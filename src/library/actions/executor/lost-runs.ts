@@ -24,6 +24,8 @@ interface Losses {
   readonly lastAt: number;
   /** The error with which the cluster rejected the last commit, or null if that commit had a conflict. */
   readonly rejection: ClusterError | null;
+  /** True if the last commit only recorded that the action had failed. */
+  readonly wasFailure: boolean;
 }
 
 /**
@@ -42,11 +44,11 @@ export class LostRuns {
     for (const id of ids) {
       const { count = 0, ownCount = 0, firstAt = now } = this.#losses.get(id) ?? {};
       const counts = { count: count + 1, ownCount: ids.length === 1 ? ownCount + 1 : ownCount };
-      this.#losses.set(id, { ...counts, firstAt, lastAt: now, rejection });
+      this.#losses.set(id, { ...counts, firstAt, lastAt: now, rejection, wasFailure: this.#hasFailed(id) });
     }
   }
 
-  noteCommitted(ids: readonly string[]): void {
+  forget(ids: readonly string[]): void {
     for (const id of ids) this.#losses.delete(id);
   }
 
@@ -61,10 +63,20 @@ export class LostRuns {
 
   /** Returns the error to fail the action with if too many of its commits have failed, or null if it may run. */
   errorOf(id: string, action: string): ClusterError | null {
-    const losses = this.#lastingLossesOf(id);
-    if (losses === null || losses.ownCount < MAX_OWN_LOSSES) return null;
+    const losses = this.#losses.get(id);
+    if (losses === undefined || !this.#hasFailed(id)) return null;
     const message = `The action "${action}" ran ${losses.count} times, and each time its keys or the executor changed before its commit. Make it shorter.`;
     return losses.rejection ?? failed('conflict', message);
+  }
+
+  /** Returns the error with which the cluster has rejected even the record of the action's failure, or null. */
+  rejectionOfFailure(id: string): ClusterError | null {
+    const losses = this.#losses.get(id);
+    return losses?.wasFailure === true ? losses.rejection : null;
+  }
+
+  #hasFailed(id: string): boolean {
+    return (this.#lastingLossesOf(id)?.ownCount ?? 0) >= MAX_OWN_LOSSES;
   }
 
   /**

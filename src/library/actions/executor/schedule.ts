@@ -13,6 +13,8 @@ const SILENT_MS = 5000;
 const EXECUTOR_SILENT_MS = 30_000;
 /** The maximum time by which one caller's calls may delay due timers. */
 const MAX_DELAY_MS = 1000;
+/** The maximum time for which other work may keep all retries of failed timers waiting. */
+const MAX_RETRY_WAIT_MS = 5000;
 
 /** A call that may run now. */
 export interface ScheduledCall {
@@ -23,7 +25,7 @@ export interface ScheduledCall {
 
 /**
  * Decides which call runs next. Callers' queues are served round-robin. A due timer runs after the calls that arrived
- * before its due time.
+ * before its due time. A failed timer's retry yields to both.
  */
 export class CallSchedule {
   /** The call queues, keyed by opening id. */
@@ -38,6 +40,8 @@ export class CallSchedule {
   #delayedUpTo = -Infinity;
   /** When the first run of a postponed call began. */
   readonly #postponedAt = new WeakMap<ArrivedCall, number>();
+  /** From this monotonic time on, due retries run before calls and other timers. */
+  #retriesGoFirstAt = -Infinity;
 
   constructor(
     private readonly context: MemberContext,
@@ -46,6 +50,15 @@ export class CallSchedule {
 
   get hasCalls(): boolean {
     return this.#waiting().next().done !== true;
+  }
+
+  get doRetriesGoFirst(): boolean {
+    return this.context.seam.clock.now() >= this.#retriesGoFirstAt;
+  }
+
+  /** Records a retry. One that was postponed, such as for its trial, keeps its turn for the next batch. */
+  noteRetry(wasPostponed: boolean): void {
+    this.#retriesGoFirstAt = wasPostponed ? -Infinity : this.context.seam.clock.now() + MAX_RETRY_WAIT_MS;
   }
 
   add(request: CallRequest, page: string): CallerQueue {

@@ -1,6 +1,7 @@
 import type { Write } from '../../addon.ts';
 import { executorOf, TICK_MS, timeOf, type MemberContext } from '../common/context.ts';
 import { TRIALS_KEY, trialsIn, writeOf } from '../common/stored-state.ts';
+import type { TimerPlace } from '../common/timers.ts';
 
 /**
  * The maximum number of timers listed in `TRIALS_KEY`. There can be several, because executors may order simultaneous
@@ -21,7 +22,7 @@ export type TimerStanding = 'trusted' | 'suspect' | 'on-trial' | 'guilty';
 /**
  * Identifies a timer that blocks its executors (docs/decisions/actions.md). A blocked page cannot report what it is
  * running, so the next executor gives each timer that was already due a *trial*: it commits the timer's name, runs the
- * timer in isolation, and removes the name. If a later executor still finds the name, it fails the timer.
+ * timer in isolation, and removes the name. If a later executor still finds the name, the attempt has failed.
  */
 export class TimerSuspects {
   /** Timers due up to this cluster time are suspects, because a previous executor may have started them. */
@@ -58,9 +59,10 @@ export class TimerSuspects {
     this.#trialsLeft = seam.limits.batchActions;
   }
 
-  standingOf(runId: string, at: number): TimerStanding {
+  standingOf(runId: string, { at, stored }: TimerPlace): TimerStanding {
     const name = this.#nameOf(runId);
     if (this.#trials.includes(name)) return name === this.#ownTrial ? 'on-trial' : 'guilty';
+    if (stored.retry?.hasBlocked === true) return 'suspect';
     return at <= this.#upTo && this.#trialsLeft > 0 ? 'suspect' : 'trusted';
   }
 

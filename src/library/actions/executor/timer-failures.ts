@@ -1,6 +1,6 @@
 import type { MemberContext } from '../common/context.ts';
 import { restoredError } from '../common/errors.ts';
-import { FAILURES_KEY, failuresIn } from '../common/stored-state.ts';
+import { FAILURES_KEY, failuresIn, type FailedTimer } from '../common/stored-state.ts';
 import type { TimerFailure } from '../common/types.ts';
 
 /** Calls `onTimerError` for each timer that fails while this tab is open, since no caller awaits a timer's result. */
@@ -12,16 +12,21 @@ export class TimerFailureReporter {
 
   /** Reports any new failures. Call this after each mirror change. */
   review(): void {
-    const { seam, mirror, options } = this.context;
-    const { onTimerError = logFailure } = options;
-    const failures = failuresIn(mirror.items.get(FAILURES_KEY));
+    const failures = failuresIn(this.context.mirror.items.get(FAILURES_KEY));
     const lastKnown = this.#lastKnown;
     this.#lastKnown = failures.at(-1)?.number ?? 0;
     // Do not report the failures found on the initial load, because they happened before this tab opened.
     if (lastKnown === null) return;
-    for (const { number, timer, action, error } of failures)
-      if (number > lastKnown) seam.clock.soon(() => onTimerError(restoredError(error), { timer, action }));
+    for (const failure of failures) if (failure.number > lastKnown) reportFailure(this.context, failure);
   }
+}
+
+export function reportFailure(
+  { seam, options }: MemberContext,
+  { timer, action, error }: Omit<FailedTimer, 'number'>,
+): void {
+  const { onTimerError = logFailure } = options;
+  seam.clock.soon(() => onTimerError(restoredError(error), { timer, action }));
 }
 
 function logFailure(error: Error, { timer }: TimerFailure): void {

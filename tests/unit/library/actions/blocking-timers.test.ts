@@ -8,6 +8,8 @@ import { add, openWith, type Tx } from '../../../support/sim-actions.ts';
 import { visitWith } from '../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
+const LIMIT_MS = 3_600_000;
+
 type Member = Awaited<ReturnType<Room['open']>>;
 
 /** Members whose action `loop` blocks their page, and whose action `slow` takes a second. */
@@ -154,6 +156,25 @@ describe('a timer that never returns', () => {
   );
 
   it(
+    'is retried after minutes, and each retry blocks only one executor',
+    inTabs(
+      async (tabs) => {
+        const room = new Room(tabs);
+        const host = await room.open();
+        await host.run('set', ['loop']);
+        const members = await liveThrough(tabs, room, [host]);
+        await tabs.sleep(150_000);
+        expect(room.blocked).toHaveLength(2);
+        await tabs.until(() => room.blocked.length === 3);
+        await liveThrough(tabs, room, members);
+        expect([room.blocked.length, room.errors]).toEqual([3, [failureOf('t0'), failureOf('t0')]]);
+      },
+      {},
+      LIMIT_MS,
+    ),
+  );
+
+  it(
     'is tried once more after a deploy',
     inTabs(async (tabs) => {
       const room = new Room(tabs);
@@ -202,15 +223,21 @@ describe('a healthy timer', () => {
   );
 
   it(
-    'is reported if two executors crash while they run it',
-    inTabs(async (tabs) => {
-      const room = new Room(tabs);
-      await (await room.open()).run('set', ['slow']);
-      await crashInRun(tabs, room, 1);
-      const { valueOf } = await crashInRun(tabs, room, 2);
-      await tabs.sleep(20_000);
-      expect([await valueOf('t0'), room.errors]).toEqual([undefined, [failureOf('t0', 'slow')]]);
-    }),
+    'is reported if two executors crash while they run it, and fires later',
+    inTabs(
+      async (tabs) => {
+        const room = new Room(tabs);
+        await (await room.open()).run('set', ['slow']);
+        await crashInRun(tabs, room, 1);
+        const { valueOf } = await crashInRun(tabs, room, 2);
+        await tabs.sleep(20_000);
+        expect([await valueOf('t0'), room.errors]).toEqual([undefined, [failureOf('t0', 'slow')]]);
+        await tabs.sleep(600_000);
+        expect([await valueOf('t0'), room.errors.length]).toEqual([1, 1]);
+      },
+      {},
+      LIMIT_MS,
+    ),
   );
 
   it(

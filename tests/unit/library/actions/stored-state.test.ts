@@ -4,7 +4,7 @@ import {
   failuresIn,
   receiptIn,
   timerIn,
-  timeSetBy,
+  timerSetBy,
   versionIn,
   writeOfFailures,
   writeOfTimer,
@@ -26,7 +26,14 @@ test.each([
   const write = writeOfTimer('lot', { ...TIMER, invitation });
   expect(write).toEqual({ op: 'SET', key: '\ufffftabraft/actions/timers/lot', val });
   expect(timerIn(itemOf(val))).toEqual({ ...TIMER, invitation });
-  expect([timeSetBy(write), timeSetBy(deletionOf(write.key))]).toEqual([5, null]);
+  expect([timerSetBy(write)?.at, timerSetBy(deletionOf(write.key))]).toEqual([5, null]);
+});
+
+test('a retry only adds a property to the stored timer, which older releases ignore', () => {
+  const retry = { dueAt: 1, delayMs: 1000, version: 2, hasBlocked: false };
+  expect(writeOfTimer('lot', { ...TIMER, invitation: null, retry }).val).toBe(
+    '{"run":["close","[1]"],"at":5,"caller":"ada","retry":{"dueAt":1,"delayMs":1000,"version":2,"hasBlocked":false}}',
+  );
 });
 
 test('the storage format of timer failures is stable', () => {

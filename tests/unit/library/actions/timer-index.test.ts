@@ -4,7 +4,7 @@ import { BatchTimers, TimerIndex } from '../../../../src/library/actions/common/
 
 const itemOf = (key: string, at: number) => ({
   key,
-  value: JSON.stringify({ at }),
+  value: JSON.stringify({ run: ['ring', '[]'], at }),
   revision: 1,
   createdRevision: 1,
   version: 1,
@@ -16,7 +16,7 @@ const changes = fc.array(fc.tuple(fc.constantFrom('a', 'b', 'c', 'd', 'e', 'f'),
 
 test('the index and a batch on top of it agree with a plain map', () => {
   const check = (stored: [string, number | null, number][], written: [string, number | null, number][]) => {
-    const index = new TimerIndex();
+    const index = new TimerIndex(() => 1);
     index.set('old', itemOf('old', 0));
     index.clear();
     const model = new Map<string, number>();
@@ -32,10 +32,10 @@ test('the index and a batch on top of it agree with a plain map', () => {
       expect(index.inOrder.map((timer) => [timer.key, timer.at])).toEqual(sorted);
       expect(index.firstAfter(now)).toBe(sorted.find(([, each]) => each > now)?.[1] ?? null);
     }
-    const batch = new BatchTimers(index);
+    const batch = new BatchTimers(index, false);
     const untouched = new Set(index.inOrder);
     for (const [key, at, now] of written) {
-      batch.set(key, at);
+      batch.set(key, at === null ? null : { at });
       const [, firstAt = Infinity] = note(key, at)[0] ?? [];
       const due = batch.firstDue(now);
       expect(due?.at).toBe(firstAt <= now ? firstAt : undefined);
