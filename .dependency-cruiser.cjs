@@ -81,7 +81,7 @@ const LAYERS = {
   ].join(' '),
   'src/library/actions': 'common caller executor',
   'src/library/bindings': 'react',
-  'src/library/data': 'views unknown-properties transactions presence',
+  'src/library/data': 'views transactions presence',
   'src/library/guests': 'network protocol cache client server',
   'src/library/guests/server': 'session',
   'src/library/worker': 'platform backups copies voters idle',

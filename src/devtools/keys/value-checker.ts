@@ -2,10 +2,17 @@ import { messageOf } from '../../core/common/error-text.ts';
 import type { ItemView } from '../../library/addon.ts';
 import type { Target } from '../room/target.ts';
 
+/** Why the app cannot read a value (`invalid`), or cannot edit it because its schema strips a property (`partial`). */
+export interface ValueProblem {
+  readonly kind: 'invalid' | 'partial';
+  /** The error's message, or the property's path. */
+  readonly detail: string;
+}
+
 /** Checks stored values against this tab's codec and schemas. */
 export class ValueChecker {
   /** A write creates a new item, so a result stays valid until a hot reload replaces the schemas. */
-  #problems = new WeakMap<ItemView, string | null>();
+  #problems = new WeakMap<ItemView, ValueProblem | null>();
 
   constructor(
     private readonly target: Target,
@@ -14,8 +21,7 @@ export class ValueChecker {
     target.data.schemaListeners.add(this.#onSchemas);
   }
 
-  /** Returns why the app cannot read the item, or null if it can. */
-  problemOf(item: ItemView): string | null {
+  problemOf(item: ItemView): ValueProblem | null {
     if (!this.#problems.has(item)) this.#problems.set(item, this.#check(item));
     return this.#problems.get(item) ?? null;
   }
@@ -24,12 +30,13 @@ export class ValueChecker {
     this.target.data.schemaListeners.delete(this.#onSchemas);
   }
 
-  #check({ key, value }: ItemView): string | null {
+  #check({ key, value }: ItemView): ValueProblem | null {
+    const { data } = this.target;
     try {
-      this.target.data.decode(key, value);
-      return null;
+      const read = data.edits.partialRead(key, value, data.decode(key, value));
+      return read && { kind: 'partial', detail: read.property.path };
     } catch (error) {
-      return messageOf((error as Error).cause ?? error);
+      return { kind: 'invalid', detail: messageOf((error as Error).cause ?? error) };
     }
   }
 

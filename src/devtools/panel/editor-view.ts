@@ -102,7 +102,14 @@ export class EditorView {
     const { current } = this.editor;
     const problem = current === null ? null : this.owner.checker.problemOf(current);
     if (problem === null) return nothing;
-    return notice('bad', `This tab’s codec or schema rejects the stored value (${shortened(problem)}).`);
+    const detail = shortened(problem.detail);
+    if (problem.kind === 'invalid')
+      return notice('bad', `This tab’s codec or schema rejects the stored value (${detail}).`);
+    return notice(
+      'doubt',
+      `This tab’s schema does not return ${detail}, so the app’s edits of this key throw “outdated”. ` +
+        'If a newer deploy has added the property, reload. If the app no longer uses it, keep it in the schema as optional, or remove it here.',
+    );
   }
 
   #conflict(): unknown {

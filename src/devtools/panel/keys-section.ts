@@ -4,7 +4,7 @@ import { repeat } from 'lit/directives/repeat.js';
 import type { ItemView } from '../../library/addon.ts';
 import { KeyEditor } from '../keys/key-editor.ts';
 import { KeyList } from '../keys/key-list.ts';
-import { ValueChecker } from '../keys/value-checker.ts';
+import { ValueChecker, type ValueProblem } from '../keys/value-checker.ts';
 import { labelOf, previewOf } from '../keys/value-format.ts';
 import type { Target } from '../room/target.ts';
 import { EditorView } from './editor-view.ts';
@@ -101,7 +101,7 @@ export class KeysSection implements Section {
       >
         <code title=${labelOf(item.key)}>${labelOf(item.key)}</code>
         <code class="soft">${previewOf(this.target.codec, item.value)}</code>
-        ${this.#checker.problemOf(item) === null ? nothing : mark('error', 'Invalid', 'bad')}
+        ${markOf(this.#checker.problemOf(item))}
       </button>`;
     return html`<div
       class="rows"
@@ -166,4 +166,11 @@ export class KeysSection implements Section {
       proceed();
     }
   }
+}
+
+function markOf(problem: ValueProblem | null): unknown {
+  if (problem === null) return nothing;
+  return problem.kind === 'invalid'
+    ? mark('error', 'Invalid', 'bad')
+    : mark('warning', 'Unknown property', 'doubt');
 }

@@ -5,7 +5,6 @@ import { TAB_PARTS } from '../seam/common-seam.ts';
 import { SEAM, type MemberSeam } from '../seam/seam.ts';
 import type { RoomRun } from '../common/room-run.ts';
 import { Channels } from '../topics/channels.ts';
-import { instanceWarner } from '../../tab/data/writes/instructions.ts';
 import { invalid } from '../../tab/api/cluster-error.ts';
 import type { QuorumState } from '../data/presence/absent-entries.ts';
 import { consistencyOf } from '../../tab/data/calls/call-options.ts';
@@ -53,12 +52,7 @@ export abstract class ClusterCalls<V> extends EventTarget {
     this.#transactions = new Transactions(deps.data);
     this.identity = new Identity(deps, selfId);
     this.self = Object.freeze({ id: this.identity.id, isKeeper: deps.setup.keeper === true, isGuest: false });
-    this.#channels = new Channels(
-      deps.setup.platform.clock,
-      deps.topics,
-      this.identity.id,
-      instanceWarner(deps.data),
-    );
+    this.#channels = new Channels(deps.setup.platform.clock, deps.topics, this.identity.id);
     this.#presences = new Presences({
       data: deps.data,
       memberOf: () => deps.supervisor.run?.memberId ?? null,

@@ -10,9 +10,11 @@ import { missingPermission } from '../../tab/webrtc/network-permission.ts';
 import { forkSourcesOf } from '../recovery/fork-sources.ts';
 import type { RecoveryCalls } from '../recovery/recovery-calls.ts';
 import type { ActionsReport } from '../seam/actions-report.ts';
+import type { Problem } from '../status/advice.ts';
 import { FailedConnections } from '../status/failed-connections.ts';
 import { WAIT_MESSAGES } from '../../tab/data/calls/long-waits.ts';
 import { OverdueTimer } from '../status/overdue-timer.ts';
+import { problemOfRefusedEdit } from '../status/refused-edit.ts';
 import { clusterStatus, type ClusterStatus } from '../status/status.ts';
 import { unreadableMembersOf } from '../status/unreadable.ts';
 import { electionTimeoutOf } from '../common/votes.ts';
@@ -68,6 +70,7 @@ export class StatusModel<V> {
     // Defer these updates. They are triggered in the middle of call handling, which the app's `change` listeners could
     // reenter by making new calls.
     tab.data.waits.onChange = () => clock.soon(update);
+    tab.data.edits.onChange = () => clock.soon(update);
     actionsReport.onChange = () => clock.soon(update);
     deps.guests.listeners.add(() => {
       if (deps.guests.hasOwnGuests === this.#servesGuests) return;
@@ -209,11 +212,18 @@ export class StatusModel<V> {
       lacksTime: !this.deps.identity.clock.isSet,
       // The advice to show if this page has an old version of the app's actions. Unrelated to `run.isOutdated`.
       outdated: this.deps.actionsReport.remedy,
+      refusedEdit: this.#refusedEdit(),
       hasNewerGuest: this.deps.actionsReport.hasNewerGuest,
       waitMessage: this.#waitMessage(),
     });
     // Do not advise a recovery call while another is running, or if the same call has just failed.
     return { ...status, ...this.deps.recovery.filter(status) };
+  }
+
+  #refusedEdit(): Problem | null {
+    const { data, setup } = this.deps.tab;
+    const { refused } = data.edits;
+    return refused && problemOfRefusedEdit(setup.platform, setup.app ?? '', refused.property.name);
   }
 
   /** Tells the user what a slow call is waiting for. Null: no call has waited long. */

@@ -5,7 +5,6 @@ import { parseSchemas } from '../api/options.ts';
 import { invalid } from '../../tab/api/cluster-error.ts';
 import { validate } from '../../tab/api/schemas.ts';
 import { toJson } from '../../tab/api/to-json.ts';
-import { instanceWarner } from '../../tab/data/writes/instructions.ts';
 import { Mirror } from '../data/views/mirror.ts';
 import { PredictedItems } from '../data/views/predicted-items.ts';
 import type { ReadableData } from '../../tab/data/reads/readable-data.ts';
@@ -78,7 +77,7 @@ export function createCommonSeam(
     layer: (below, writes) => new WriteOverlay(below, writes),
     openScope: (source, options) => openScope(data, source, options),
     warnOnce: (problem) => data.warnOnce('', problem),
-    toJson: (value) => toJson(value, instanceWarner(data)),
+    toJson,
     checkText: (text, maxBytes = valueBytes) =>
       typeof text === 'string' ? checkValue(text, maxBytes) : 'expected a string',
   };

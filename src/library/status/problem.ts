@@ -195,6 +195,7 @@ function whileReady(sources: StatusSources): Problem | null {
   if (lost !== null) return wait(`Tabs on other devices cannot join now. ${lost}`);
   const unconnected = whyUnconnected(sources);
   if (unconnected !== null) return follow(unconnected);
+  if (sources.refusedEdit !== null) return sources.refusedEdit;
   // A guest may be lying, so its report hides no other problem. The advice is not `reload`, which apps may automate.
   return sources.hasNewerGuest ? follow(NEWER_GUEST) : null;
 }

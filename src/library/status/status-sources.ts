@@ -1,6 +1,7 @@
 import type { RoomStatus } from '../contract/room-contract.ts';
 import type { ForkKind, MessageOf } from '../common/departure-messages.ts';
 import type { StopAdvice } from '../../tab/supervisor/stop-advice.ts';
+import type { Problem } from './advice.ts';
 import type { Surroundings } from './outage.ts';
 import type { Remedy } from './remedy.ts';
 
@@ -51,6 +52,8 @@ export interface StatusSources extends Surroundings, ForkSources {
    * The advice to show if a newer version of the app's actions than this page's has run in the room. Otherwise null.
    */
   readonly outdated: Remedy | null;
+  /** The problem to show if this page has refused an edit, because its schema lacks a stored property. */
+  readonly refusedEdit: Problem | null;
   /** True if a guest has recently reported a higher actions version than this page's. The report is unverified. */
   readonly hasNewerGuest: boolean;
   /** Explains why a call has been waiting for a long time. */

@@ -5,7 +5,7 @@ import { Budget } from '../../shared/base/budget.ts';
 import { MAX_NAME_BYTES } from '../contract/invitation-terms.ts';
 import { invalid } from '../../tab/api/cluster-error.ts';
 import type { Channel, ChannelMessage } from '../../tab/api/types.ts';
-import { toJson, type OnGarbled } from '../../tab/api/to-json.ts';
+import { toJson } from '../../tab/api/to-json.ts';
 import { notifyAll } from '../../shared/base/notify.ts';
 import {
   CHANNEL_TOPIC,
@@ -46,7 +46,6 @@ export class Channels {
     clock: Clock,
     private readonly topics: PeerTopics,
     private readonly selfId: string,
-    private readonly onGarbled?: OnGarbled,
     /** Throws if this tab may not use the channel. */
     private readonly check: (name: string) => void = () => undefined,
   ) {
@@ -104,7 +103,7 @@ export class Channels {
     let json: string;
     try {
       if (value === undefined) throw new TypeError('expected a value, received undefined');
-      json = value === null ? 'null' : toJson(value, this.onGarbled);
+      json = value === null ? 'null' : toJson(value);
     } catch (error) {
       throw invalid(`send: ${messageOf(error)}`, { cause: error });
     }

@@ -12,7 +12,7 @@ export type Json = string | number | boolean | null | Json[] | { [key: string]: 
 export const TEXT: Codec<string> = { encode: (value) => value, decode: (text) => text };
 
 export const JSON_CODEC: Codec<unknown> = {
-  encode: (value) => toJson(value),
+  encode: toJson,
   decode: (text) => JSON.parse(text) as unknown,
 };
 

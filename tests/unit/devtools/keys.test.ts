@@ -164,7 +164,7 @@ it(
 );
 
 it(
-  'an edit is checked against the schema and the limits, and keeps unknown properties',
+  'an edit is checked against the schema and the limits, and can add or remove an unknown property',
   inTabs(async (tabs) => {
     const schemas = { seat: v.object({ row: v.number() }) };
     const room = await tabs.openTab().openCluster({ app: 'test', codec: 'json', schemas });
@@ -180,6 +180,13 @@ it(
     expect(await save('large', JSON.stringify('x'.repeat(2 ** 21)))).toBe('failed');
     expect(await save('seat', '{ "row": 1, "more": true }')).toBe('saved');
     expect((await editorOf(room, 'seat')).current?.value).toBe('{"row":1,"more":true}');
+
+    const checker = new ValueChecker(targetOf(room), () => undefined);
+    const problem = async () =>
+      checker.problemOf((await editorOf(room, 'seat')).current ?? expect.unreachable());
+    expect(await problem()).toEqual({ kind: 'partial', detail: 'value.more' });
+    expect(await save('seat', '{ "row": 1 }')).toBe('saved');
+    expect(await problem()).toBeNull();
   }),
 );
 
@@ -198,7 +205,7 @@ it(
     expect(problems()).toEqual([null, null]);
     target.seam.replaceSchemas({ 'seat/': v.pipe(v.string(), v.digits('not a number')) });
     await tabs.until(() => onChange.mock.calls.length > 0);
-    expect(problems()).toEqual([null, 'value: not a number']);
+    expect(problems()).toEqual([null, { kind: 'invalid', detail: 'value: not a number' }]);
     await room.put('seat/2', '2');
     expect(problems()).toEqual([null, null]);
     checker.close();

@@ -29,8 +29,8 @@ export interface OpenActionScope {
   readonly writes: ReadonlyMap<string, Write>;
   /** The action and arguments of each timer that this run has set, by timer id. */
   readonly timers: ReadonlyMap<string, Invocation>;
-  /** Finalizes `writes` after the action has returned. Rejects if the action is still writing (a missing `await`). */
-  readonly finish: (result: unknown) => Promise<unknown>;
+  /** Call this after the action has returned. Rejects if its writes must not be committed. */
+  readonly finish: () => Promise<void>;
   /** Whether the action has returned, and `finish` is waiting only for the next task. */
   readonly isYielding: () => boolean;
   /** Closes the scope, after which the methods of `tx` throw. */
@@ -47,7 +47,6 @@ export function openActionScope(
 ): OpenActionScope {
   const { seam } = context;
   const scope = seam.openScope(withoutReservedKeys(source), {
-    callsFinish: true,
     subject: `The action "${name}"`,
     wait,
     wrapReads: (reads, writes) => (watcher === undefined ? reads : watchedReads(reads, writes, watcher)),

@@ -11,9 +11,16 @@ export type ActionFunction = AnyActionsOptions['actions'][string];
 export function invocationOf(context: ActionContext, action: string, args: readonly unknown[]): Invocation {
   functionOf(context, action);
   const given = [...args];
-  // Drop trailing `undefined` arguments, which JSON would turn into null.
+  // Drop trailing `undefined` arguments, and turn the others into null, as JSON would.
   while (given.length > 0 && given.at(-1) === undefined) given.pop();
-  return { action, args: jsonOf(context, `The arguments of "${action}"`, given) };
+  return {
+    action,
+    args: jsonOf(
+      context,
+      `The arguments of "${action}"`,
+      given.map((each) => each ?? null),
+    ),
+  };
 }
 
 /** Throws `invalid` if the app has no such action. Inherited properties such as `toString` do not count. */

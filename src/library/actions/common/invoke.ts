@@ -111,7 +111,7 @@ async function run(
   }
   try {
     const value = copyOfResult(context, action, result);
-    await finish(value);
+    await finish();
     if (writes.size > MAX_CHANGES)
       throw invalid(`The action "${action}"`, `expected at most ${MAX_CHANGES} changes`);
     // Validate the arguments of new timers now, so that a timer that could never run is not stored. The synchronous

@@ -1,11 +1,7 @@
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { ClusterError } from '../../../tab/api/cluster-error.ts';
 import type { Change, Snapshot } from '../../../tab/api/types.ts';
-import {
-  instanceWarner,
-  instructionsOfChange,
-  PENDING_OWNER,
-} from '../../../tab/data/writes/instructions.ts';
+import { instructionsOfChange, PENDING_OWNER } from '../../../tab/data/writes/instructions.ts';
 import type { SharedData } from '../../../tab/data/writes/shared-data.ts';
 import { EntryWriter } from './entry-writer.ts';
 
@@ -59,13 +55,7 @@ export class OwnEntry<V> {
   async set(value: V | null): Promise<void> {
     const { data } = this.deps;
     const { codec, config } = data.deps;
-    const [write] = instructionsOfChange(
-      this.#changeOf(value),
-      codec,
-      config.limits,
-      data.schemas,
-      instanceWarner(data),
-    );
+    const [write] = instructionsOfChange(this.#changeOf(value), codec, config.limits, data.schemas);
     this.#text = write?.op === 'OWN' ? write.val : null;
     await this.#writer.write().finally(data.waits.begin('cluster'));
   }

@@ -122,12 +122,12 @@ class Attempt<V> {
       range: (range) => this.#read(range),
     });
     const { tx, writes, finish, end } = openScope(data, reads, {
-      callsFinish: true,
       subject: 'A transaction',
     });
     const call = async (): Promise<{ value: Awaited<T> }> => {
       const value = await callback(tx);
-      return { value: await finish(value) };
+      await finish();
+      return { value };
     };
     const ended = await limit.race(call().catch((error: unknown) => ({ error }))).finally(end);
     if (this.isOfOtherHistory) return null;

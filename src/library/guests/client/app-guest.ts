@@ -12,7 +12,6 @@ import { SEAM, type GuestSeam } from '../../seam/seam.ts';
 import { nextChange } from '../../status/next-change.ts';
 import type { RoomPlatform } from '../../common/room-platform.ts';
 import { Channels } from '../../topics/channels.ts';
-import { instanceWarner } from '../../../tab/data/writes/instructions.ts';
 import { SharedClock } from '../../topics/shared-clock.ts';
 import type { CacheStore } from '../cache/cache-store.ts';
 import { GuestCache } from '../cache/guest-cache.ts';
@@ -156,9 +155,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       hasQuorum: () => topics.page !== null,
       store: () => undefined,
     });
-    this.#channels = new Channels(clock, topics, grant.guest, instanceWarner(this.#data), (channel) =>
-      this.#checkChannel(channel),
-    );
+    this.#channels = new Channels(clock, topics, grant.guest, (channel) => this.#checkChannel(channel));
     this[TAB_PARTS] = { data: this.#data, topics, sharedClock: this.#sharedClock };
     this[SEAM] = this.#createSeam(setup);
     this.#stopListening = platform.onPageEvent((event) => {

@@ -5,7 +5,7 @@ import { check } from '../../../tab/data/calls/call-options.ts';
 import { EntryWriter } from '../../data/presence/entry-writer.ts';
 import { createPresenceView } from '../../data/views/live.ts';
 import type { Write } from '../../data/transactions/write-overlay.ts';
-import { instanceWarner, instructionsOfChange } from '../../../tab/data/writes/instructions.ts';
+import { instructionsOfChange } from '../../../tab/data/writes/instructions.ts';
 import { MAX_NAME_BYTES } from '../../contract/invitation-terms.ts';
 import { MAX_PRESENCE_BYTES, PRESENCE_INTERVAL_MS } from '../protocol/messages.ts';
 import type { GuestData } from './guest-data.ts';
@@ -104,13 +104,7 @@ export class GuestPresence<V> {
   /** Encodes a value. Throws if it is too long, or if the codec or a schema rejects it. */
   #encode(value: V): string | null {
     const { codec, config } = this.data.deps;
-    const [write] = instructionsOfChange(
-      { put: this.#key, value },
-      codec,
-      config.limits,
-      this.data.schemas,
-      instanceWarner(this.data),
-    );
+    const [write] = instructionsOfChange({ put: this.#key, value }, codec, config.limits, this.data.schemas);
     const text = (write as Write).val;
     check(checkValue(text, MAX_PRESENCE_BYTES));
     return text;

@@ -1,6 +1,5 @@
 import { transformSync } from 'esbuild';
 import { expect, it } from 'vitest';
-import { z } from 'zod';
 import { codeBlocksOf } from '../../../../scripts/testing/code-blocks.mjs';
 import type { Cluster } from '../../../../src/library/index.ts';
 import { play } from '../../../support/play-block.ts';
@@ -13,25 +12,6 @@ function exampleOf(section: string): { code: string } {
   const code = blocks.find(({ heading }) => heading === section)?.code ?? '';
   return transformSync(code.replace(/^import .*/gm, ''), { loader: 'ts' });
 }
-
-it(
-  'the example of unknown properties stores what its comments say',
-  inTabs(async (tabs) => {
-    const first = tabs.openTab();
-    const newer = await first.openCluster<object>({ app: 'bills', codec: 'json' });
-    for (const key of ['bill/1', 'bill/2', 'bill/3']) await newer.put(key, { title: 'Rent', due: 5 });
-
-    const second = tabs.openTab(first.browser);
-    await play(exampleOf('Unknown properties'), { z, openCluster: second.openCluster.bind(second) });
-
-    const bills = await newer.entries({ prefix: 'bill/' });
-    expect(bills.map(({ value }) => value)).toEqual([
-      { title: 'Tax', due: 5 },
-      { title: 'Tax' },
-      { title: 'Tax' },
-    ]);
-  }),
-);
 
 it(
   'the bandwidth example imports 550 KB over slow uplinks',

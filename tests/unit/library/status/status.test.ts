@@ -78,6 +78,7 @@ function sources(status: NodeStatus | null, others: Partial<StatusSources> = {})
     permission: null,
     lacksTime: false,
     outdated: null,
+    refusedEdit: null,
     hasNewerGuest: false,
     waitMessage: null,
     ...others,

@@ -1,7 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
 import { withActions, type ActionScope } from '../../../../../src/library/actions/index.ts';
-import type { LogEvent } from '../../../../../src/library/index.ts';
 import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
 
 type Tx = Pick<ActionScope<string>, 'get' | 'entries' | 'put' | 'delete'>;
@@ -38,12 +37,9 @@ async function setUp(kind: string, body: Body) {
   await first.put('bad', 'too long');
   const { invitation } = first;
   const schemas = { '': z.string().max(4) };
-  const warnings: string[] = [];
-  const logger = ({ level, type, message }: LogEvent) =>
-    level === 'warn' && type === 'notice' && message.includes('await') && warnings.push(message);
   const room = (await network
     .openTab()
-    .openCluster({ ...options, invitation, schemas, logger })) as unknown as typeof first;
+    .openCluster({ ...options, invitation, schemas })) as unknown as typeof first;
   const strayErrors: string[] = [];
   function buy(tx: Tx): unknown {
     tx.put('paid', 'yes');
@@ -59,7 +55,7 @@ async function setUp(kind: string, body: Body) {
   });
   const run = () => (kind === 'transaction' ? room.runTransaction(buy) : app.run('buy'));
   const stored = async () => (await room.entries({ from: 'paid' })).map(({ value }) => value).join();
-  return { network, view, run, stored, predicted, strayErrors, warnings };
+  return { network, view, run, stored, predicted, strayErrors };
 }
 
 describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
@@ -128,23 +124,20 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
     },
   );
 
-  it('logs one warning with its name if it does not await a check that reads data', async () => {
-    const { run, warnings } = await setUp(kind, (tx, forget) =>
-      forget(tx.get('host').then(() => Promise.reject(new Error('Only the host may do this.')))),
-    );
-    await run();
-    await run();
-    const subject = kind === 'transaction' ? 'A transaction' : 'The action "buy"';
-    expect(warnings).toEqual([expect.stringMatching(`^${subject} returned while .*\`await\` missing`)]);
-  });
-
   it.each<[string, Body]>([
-    ['an unused read', (tx) => void tx.get('stock')],
-    ['concurrent reads that it awaits', (tx) => Promise.all([tx.get('a'), readNested(tx, 'b', 3)])],
-  ])('does not warn about %s', async (_, body) => {
-    const { run, warnings } = await setUp(kind, body);
-    await run();
-    expect(warnings).toEqual([]);
+    [
+      'a check that throws',
+      (tx, forget) => forget(tx.get('host').then(() => Promise.reject(new Error('No.')))),
+    ],
+    ['a continuation that only reads', (tx, forget) => forget(tx.get('a').then(() => tx.get('b')))],
+    ['a read that starts late', (tx, forget) => forget(afterMicrotasks(20).then(() => tx.get('a')))],
+    ['the loser of Promise.race()', (tx) => Promise.race([tx.get('a'), tx.get('b').then(() => tx.get('c'))])],
+  ])('fails with its name if it returns during %s', async (_, body) => {
+    const { run, stored, view } = await setUp(kind, body);
+    const subject = kind === 'transaction' ? 'A transaction' : 'The action "buy"';
+    const message: unknown = expect.stringMatching(`^${subject} returned while .*\`await\` missing`);
+    await expect(run()).rejects.toMatchObject({ code: 'invalid', outcome: 'failed', message });
+    expect([await stored(), view.getSnapshot().entries]).toMatchObject(['free', [{ value: 'free' }]]);
   });
 
   it.each(['paid', 'stock'])(
@@ -185,9 +178,7 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
     ['an unused read', (tx) => void tx.get('stock')],
     ['an unused read that fails', (tx) => void tx.get('bad')],
     ['an unused range read whose error is caught', (tx) => void tx.entries().catch(() => null)],
-    ['a read whose continuation does not write', (tx, forget) => forget(tx.get('a').then(() => tx.get('b')))],
-    ['a late read', (tx, forget) => forget(afterMicrotasks(20).then(() => tx.get('a')))],
-    ['reads in Promise.race()', (tx) => Promise.race([tx.get('a'), tx.get('b').then(() => tx.get('c'))])],
+    ['concurrent reads that it awaits', (tx) => Promise.all([tx.get('a'), readNested(tx, 'b', 3)])],
     [
       'a failed read that it has handled',
       async (tx) => {
@@ -203,12 +194,7 @@ describe.each(['transaction', 'predicted action'])('a %s', (kind) => {
 
   it('throws on a write made after waiting for a timer, and explains the cause', async () => {
     const { network, run, stored, strayErrors } = await setUp(kind, (tx, forget): void =>
-      forget(
-        tx
-          .get('stock')
-          .then(() => network.sleep(100))
-          .then(() => sell(tx)),
-      ),
+      forget(network.sleep(100).then(() => sell(tx))),
     );
     await run();
     await network.sleep(200);

@@ -1,5 +1,4 @@
 import { describe, expect, it, vi } from 'vitest';
-import { z } from 'zod';
 import { ReadSet } from '../../../../../src/library/data/transactions/read-set.ts';
 import {
   openScope,
@@ -8,21 +7,20 @@ import {
 import { WriteOverlay, type Source } from '../../../../../src/library/data/transactions/write-overlay.ts';
 import { rangeOfPrefix } from '../../../../../src/core/kv/range.ts';
 import { sleep } from '../../../../../src/shared/base/clock.ts';
-import { JSON_CODEC } from '../../../../../src/tab/api/codec.ts';
-import { itemOf, observe, ScriptedData } from '../../../../support/scripted-data.ts';
+import type { ClusterError } from '../../../../../src/tab/api/cluster-error.ts';
+import { observe, ScriptedData } from '../../../../support/scripted-data.ts';
 
 const set = (key: string, val: string | null) => ({ op: 'SET', key, val }) as const;
 
 /** The keys `a`, `b` and `c` exist, with the revisions 1 to 3. */
 function setUp(options?: ScopeOptions) {
-  const log = vi.fn<(level: string, message: string) => void>();
-  const data = new ScriptedData({ log });
+  const data = new ScriptedData({});
   for (const key of ['a', 'b', 'c']) data.write(key, key);
   const source: Source = {
     item: async (key) => (await data.items([key], undefined))[0],
     range: (range) => data.items(range, undefined),
   };
-  return { data, source, log, ...openScope(data, source, options) };
+  return { data, source, ...openScope(data, source, options) };
 }
 
 describe('a transaction’s scope', () => {
@@ -53,7 +51,7 @@ describe('a transaction’s scope', () => {
     tx.put('a', 'first');
     tx.put('a', 'last', { ephemeral: true });
     write(set('b', 'encoded'));
-    expect(await finish('result')).toBe('result');
+    await finish();
     expect([writes.size, ...writes.values()]).toEqual([
       2,
       { op: 'OWN', key: 'a', val: 'last', owner: 0 },
@@ -73,7 +71,7 @@ describe('a transaction’s scope', () => {
 
   it.each(['end', 'finish'] as const)('rejects every call after `%s`', async (name) => {
     const { tx, write, ...scope } = setUp();
-    await scope[name](undefined);
+    await scope[name]();
     await expect(tx.get('a')).rejects.toThrow('has ended');
     await expect(tx.entries()).rejects.toThrow('has ended');
     for (const call of [() => tx.put('a', 'v'), () => tx.delete('a'), () => write(set('a', 'v'))])
@@ -95,11 +93,11 @@ describe('a transaction’s scope', () => {
   it('names the callback if it writes after it has returned', async () => {
     const { tx, finish } = setUp();
     void tx.get('a').then(() => tx.delete('a'));
-    await expect(finish(0)).rejects.toThrow('A transaction or action wrote after it had returned');
+    await expect(finish()).rejects.toThrow('A transaction or action wrote after it had returned');
   });
 
-  it('warns only if code was waiting for a read', async () => {
-    const counts = [];
+  it('fails only if code was waiting for a read', async () => {
+    const states = [];
     for (const use of [
       () => undefined,
       (read: Promise<unknown>) => read.catch(() => undefined),
@@ -107,12 +105,16 @@ describe('a transaction’s scope', () => {
       (read: Promise<unknown>) => read.catch(() => undefined).then(() => undefined),
       (read: Promise<unknown>) => [read.then(() => undefined), read.catch(() => undefined)],
     ]) {
-      const { tx, finish, log } = setUp();
+      const { tx, finish } = setUp();
       void use(tx.get('a'));
-      await finish(0);
-      counts.push(log.mock.calls.length);
+      states.push(
+        await finish().then(
+          () => 'ok',
+          (error: unknown) => (error as ClusterError).code,
+        ),
+      );
     }
-    expect(counts).toEqual([0, 0, 1, 1, 1]);
+    expect(states).toEqual(['ok', 'ok', 'invalid', 'invalid', 'invalid']);
   });
 
   it('yields only once no read is pending, and says so', async () => {
@@ -122,41 +124,27 @@ describe('a transaction’s scope', () => {
     Object.assign(data.clock, { inNextTask: (task: () => void) => tasks.push(task) });
     data.beforeRead = () => sleep(data.clock, 10);
     void tx.get('a').then(() => tx.get('b'));
-    const finished = observe(finish(0));
+    const finished = observe(finish());
     await data.pass(10);
     expect([isYielding(), onYield.mock.calls.length]).toEqual([false, 0]);
     await data.pass(10);
     expect([isYielding(), onYield.mock.calls.length, finished.state]).toEqual([true, 1, 'pending']);
     tasks.pop()?.();
     await data.pass();
-    expect([isYielding(), finished.state]).toEqual([false, 'resolved']);
+    expect([isYielding(), finished.state]).toEqual([false, 'rejected']);
   });
 
   it('fails if a read fails that unawaited code starts after the return', async () => {
     const { tx, finish } = setUp();
     observe(tx.get('a').then(() => tx.get('')));
-    await expect(finish(0)).rejects.toThrow('key: expected');
+    await expect(finish()).rejects.toThrow('key: expected');
   });
 
   it('counts each late write, even after earlier ones', async () => {
     const { tx, finish } = setUp();
     tx.delete('b');
     void tx.get('a').then(() => tx.delete('a'));
-    await expect(finish(0)).rejects.toThrow('wrote after it had returned');
-  });
-
-  it.each([
-    [{}, '{"tag":1}'],
-    [{ callsFinish: true }, '{}'],
-  ])('with the options %j lists a write as %s before it has finished', async (options, val) => {
-    const data = new ScriptedData({ codec: JSON_CODEC, schemas: { a: z.object({}) } });
-    const source = {
-      item: () => Promise.resolve(itemOf('a', 1, '{"tag":1}')),
-      range: () => Promise.resolve([]),
-    };
-    const { tx, writes } = openScope(data, source, options);
-    tx.put('a', (await tx.get('a'))?.value);
-    expect([writes.get('a'), ...writes.values()]).toEqual([set('a', '{}'), set('a', val)]);
+    await expect(finish()).rejects.toThrow('wrote after it had returned');
   });
 
   it('waits for a read that starts while it yields', async () => {
@@ -164,7 +152,7 @@ describe('a transaction’s scope', () => {
       wait: { onYield: () => void (data.reads.length === 0 && tx.get('a').then(() => tx.delete('a'))) },
     });
     data.beforeRead = () => sleep(data.clock, 10);
-    const finished = observe(finish(0));
+    const finished = observe(finish());
     await data.pass(10);
     expect(finished.reason).toMatchObject({ code: 'invalid' });
   });
@@ -179,18 +167,18 @@ describe('a caller that takes over the wait for a task', () => {
   }
 
   it.each([true, false])('saves the scope’s own wait only if it accepts (%s)', async (accepts) => {
-    const { tx, finish, checks, onYield, log } = setUpDeferred(accepts);
+    const { tx, finish, checks, onYield } = setUpDeferred(accepts);
     void tx.get('a');
-    await finish(0);
+    await finish();
     expect([checks.length, onYield.mock.calls.length]).toEqual([1, accepts ? 0 : 1]);
-    expect([await checks[0]?.(), log.mock.calls]).toEqual([false, []]);
+    expect(await checks[0]?.()).toBe(false);
   });
 
   it('is not asked while code waits for one of the reads', async () => {
     const { tx, finish, checks } = setUpDeferred();
     void tx.get('a');
     void tx.get('b').then(() => undefined);
-    await finish(0);
+    await expect(finish()).rejects.toThrow('still waiting for a read');
     expect(checks).toEqual([]);
   });
 
@@ -198,7 +186,7 @@ describe('a caller that takes over the wait for a task', () => {
     const { data, tx, finish, checks } = setUpDeferred();
     data.beforeRead = () => sleep(data.clock, 10);
     void tx.get('a');
-    const finished = observe(finish(0));
+    const finished = observe(finish());
     await data.pass(5);
     void tx.get('b');
     await data.pass(5);
@@ -209,7 +197,7 @@ describe('a caller that takes over the wait for a task', () => {
   it('learns of a late write', async () => {
     const { tx, finish, checks } = setUpDeferred();
     tx.delete('b');
-    await finish(0);
+    await finish();
     const hasLateCall = checks[0]?.();
     await Promise.resolve();
     expect(() => tx.delete('a')).toThrow('has ended');
@@ -220,7 +208,7 @@ describe('a caller that takes over the wait for a task', () => {
     const { data, tx, finish, checks } = setUpDeferred();
     await tx.get('a');
     await tx.get('b');
-    await finish(0);
+    await finish();
     const late = observe(tx.get('a'));
     expect(await checks[0]?.()).toBe(true);
     await data.pass();

@@ -1,12 +1,10 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { RESERVED } from '../../../../../src/core/kv/reserved.ts';
 import { NODE_DEFAULTS } from '../../../../../src/shared/config/node-config.ts';
 import { JSON_CODEC, TEXT, type Codec } from '../../../../../src/tab/api/codec.ts';
 import type { Schemas } from '../../../../../src/tab/api/schemas.ts';
 import type { Change } from '../../../../../src/tab/api/types.ts';
 import { instructionsOf, instructionsOfChange } from '../../../../../src/tab/data/writes/instructions.ts';
-import { createMark } from '../../../../../src/tab/data/writes/tracking-symbols.ts';
-import { pageRig } from '../page-rig.ts';
 
 const { limits } = NODE_DEFAULTS;
 const CAUSE = new Error('the reason');
@@ -92,28 +90,4 @@ describe.each<[string, (change: Change<unknown>, codec: Codec<unknown>, schemas?
   ])('is invalid: %s', (message, change, schemas) => {
     expect(() => translate({ ...PUT, ...change }, JSON_CODEC, schemas)).toThrow(invalid(message));
   });
-
-  it('hides a transaction’s marks from the schema and the codec', () => {
-    const value = { [createMark()]: true };
-    const symbolsOf = (given: unknown): string => String(Object.getOwnPropertySymbols(given).length);
-    const expected = [{ op: 'SET', key: 'k', val: '0' }];
-    expect(translate({ put: 'k', value }, { encode: symbolsOf, decode: String })).toEqual(expected);
-    expect(translate({ put: 'k', value }, TEXT, schemasOf(symbolsOf))).toEqual(expected);
-  });
-});
-
-it.each(['put', 'transact'])('%s warns of an accessor property that JSON omits, and names it', (method) => {
-  class Point {
-    readonly #x = 1;
-    readonly y = 2;
-    get x(): number {
-      return this.#x;
-    }
-  }
-  const onNotice = vi.fn();
-  const { data } = pageRig({ codec: JSON_CODEC as Codec<string>, onNotice });
-  const value = { point: new Point() } as unknown as string;
-  void (method === 'put' ? data.put('k', value) : data.transact({ then: [{ put: 'k', value }] }));
-  const text: unknown = expect.stringMatching(/accessor property.* The property is .*point\.x\.$/);
-  expect(onNotice.mock.calls).toEqual([[{ level: 'warning', text }]]);
 });

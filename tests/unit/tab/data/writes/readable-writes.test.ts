@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import * as v from 'valibot';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
+import { targetOf } from '../../../../../src/devtools/room/target.ts';
 import { withActions, type ActionScope } from '../../../../../src/library/actions/index.ts';
 import type { Codec, Schema } from '../../../../../src/library/index.ts';
 import { isAccepted } from '../../../../support/accepted.ts';
@@ -127,15 +128,13 @@ it(
   'a presence stores the same value as put',
   inTabs(async (tabs) => {
     const { follower } = await openRoom(tabs, {
-      schema: z
-        .string()
-        .max(2)
-        .transform((text) => `${text}!`),
+      schema: z.string().transform((text) => text.toUpperCase()),
     });
     const people = follower.presence('people');
     await people.set('a');
     await follower.put('put', 'a');
-    expect((await follower.get(people.key))?.value).toBe((await follower.get('put'))?.value);
+    const stored = await targetOf(follower).data.items([people.key, 'put'], undefined);
+    expect(stored.map(({ value }) => value)).toEqual(['"A"', '"A"']);
   }),
 );
 
