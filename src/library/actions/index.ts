@@ -3,7 +3,7 @@
 import { SEAM, SEAM_ADDITIONS, type Seam } from '../addon.ts';
 import type { Guest } from '../guest.ts';
 import type { Cluster, Schemas } from '../index.ts';
-import type { AnyActionsOptions, MemberContext } from './common/context.ts';
+import { reviewVersion, type AnyActionsOptions, type MemberContext } from './common/context.ts';
 import type { ActionsProblem, Unless } from './common/type-checks.ts';
 import type { ActionMap, Actions, ActionsOptions, WithArguments } from './common/types.ts';
 import { GuestRuntime } from './guest-runtime.ts';
@@ -50,6 +50,8 @@ export function withActions(cluster: unknown, options: AnyActionsOptions): unkno
   if (problem !== null) throw new TypeError(`withActions: ${problem}`);
   const installed = cluster[INSTALLED] ?? install(cluster, options);
   installed.runtime.options = options;
+  // The next write must already be judged by the new version.
+  reviewVersion(installed.runtime);
   return installed.actions;
 }
 

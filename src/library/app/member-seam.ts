@@ -8,6 +8,7 @@ import type { RoomTab } from '../member/room-tab.ts';
 import { GUESTS_WAIT_TOPIC, NEWER_GUEST_TOPIC, REQUEST_TOPIC } from '../seam/action-protocol.ts';
 import type { ActionsReport } from '../seam/actions-report.ts';
 import { createCommonSeam, type TabParts } from '../seam/common-seam.ts';
+import { outdatedProblem } from '../status/problem.ts';
 import { remedyFor, remedyForHosts } from '../status/remedy.ts';
 import type { MemberSeam } from '../seam/seam.ts';
 import { electionTimeoutOf } from '../common/votes.ts';
@@ -110,6 +111,7 @@ export function createMemberSeam<V>(
     noteVersion(highest, isOutdated) {
       const remedy = remedyFor(platform, `actions/${app}`, { highest, isOutdated });
       report.setRemedy(remedy);
+      data.outdatedMessage = remedy && outdatedProblem(remedy).message;
       return remedy?.text ?? null;
     },
     remedyForMembers: () => remedyForHosts(report.remedy?.advice === 'ask-owner').text,

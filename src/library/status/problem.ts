@@ -12,6 +12,7 @@ import {
   outageOf,
   type Outage,
 } from './outage.ts';
+import type { Remedy } from './remedy.ts';
 import type { ForkSources, StatusSources } from './status-sources.ts';
 import { hasUnreadableVoter } from './unreadable.ts';
 
@@ -27,7 +28,6 @@ const PERMISSION = {
   denied:
     'The browser is blocking access to the local network, which this tab may need to reach the others. Allow it in the site’s settings.',
 };
-const OUTDATED = 'This page runs an older version of the app and cannot run actions.';
 export const NEWER_GUEST =
   'A guest reports a newer version of the app and cannot run actions. Reload this page once. Close all tabs of this site if that does not update it.';
 const FORK_CAUSES = {
@@ -187,7 +187,7 @@ function whileReady(sources: StatusSources): Problem | null {
   const space = status && spaceMessage(status);
   if (space !== null) return follow(space);
   if (sources.reported !== null) return duringFork(sources);
-  if (outdated !== null) return { message: `${OUTDATED} ${outdated.text}`, advice: outdated.advice };
+  if (outdated !== null) return outdatedProblem(outdated);
   const arrival = status && describeArrival(status);
   if (arrival !== null) return wait(`${arrival}.`);
   if (waitMessage !== null) return wait(waitMessage);
@@ -198,6 +198,10 @@ function whileReady(sources: StatusSources): Problem | null {
   if (sources.refusedEdit !== null) return sources.refusedEdit;
   // A guest may be lying, so its report hides no other problem. The advice is not `reload`, which apps may automate.
   return sources.hasNewerGuest ? follow(NEWER_GUEST) : null;
+}
+
+export function outdatedProblem({ text, advice }: Remedy): Problem {
+  return { message: `This page runs an older version of the app and cannot make changes. ${text}`, advice };
 }
 
 function whyUnconnected({ permission, failedConnections }: StatusSources): string | null {

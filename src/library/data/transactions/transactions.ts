@@ -136,6 +136,7 @@ class Attempt<V> {
       this.instructions = [...conditions, ...writes.values()];
       const problem = checkWrite(this.instructions, data.deps.config.limits);
       if (problem !== null) throw invalid(problem);
+      data.checkVersion(this.instructions);
       const { timeout } = limit.options();
       const { maxHoldMs } = limit;
       const { applied } = await data.commit(this.instructions, timeout, this.#place, { maxHoldMs });

@@ -171,6 +171,7 @@ export class Invitations<V> {
     };
     this.#checkSize(updated);
     const instructions = [nameCondition, ...updateOf(item, updated, guestKeys)];
+    data.checkVersion(instructions);
     const { applied, revision } = await data.commit(instructions, timeout, 'first');
     channelGate.onRevoked(revision);
     if (applied) this.server.updates.add([updated]);
@@ -217,6 +218,7 @@ export class Invitations<V> {
     // Delete expired invitations, so that they cannot become valid again if the cluster time moves backwards.
     for (const item of expired) instructions.push(...deletionOfExpired(item));
     instructions.push({ op: 'SET', key: invitationKeyOf(terms.id), val: JSON.stringify(invitation) });
+    data.checkVersion(instructions);
     const { applied } = await data.commit(instructions, timeLeft(), 'first');
     return applied ? linkOf({ address: keys.address, token }) : null;
   }
