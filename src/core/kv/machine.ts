@@ -20,12 +20,18 @@ import type { KeyRange } from './range.ts';
 import { isHidden, isUserData } from './reserved.ts';
 import { decodeResult, encodeResult, shortened, type MachineResult } from './transaction.ts';
 
+/** The sessions that own a key after and before a change. 0 means that the key is not ephemeral, or is absent. */
+export interface ChangeOwners {
+  readonly value: number;
+  readonly previous: number;
+}
+
 /** Receives every change, in log order. A listener must not modify the machine. */
 export interface KeyValueListener {
   /** While this is true, `onSet` is not called, which avoids decoding the values. */
   readonly isIdle?: boolean;
   /** Called when a key changes. `value` is null if the key was deleted, and `previous` is null if it was created. */
-  onSet(key: string, value: string | null, previous: string | null): void;
+  onSet(key: string, value: string | null, previous: string | null, owners: ChangeOwners): void;
   /** Called after a snapshot has replaced the whole state. `before` is the revision of the replaced state. */
   onRestored(before: number): void;
 }
@@ -302,7 +308,10 @@ export class KeyValueMachine {
       const created = item?.created ?? revision;
       this.#items.set(key, { value, created, modified: revision, version: (item?.version ?? 0) + 1, owner });
     }
-    listener?.onSet(key, value === null ? null : decodeText(value), previous);
+    listener?.onSet(key, value === null ? null : decodeText(value), previous, {
+      value: owner,
+      previous: item?.owner ?? 0,
+    });
   }
 
   #changeOwner(change: OwnerChange): void {

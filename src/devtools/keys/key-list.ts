@@ -36,8 +36,13 @@ export class KeyList {
     const { target } = this;
     if (target.kind === 'member') return [''];
     if (target.data.permit === null || target.data.failure !== null) return [];
-    const { prefixes, folders } = target.data.permit.readable;
-    return [...new Set([...prefixes, ...folders])];
+    const { scopes, folders } = target.data.permit.readable;
+    return [...new Set([...scopes.map((scope) => ('key' in scope ? scope.key : scope.prefix)), ...folders])];
+  }
+
+  /** Whether this one of `readablePrefixes` stands for a single key, because a guest may not read longer ones. */
+  isSingleKey(prefix: string): boolean {
+    return this.target.kind === 'guest' && this.target.data.permit?.allows({ prefix }) === false;
   }
 
   get items(): readonly ItemView[] {
@@ -102,19 +107,19 @@ export class KeyList {
     this.isLoading = prefix !== null;
     if (prefix !== null) {
       const bounds = { ...boundsOfPrefix(prefix), from: this.#pageStarts.at(-1) ?? prefix };
-      // A guest may watch a presence as a whole, but may not read ranges of it.
-      const isPresence = target.kind === 'guest' && target.data.permit?.allows({ range: bounds }) === false;
-      this.#feed =
-        isPresence || this.query === '' ? this.#watch(prefix, bounds, !isPresence) : this.#scan(bounds);
+      // A guest may watch a presence or a single key as a whole, but may not read ranges of it.
+      const isWhole = target.kind === 'guest' && target.data.permit?.allows({ range: bounds }) === false;
+      this.#feed = isWhole || this.query === '' ? this.#watch(prefix, bounds, !isWhole) : this.#scan(bounds);
     }
     this.onChange();
   }
 
   #watch(prefix: string, bounds: Bounds, hasWindow: boolean): Feed {
     const range = { ...bounds, limit: hasWindow ? READ_KEYS : Number.MAX_SAFE_INTEGER, isReversed: false };
+    const scope = this.isSingleKey(prefix) ? { key: prefix } : { prefix };
     const feed = { close: () => void mirror.watch.return() };
     const mirror = this.target.seam.mirror(
-      { prefix, ...(hasWindow && { window: range }), standing: 'early', takesState: true },
+      { ...scope, ...(hasWindow && { window: range }), standing: 'early', takesState: true },
       {
         onMessage: (): undefined => {
           if (feed === this.#feed) this.#show(this.#matching(mirror.range(range)), null);

@@ -81,7 +81,7 @@ export class KeysSection implements Section {
       aria-label="Readable prefix"
       @change=${(event: Event) => list.setPrefix(valueOf(event))}
     >
-      ${list.readablePrefixes.map((prefix) => html`<option value=${prefix} .selected=${prefix === list.prefix}>${prefix}*</option>`)}
+      ${list.readablePrefixes.map((prefix) => html`<option value=${prefix} .selected=${prefix === list.prefix}>${list.isSingleKey(prefix) ? prefix : `${prefix}*`}</option>`)}
     </select>`;
   }
 

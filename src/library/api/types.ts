@@ -40,7 +40,10 @@ export interface JoinOptions {
 
 /** What a guest may do. Everything else is `forbidden`. */
 export interface Rights {
-  /** The key prefixes that the guest may read and watch. `lot` also covers `lottery`, so end a prefix with `/`. */
+  /**
+   * The keys that the guest may read and watch. An entry that ends in a letter or digit, such as `lot`, covers that key
+   * and those under `lot/`. Any other entry is a prefix.
+   */
   readonly read: readonly string[];
   /** The guest may read and watch keys that start with one of these prefixes followed by its own `self.id`. */
   readonly readOwn?: readonly string[];

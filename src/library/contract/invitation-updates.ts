@@ -1,6 +1,7 @@
 /** Keeps recovery and restores from bringing back the rights that an update has removed from an invitation. */
 
 import { MAX_NAMES, type Right } from './invitation-terms.ts';
+import { readCovers } from './read-rights.ts';
 
 interface Terms extends Readonly<Record<Right, readonly string[]>> {
   readonly id: string;
@@ -28,11 +29,11 @@ export function narrowedBy<T extends DatedTerms>(stored: T, update: DatedTerms):
   const older = stored.terms;
   const newer = update.terms;
   const commonNames = (right: Right): string[] => newer[right].filter((name) => older[right].includes(name));
-  const readInBoth = [...within(newer.read, older.read), ...within(older.read, newer.read)];
+  const readInBoth = [...within('read', newer, older), ...within('read', older, newer)];
   const ownInBoth = [
     ...commonNames('readOwn'),
-    ...within(newer.readOwn, older.read),
-    ...within(older.readOwn, newer.read),
+    ...within('readOwn', newer, older),
+    ...within('readOwn', older, newer),
   ];
   const expiries = [older.expiresAt, newer.expiresAt].filter((time) => time !== null);
   const terms: Terms = {
@@ -47,6 +48,7 @@ export function narrowedBy<T extends DatedTerms>(stored: T, update: DatedTerms):
   return { ...stored, terms, updatedAt: update.updatedAt };
 }
 
-function within(prefixes: readonly string[], allowed: readonly string[]): string[] {
-  return prefixes.filter((prefix) => allowed.some((start) => prefix.startsWith(start)));
+/** The entries of a right in `terms` that `other.read` covers. */
+function within(right: 'read' | 'readOwn', terms: Terms, other: Terms): string[] {
+  return terms[right].filter((entry) => other.read.some((outer) => readCovers(outer, right, entry)));
 }

@@ -1,17 +1,52 @@
-/** An allowlist of keys, for a reader that watches a prefix but may see only some of the keys under it. */
+import type { StoredChange } from '../../core/kv/history.ts';
+import type { ChangeOwners } from '../../core/kv/machine.ts';
+import { contains, type KeyScope } from './key-scope.ts';
+
+/** The keys that a guest may read (docs/decisions/guests.md). */
 export interface KeyFilter {
-  /** Allows every key that starts with one of these prefixes. */
-  readonly prefixes: readonly string[];
-  /** Allows the keys directly in one of these folders, but not in subfolders. Each folder ends with a slash. */
+  /** Allows every key in these scopes. */
+  readonly scopes: readonly KeyScope[];
+  /** Allows the presence entries in these folders. Each folder is a presence's name and a slash. */
   readonly folders: readonly string[];
 }
 
-export function passes({ prefixes, folders }: KeyFilter, key: string): boolean {
-  const folder = key.slice(0, key.lastIndexOf('/') + 1);
-  return folders.includes(folder) || prefixes.some((prefix) => key.startsWith(prefix));
+/** The last part of a presence entry's key: a member's id, or the id of a guest's tab. */
+const TAB_ID = /^(?:[\w-]{22}|guest-[\w-]{22}\.[\w.-]+)$/;
+
+/** Whether the key has the form of an entry of an allowed presence. It is an entry only while it is also ephemeral. */
+export function isEntryKey({ folders }: KeyFilter, key: string): boolean {
+  const idStart = key.lastIndexOf('/') + 1;
+  return folders.includes(key.slice(0, idStart)) && TAB_ID.test(key.slice(idStart));
 }
 
-/** Whether the filter applies to a watch of this prefix. */
-export function hidesKeysUnder({ prefixes, folders }: KeyFilter, watched: string): boolean {
-  return folders.includes(watched) && !prefixes.some((prefix) => watched.startsWith(prefix));
+/** Whether the scope lies under an allowed presence, and the reader may see only the presence entries in it. */
+export function showsOnlyEntries({ scopes, folders }: KeyFilter, scope: KeyScope): boolean {
+  return (
+    folders.some((prefix) => contains({ prefix }, scope)) && !scopes.some((each) => contains(each, scope))
+  );
+}
+
+/** Whether the reader may see a value of a key that it has been allowed to request. */
+export function showsValue(filter: KeyFilter, key: string, isEphemeral: boolean): boolean {
+  return !showsOnlyEntries(filter, { key }) || (isEphemeral && isEntryKey(filter, key));
+}
+
+/** Returns the change as the reader sees it, or null if it sees nothing. A hidden value counts as an absent key. */
+export function visiblePart(
+  filter: KeyFilter,
+  change: StoredChange,
+  owners: ChangeOwners,
+): StoredChange | null {
+  const { key } = change;
+  const value = showsValue(filter, key, owners.value !== 0) ? change.value : null;
+  const previous = showsValue(filter, key, owners.previous !== 0) ? change.previous : null;
+  return value === null && previous === null ? null : { ...change, value, previous };
+}
+
+/**
+ * Whether a change in the history can be neither replayed nor omitted, so that the reader needs the full state instead.
+ * The history does not show whether a key was ephemeral.
+ */
+export function withholds(filter: KeyFilter, { key }: StoredChange): boolean {
+  return showsOnlyEntries(filter, { key }) && isEntryKey(filter, key);
 }

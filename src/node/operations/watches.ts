@@ -1,11 +1,11 @@
 import type { StoredChange } from '../../core/kv/history.ts';
-import type { KeyValueListener, KeyValueMachine } from '../../core/kv/machine.ts';
+import type { ChangeOwners, KeyValueListener, KeyValueMachine } from '../../core/kv/machine.ts';
 import { rangeOfPrefix } from '../../core/kv/range.ts';
 import type { Clock } from '../../shared/base/clock.ts';
 import type { CopyStanding, WatchResponse, WatchMessage, WatchScope } from '../contract/contract.ts';
 import { itemView, type ItemView } from '../contract/item-view.ts';
-import { hidesKeysUnder, passes, type KeyFilter } from '../contract/key-filter.ts';
-import { covers, scopeId, type KeyScope } from '../contract/key-scope.ts';
+import { isEntryKey, showsOnlyEntries, showsValue, visiblePart, withholds } from '../contract/key-filter.ts';
+import { contains, covers, scopeId, type KeyScope } from '../contract/key-scope.ts';
 import { withoutOverlaps } from '../contract/scope-index.ts';
 import { isWhole, type WindowScope } from '../contract/windows.ts';
 import { sizeOf, WatchRoutes } from './watch-routes.ts';
@@ -26,6 +26,9 @@ export const MAX_BACKLOG = 32 * 1024 * 1024;
 const MAX_LISTED_KEYS = 8192;
 /** How often a watch checks whether this node has caught up with the revision that the reader has already seen. */
 const BEHIND_MS = 100;
+
+/** The history does not record owners. */
+const NO_OWNERS: ChangeOwners = { value: 0, previous: 0 };
 
 export type ServedWatch = Pick<Watch, 'needsConfirmation' | 'setStanding' | 'tell'>;
 
@@ -70,11 +73,11 @@ export class Watches implements KeyValueListener {
     return this.#watches.size === 0;
   }
 
-  onSet(key: string, value: string | null, previous: string | null): void {
+  onSet(key: string, value: string | null, previous: string | null, owners: ChangeOwners): void {
     const change = { revision: this.values.revision, key, value, previous };
     const { covering, overdue } = this.#routes.route(change);
     for (const watch of this.#listing) watch.listKey(key);
-    for (const watch of covering) if (watch.notice(change)) this.clock.soon(() => watch.tell());
+    for (const watch of covering) if (watch.notice(change, owners)) this.clock.soon(() => watch.tell());
     for (const watch of overdue) if (watch.ask()) this.clock.soon(() => watch.tell());
   }
 
@@ -172,10 +175,11 @@ class Watch {
   }
 
   /** Buffers a change to a watched key. Returns true if the caller should schedule a message. */
-  notice(change: StoredChange): boolean {
-    if (change.revision < (this.scope.from ?? 0)) return false;
-    if (this.scope.filter !== undefined && !this.#shows(change.key)) return false;
-    if (this.#windows.excludes(change.key)) return false;
+  notice(stored: StoredChange, owners: ChangeOwners): boolean {
+    if (stored.revision < (this.scope.from ?? 0) || this.#windows.excludes(stored.key)) return false;
+    const { filter } = this.scope;
+    const change = filter === undefined ? stored : visiblePart(filter, stored, owners);
+    if (change === null) return false;
     const wasDue = this.#isDue;
     this.#backlog?.push(change);
     this.#backlogSize += sizeOf(change);
@@ -285,8 +289,12 @@ class Watch {
   #catchUp(from: number): void {
     const { values, scope } = this;
     const changes = values.hasRevisions ? values.changesFrom(Math.max(from, scope.from ?? 0)) : null;
-    if (changes === null) this.#backlog = null;
-    else for (const change of changes) if (this.#shows(change.key)) this.notice(change);
+    const scopes = this.#scopes;
+    const watched = changes?.filter(({ key }) => scopes.some((each) => covers(each, key)));
+    const { filter } = scope;
+    const isWithheld = filter !== undefined && watched?.some((change) => withholds(filter, change)) === true;
+    if (watched === undefined || isWithheld) this.#backlog = null;
+    else for (const change of watched) this.notice(change, NO_OWNERS);
   }
 
   close(): void {
@@ -319,38 +327,28 @@ class Watch {
     return [this.scope, ...(this.#told ?? this.scope.also ?? [])];
   }
 
-  #shows(key: string): boolean {
-    return this.#scopes.some((scope) => {
-      if (!covers(scope, key)) return false;
-      const filter = this.#filterOf(scope);
-      return filter === null || passes(filter, key);
-    });
-  }
-
-  /** Returns the filter that applies to the scope, or null if the reader may see all of its keys. */
-  #filterOf(scope: KeyScope): KeyFilter | null {
-    const { filter } = this.scope;
-    return filter !== undefined && 'prefix' in scope && hidesKeysUnder(filter, scope.prefix) ? filter : null;
-  }
-
-  /** Splits a scope into the keys and prefixes that the reader may see, without reading the values of hidden keys. */
+  /** Splits a scope into the keys and prefixes that the reader may see, without reading the values of other keys. */
   #visibleParts(scope: KeyScope): KeyScope[] {
-    const filter = this.#filterOf(scope);
-    if (filter === null) return [scope];
-    const isInScope = (start: string): boolean => covers(scope, start);
-    const prefixes = withoutOverlaps(filter.prefixes.filter(isInScope).map((prefix) => ({ prefix })));
-    const keys = filter.folders.filter(isInScope).flatMap((folder) => this.values.keysIn(folder));
-    const otherKeys = keys.filter((key) => !prefixes.some((prefix) => covers(prefix, key)));
-    return [...otherKeys.map((key) => ({ key })), ...prefixes];
+    const { filter } = this.scope;
+    if (filter === undefined || 'key' in scope || !showsOnlyEntries(filter, scope)) return [scope];
+    const entries = filter.folders
+      .filter((folder) => covers(scope, folder))
+      .flatMap((folder) => this.values.keysIn(folder))
+      .filter((key) => isEntryKey(filter, key));
+    const granted = filter.scopes.filter((each) => contains(scope, each));
+    return withoutOverlaps([...entries.map((key) => ({ key })), ...granted]);
   }
 
   #itemsOf(scopes: readonly WindowScope[]): ItemView[] {
     const { values } = this;
+    const { filter } = this.scope;
     const parts = withoutOverlaps(scopes.filter(isWhole)).flatMap((scope) => this.#visibleParts(scope));
     return parts.flatMap((scope) => {
       if ('key' in scope) {
         const item = values.item(scope.key);
-        return item === null ? [] : [itemView(scope.key, item, values.hasRevisions)];
+        if (item === null || (filter !== undefined && !showsValue(filter, scope.key, item.owner !== 0)))
+          return [];
+        return [itemView(scope.key, item, values.hasRevisions)];
       }
       return values
         .range(rangeOfPrefix(scope.prefix))

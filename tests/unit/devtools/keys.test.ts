@@ -84,16 +84,20 @@ it(
     const [{ cluster }] = await tabs.gather('A');
     const link = await cluster.invite({
       name: 'door',
-      read: ['public/'],
+      read: ['public/', 'sale'],
       readOwn: ['own/'],
       presence: ['here'],
     });
     const { guest } = await visit(tabs, link);
     const list = listOf(guest);
     await guest.ready();
-    const readable = ['public/a', `own/${guest.self.id}`, 'here/a'];
-    for (const key of [...readable, 'secret', 'own/other', 'here/a/nested'])
+    const stored = ['public/a', 'sale', 'sale/1', `own/${guest.self.id}`];
+    for (const key of [...stored, 'secret', 'sales', 'own/other', 'here/a', 'here/a/nested'])
       await cluster.put(key, 'not JSON');
+    const here = cluster.presence('here');
+    await here.set('not JSON');
+    const readable = [...stored, here.key];
+    expect(list.readablePrefixes.filter((prefix) => list.isSingleKey(prefix))).toEqual(['sale']);
     for (const query of ['', 'json']) {
       const found: string[] = [];
       list.search(query);
@@ -103,7 +107,7 @@ it(
       }
       expect(found).toEqual(readable);
     }
-    const withdrawn = await editorOf(guest, 'here/a');
+    const withdrawn = await editorOf(guest, here.key);
     await cluster.invite({ name: 'door', read: ['public/'], update: true });
     await tabs.until(() => withdrawn.hasEnded && list.readablePrefixes.length === 1);
     list.open();

@@ -56,9 +56,7 @@ export class CacheStore {
 
   /** Stores the record, without the views that contain keys that its terms no longer cover. */
   write(record: CacheRecord): void {
-    const permit = new Permit(record.terms, tabOf(this.deps.grant, ''));
-    const views = record.views.filter(({ items }) => items.every(({ key }) => permit.allows({ key })));
-    if (this.#tryToWrite(withinLimit({ ...record, views }))) return;
+    if (this.#tryToWrite(withinLimit(this.#permitted(record)))) return;
     // Drop the cached views, which would otherwise stay outdated for as long as the storage is full.
     if (!this.#tryToWrite({ ...record, views: [] })) this.erase();
     if (!this.#hasWarned)
@@ -106,7 +104,13 @@ export class CacheStore {
 
   #decode(text: string): CacheRecord | null {
     const json = text.slice(CHECKSUM_CHARS);
-    return text.startsWith(this.#checksumOf(json)) ? (JSON.parse(json) as CacheRecord) : null;
+    return text.startsWith(this.#checksumOf(json)) ? this.#permitted(JSON.parse(json) as CacheRecord) : null;
+  }
+
+  #permitted(record: CacheRecord): CacheRecord {
+    const permit = new Permit(record.terms, tabOf(this.deps.grant, ''));
+    const views = record.views.filter(({ items }) => items.every(({ key }) => permit.allows({ key })));
+    return { ...record, views };
   }
 
   /**

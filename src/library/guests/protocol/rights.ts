@@ -1,9 +1,10 @@
 import { boundsOfPrefix, isInside, type Bounds } from '../../../core/kv/range.ts';
 import { RESERVED } from '../../../core/kv/reserved.ts';
-import { hidesKeysUnder, passes, type KeyFilter } from '../../../node/contract/key-filter.ts';
-import type { KeyScope } from '../../../node/contract/key-scope.ts';
+import { isEntryKey, showsOnlyEntries, type KeyFilter } from '../../../node/contract/key-filter.ts';
+import { contains, scopeId, startOf, type KeyScope } from '../../../node/contract/key-scope.ts';
 import { ClusterError } from '../../../tab/api/cluster-error.ts';
 import type { Rights } from '../../api/types.ts';
+import { scopesOfRead } from '../../contract/read-rights.ts';
 import { EXECUTOR_KEY, RECEIPTS_PREFIX, VERSION_KEY } from '../../seam/action-protocol.ts';
 import { guestOfTab } from './grants.ts';
 
@@ -32,9 +33,9 @@ export class Permit {
     private readonly tab: string,
   ) {
     // All guest ids have the same length, so one guest's prefix cannot match another guest's id.
-    const own = (rights.readOwn ?? []).map((prefix) => prefix + guestOfTab(tab));
+    const own = (rights.readOwn ?? []).map((prefix) => ({ prefix: prefix + guestOfTab(tab) }));
     this.readable = {
-      prefixes: [...rights.read, ...own],
+      scopes: [...rights.read.flatMap(scopesOfRead), ...own],
       folders: rights.presence.map((name) => `${name}/`),
     };
   }
@@ -53,45 +54,56 @@ export class Permit {
    */
   refusal(want: Want): ClusterError | null {
     if (this.allows(want)) return null;
-    return new ClusterError('forbidden', 'failed', `The invitation does not cover ${describe(want)}.`);
+    const message = `The invitation does not cover ${describe(want)}.${this.#hintFor(want)}`;
+    return new ClusterError('forbidden', 'failed', message);
   }
 
-  /** Whether a watch that both permits allow shows different keys. This affects only a presence's nested keys. */
+  /** Explains the refusal if the request starts with an entry of `read` that names a key. */
+  #hintFor(want: Want): string {
+    const start = 'range' in want ? want.range.from : 'key' in want || 'prefix' in want ? startOf(want) : '';
+    const named = this.readable.scopes.find((scope) => 'key' in scope && start.startsWith(scope.key));
+    if (named === undefined) return '';
+    const key = startOf(named);
+    return ` Its right to read "${key}" covers only that key and the prefix "${key}/".`;
+  }
+
+  /** Whether a watch that both permits allow shows different keys. This affects only the keys under a presence. */
   filtersDifferently(scope: KeyScope, other: Permit): boolean {
-    if ('key' in scope) return false;
-    return (
-      JSON.stringify(this.#readableUnder(scope.prefix)) !== JSON.stringify(other.#readableUnder(scope.prefix))
-    );
+    return JSON.stringify(this.#readableIn(scope)) !== JSON.stringify(other.#readableIn(scope));
   }
 
-  /** The fully readable prefixes within an allowed watch. */
-  #readableUnder(watched: string): string[] {
-    if (!hidesKeysUnder(this.readable, watched)) return [watched];
-    return this.readable.prefixes.filter((prefix) => prefix.startsWith(watched)).sort();
+  /** The ids of the fully readable scopes within an allowed watch. */
+  #readableIn(watched: KeyScope): string[] {
+    if (!showsOnlyEntries(this.readable, watched)) return [scopeId(watched)];
+    return this.readable.scopes
+      .filter((scope) => contains(watched, scope))
+      .map(scopeId)
+      .sort();
+  }
+
+  #grants(wanted: KeyScope): boolean {
+    return this.readable.scopes.some((scope) => contains(scope, wanted));
   }
 
   #allowsKey(key: string): boolean {
     // Allow the three reserved keys that a guest needs to call actions. The others hold secrets or other callers'
     // results.
     if (key === EXECUTOR_KEY || key === VERSION_KEY || key === RECEIPTS_PREFIX + this.tab) return true;
-    return isAppKey(key) && passes(this.readable, key);
+    return isAppKey(key) && (this.#grants({ key }) || isEntryKey(this.readable, key));
   }
 
   /**
-   * Returns true if the guest may watch this prefix. A presence's prefix also matches nested keys that the guest may
-   * not read, so the member additionally checks each key that it sends.
+   * Returns true if the guest may watch this prefix. A presence's prefix also matches keys that are not presence
+   * entries, so the member additionally checks each value that it sends.
    */
-  #allowsPrefix(wanted: string): boolean {
-    const { prefixes, folders } = this.readable;
-    return (
-      isAppKey(wanted) && (folders.includes(wanted) || prefixes.some((prefix) => wanted.startsWith(prefix)))
-    );
+  #allowsPrefix(prefix: string): boolean {
+    return isAppKey(prefix) && (this.#grants({ prefix }) || this.readable.folders.includes(prefix));
   }
 
   #allowsRange(range: Bounds): boolean {
-    return (
-      isAppKey(range.from) && this.readable.prefixes.some((prefix) => isInside(range, boundsOfPrefix(prefix)))
-    );
+    const hasRange = (scope: KeyScope): boolean =>
+      'prefix' in scope && isInside(range, boundsOfPrefix(scope.prefix));
+    return isAppKey(range.from) && this.readable.scopes.some(hasRange);
   }
 }
 

@@ -18,6 +18,7 @@ import { ActionsReport } from '../../../library/seam/actions-report.ts';
 import { Forks } from '../../../library/successors/forks.ts';
 import { GUESTS, RESERVED } from '../../../core/kv/reserved.ts';
 import type { ItemView } from '../../../node/contract/item-view.ts';
+import { withoutOverlaps } from '../../../node/contract/scope-index.ts';
 import { patch, type TabMutant } from '../tabs/patch.ts';
 import { RECEIPT_MUTANTS, TRIAL_MUTANTS } from './action-mutants.ts';
 import { MOVE_MUTANTS } from './move-mutants.ts';
@@ -30,9 +31,8 @@ function allowing(accepts: (want: Want, allows: Permit['allows']) => boolean): T
 /** Returns a patch that lets a guest read extra prefixes. It affects the checks in both the member's page and node. */
 function readingAlso(prefixesOf: (rights: Rights) => string[]): TabMutant['patchTabs'] {
   return patch(GuestSession.prototype, 'handle', (handle, { permit }) => (request) => {
-    const { prefixes } = permit.readable;
-    const more = prefixesOf(Reflect.get(permit, 'rights') as Rights);
-    Object.assign(permit.readable, { prefixes: [...new Set([...prefixes, ...more])] });
+    const more = prefixesOf(Reflect.get(permit, 'rights') as Rights).map((prefix) => ({ prefix }));
+    Object.assign(permit.readable, { scopes: withoutOverlaps([...permit.readable.scopes, ...more]) });
     handle(request);
   });
 }

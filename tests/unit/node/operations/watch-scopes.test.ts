@@ -212,8 +212,11 @@ describe('a watch with a filter', () => {
     'f/1',
     'g/x/1',
   ];
-  const filter = { folders: ['d/', 'd/sub/', 'd/open/', 'e/'], prefixes: ['d/open/', 'd/open/deep/', 'f/'] };
-  const VISIBLE = ['d/1', 'd/open/1', 'd/open/deep/1', 'd/sub/1'];
+  const filter = {
+    folders: ['d/', 'd/sub/', 'd/open/', 'e/'],
+    scopes: [{ key: 'd/1' }, { prefix: 'd/open/' }, { prefix: 'd/open/deep/' }, { prefix: 'f/' }],
+  };
+  const VISIBLE = ['d/1', 'd/open/1', 'd/open/deep/1'];
 
   it.each([
     [[], VISIBLE],

@@ -7,6 +7,8 @@ import { Watches, type WatchPort } from '../../../../src/node/operations/watches
 import { captured, restore } from '../../../support/captured.ts';
 import { entryAt } from '../../../support/entry-context.ts';
 
+const NO_OWNERS = { value: 0, previous: 0 };
+
 /** The watches of a node, with ports that the test reads and answers. */
 class Rig {
   readonly values = new KeyValueMachine();
@@ -35,7 +37,7 @@ class Rig {
   /** Reports a change of this size, as the node counts it, without storing it. */
   pretend(key: string, size: number): void {
     const half = Math.floor((size - 64 - key.length) / 2);
-    this.watches.onSet(key, 'x'.repeat(half), 'x'.repeat(size - 64 - key.length - half));
+    this.watches.onSet(key, 'x'.repeat(half), 'x'.repeat(size - 64 - key.length - half), NO_OWNERS);
   }
 
   open(scope: WatchScope) {
@@ -143,9 +145,9 @@ describe('the node side of a watch', () => {
     for (let round = 0; round < 2; round += 1) {
       answer('more');
       rig.pretend('b', 65_536 - 65);
-      rig.watches.onSet('b', null, null);
+      rig.watches.onSet('b', null, null, NO_OWNERS);
       expect(take()).toEqual([]);
-      rig.watches.onSet('b', null, null);
+      rig.watches.onSet('b', null, null, NO_OWNERS);
       expect(take()).toEqual(['changes 1']);
     }
   });

@@ -1,5 +1,6 @@
 import type { KeyRange } from '../../../../core/kv/range.ts';
 import type { ItemView } from '../../../../node/contract/item-view.ts';
+import { showsValue } from '../../../../node/contract/key-filter.ts';
 import type { ReadRequest } from '../../protocol/messages.ts';
 import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
@@ -62,7 +63,17 @@ export class ReadHandler<V> {
     const { member, permit } = this.session;
     const { data } = member;
     const consistency = isLocal ? 'local' : 'linearizable';
-    const items = await data.withOwnTimeout((timeout) => data.items(of, { consistency, timeout }, 'apart'));
-    return items.filter(({ key }) => permit.allows({ key }));
+    const items = await data.withOwnTimeout((timeout) =>
+      data.items(of, { consistency, timeout, withOwners: true }, 'apart'),
+    );
+    return items
+      .filter(({ key, owner = 0 }) => permit.allows({ key }) && showsValue(permit.readable, key, owner !== 0))
+      .map(({ key, value, revision, createdRevision, version }) => ({
+        key,
+        value,
+        revision,
+        createdRevision,
+        version,
+      }));
   }
 }

@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import { CacheStore } from '../../../../../src/library/guests/cache/cache-store.ts';
+import { Permit } from '../../../../../src/library/guests/protocol/rights.ts';
 import type { HintStorage } from '../../../../../src/library/platform.ts';
 import { hintStorage } from '../../../../../src/sim/platform/device/browser.ts';
 
@@ -25,4 +26,19 @@ it.each([
   store.write({ terms: { ...TERMS, read: [prefix] }, expiresOn: null, views: [] });
   expect(store.read()).toBeNull();
   expect(warn).toHaveBeenCalledOnce();
+});
+
+it('a store omits the views that an older release cached under a wider reading of the same rights', () => {
+  const deps = { storage: () => memory, app: 'test', grant: { invitation: TERMS.id, guest: 'guest' } };
+  const viewOf = (key: string) => ({
+    scope: `=${key}`,
+    revision: 5,
+    items: [{ key, value: 'bill', revision: 5, createdRevision: 5, version: 1 }],
+  });
+  const views = [viewOf('table/1'), viewOf('table/12')];
+  const allows = vi.spyOn(Permit.prototype, 'allows').mockReturnValue(true);
+  const store = new CacheStore({ ...deps, warn: () => undefined });
+  store.write({ terms: { ...TERMS, read: ['table/1'] }, expiresOn: null, views });
+  allows.mockRestore();
+  expect(store.read()?.views).toEqual([viewOf('table/1')]);
 });

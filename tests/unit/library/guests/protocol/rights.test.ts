@@ -41,7 +41,12 @@ test.each<[Want, boolean]>([
   [range('b/', 'b1'), false],
   [range('a/', 'b0'), false],
   [range('b/', null), false],
-  [{ key: 'people/ada' }, true],
+  [{ key: `people/${'m'.repeat(22)}` }, true],
+  [{ key: `people/guest-${'g'.repeat(22)}.${'i'.repeat(22)}.${'t'.repeat(22)}` }, true],
+  [{ key: `people/guest-${'g'.repeat(22)}` }, false],
+  [{ key: `people/${'m'.repeat(23)}` }, false],
+  [{ key: `people/notes/${'m'.repeat(22)}` }, false],
+  [{ key: 'people/ada' }, false],
   [{ key: 'people/ada/notes' }, false],
   [{ key: 'people' }, false],
   [{ prefix: 'people/' }, true],
@@ -49,4 +54,35 @@ test.each<[Want, boolean]>([
   [range('people/', 'people0'), false],
 ])('permissions for two prefixes and one presence allow reading %j: %s', (want, isAllowed) => {
   expect(permitOf('a/', 'b/').allows(want)).toBe(isAllowed);
+});
+
+test.each<[string, Want, boolean]>([
+  ['table/1', { key: 'table/1' }, true],
+  ['table/1', { key: 'table/1/bill' }, true],
+  ['table/1', { prefix: 'table/1/' }, true],
+  ['table/1', range('table/1/', 'table/10'), true],
+  ['table/1', { key: 'table/12' }, false],
+  ['table/1', { key: 'table/1-old' }, false],
+  ['table/1', { prefix: 'table/1' }, false],
+  ['table/1', range('table/1', 'table/10'), false],
+  ['café', { key: 'cafés' }, false],
+  ['cafe\u0301', { key: 'cafe\u0301s' }, false],
+  ['𠮷', { key: '𠮷田' }, false],
+  ['seat-', { key: 'seat-12' }, true],
+  ['seat:', { prefix: 'seat:' }, true],
+])('the entry %j allows reading %j: %s', (entry, want, isAllowed) => {
+  expect(permitOf(entry).allows(want)).toBe(isAllowed);
+});
+
+test.each<[Want, boolean]>([
+  [{ key: 'lottery' }, true],
+  [{ prefix: 'lot' }, true],
+  [range('lot', 'lou'), true],
+  [{ key: 'other' }, false],
+  [{ action: 'lot' }, false],
+])('the refusal of %j explains the entry "lot": %s', (want, hasHint) => {
+  const { message = '' } = permitOf('lot').refusal(want) ?? {};
+  expect(message.endsWith('. Its right to read "lot" covers only that key and the prefix "lot/".')).toBe(
+    hasHint,
+  );
 });

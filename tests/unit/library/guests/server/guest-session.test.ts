@@ -92,7 +92,7 @@ describe('a guest’s reads', () => {
     for (const [at, isLocal] of kinds.entries()) handle(read(`public/${at}`, isLocal));
     await vi.waitFor(() => expect(member.data.items).toHaveBeenCalled());
     expect(member.data.items.mock.calls).toEqual([
-      [['public/0', 'public/1'], { consistency, timeout: 1 }, 'apart'],
+      [['public/0', 'public/1'], { consistency, timeout: 1, withOwners: true }, 'apart'],
     ]);
   });
 });

@@ -31,18 +31,20 @@ describe('hidden keys', () => {
     'under a presence key are not read for a guest, and changes to them send no message',
     inTabs(async (tabs) => {
       const { cluster } = await openWith(tabs, APP);
-      const visible = [
+      const id = 'm'.repeat(22);
+      const entries = [`people/${id}`, `people/team/${id}`];
+      const granted = ['people/open/1', 'people/open/deep/2', 'people/p', 'people/p/1'];
+      const visible = [...entries, ...granted].sort();
+      const hidden = [
+        'people',
         'people/a',
-        'people/open/1',
-        'people/open/deep/2',
-        'people/p',
         'people/p2/1',
-        'people/team/b',
-        'people/team0',
-        'people/z',
+        `people/notes/${id}`,
+        'people/team/deep/1',
+        'people0',
       ];
-      const hidden = ['people', 'people/notes/1', 'people/notes/2/3', 'people/team/deep/1', 'people0'];
-      for (const key of [...visible, ...hidden]) await cluster.put(key, 1);
+      for (const key of [...granted, ...hidden]) await cluster.put(key, 1);
+      for (const key of entries) await cluster.put(key, 1, { ephemeral: true });
       const read = ['people/open/', 'people/open/deep/', 'people/p', 'other/'];
       const { stream, received } = await rawGuest(
         tabs,
@@ -62,9 +64,9 @@ describe('hidden keys', () => {
       ).toEqual(visible);
 
       stream.send({ type: 'feed', id: 1, response: 'more' });
-      for (const key of [...hidden, 'people/team/b']) await cluster.put(key, 2);
+      for (const key of [...hidden, `people/team/${id}`]) await cluster.put(key, 2, { ephemeral: true });
       await tabs.sleep(500);
-      expect(received.slice(2)).toMatchObject([{ message: { changes: [{ key: 'people/team/b' }] } }]);
+      expect(received.slice(2)).toMatchObject([{ message: { changes: [{ key: `people/team/${id}` }] } }]);
     }),
   );
 });

@@ -4,7 +4,7 @@ import { hold } from '../fake-data.ts';
 import { RANGE, read, times, withGuest } from '../fake-member.ts';
 
 const SCOPE = { prefix: 'public/' };
-const FILTER = { prefixes: ['public/'], folders: ['people/'] };
+const FILTER = { scopes: [{ prefix: 'public/' }], folders: ['people/'] };
 const watch = (fields: object = {}) => ({ type: 'watch', id: 1, scope: SCOPE, ...fields });
 const feed = (response: unknown, fields: object = {}) => ({ type: 'feed', id: 1, response, ...fields });
 const item = (key: string, revision = 5, value = '1') => ({
