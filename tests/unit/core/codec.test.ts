@@ -367,6 +367,14 @@ describe('message encoding', () => {
     );
   });
 
+  function expectRejectedOrCanonical(encoded: Uint8Array): void {
+    const message = decode(encoded);
+    if (typeof message === 'string') return;
+    // Nothing after an entry of unknown kind can be read, so the decoder drops those bytes.
+    if (message.type === 'appendRequest' && isUnknown(message.entries.at(-1)?.payload)) return;
+    expect(encodeMessage(message)).toEqual(encoded);
+  }
+
   it('arbitrary bytes either throw a DecodeError or re-encode to the same bytes', () => {
     const tagged = fc.tuple(fc.nat(15), fc.uint8Array({ maxLength: 60 })).map(([tag, rest]) => {
       const writer = new Writer();
@@ -375,13 +383,9 @@ describe('message encoding', () => {
       writer.text(id('B'));
       return Uint8Array.of(...writer.finish(), ...rest);
     });
-    fc.assert(
-      fc.property(fc.oneof(fc.uint8Array({ maxLength: 80 }), tagged), (garbage) => {
-        const message = decode(garbage);
-        if (typeof message !== 'string') expect(encodeMessage(message)).toEqual(garbage);
-      }),
-      { numRuns: 5000 },
-    );
+    fc.assert(fc.property(fc.oneof(fc.uint8Array({ maxLength: 80 }), tagged), expectRejectedOrCanonical), {
+      numRuns: 5000,
+    });
   });
 
   it('a message with one changed byte is either rejected or re-encodes to the same bytes', () => {
@@ -390,13 +394,7 @@ describe('message encoding', () => {
         const encoded = encodeMessage(message);
         const position = place % encoded.length;
         encoded[position] = (encoded[position] ?? 0) ^ change;
-        const damaged = decode(encoded);
-        // Nothing after an entry of unknown kind can be read.
-        const isCut =
-          typeof damaged !== 'string' &&
-          damaged.type === 'appendRequest' &&
-          isUnknown(damaged.entries.at(-1)?.payload);
-        if (typeof damaged !== 'string' && !isCut) expect(encodeMessage(damaged)).toEqual(encoded);
+        expectRejectedOrCanonical(encoded);
       }),
       { numRuns: 2000 },
     );
