@@ -1,12 +1,16 @@
 import { defineConfig } from '@playwright/test';
+import fc from 'fast-check';
 import { E2E_GROUPS, patternsOf } from './scripts/testing/groups.mjs';
 import { LAUNCH } from './tests/e2e/support/launch.ts';
 import { LEAN_LAUNCH } from './tests/e2e/support/lean-launch.ts';
 import { meterPlaywright } from './tests/e2e/support/meter-playwright.ts';
 import { pinFonts } from './tests/support/pin-fonts.ts';
+import { testSeed } from './tests/support/test-seed.ts';
 
 pinFonts();
 meterPlaywright();
+// Each worker loads this file before its tests.
+fc.configureGlobal({ seed: testSeed() });
 
 // Playwright sets FORCE_COLOR in its workers. Beside NO_COLOR, each Node that a test starts would print a warning.
 delete process.env['NO_COLOR'];

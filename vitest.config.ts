@@ -10,6 +10,7 @@ import { BACK_ENDS, featureOf, type BackEnd } from './tests/e2e/support/back-end
 import { LEAN_LAUNCH } from './tests/e2e/support/lean-launch.ts';
 import { bundledTests } from './tests/sim/support/bundled-tests.ts';
 import { pinFonts } from './tests/support/pin-fonts.ts';
+import { testSeed } from './tests/support/test-seed.ts';
 
 pinFonts();
 
@@ -25,6 +26,8 @@ const PAGE_JS_FLAGS = `--js-flags=${LARGE_HEAP.join(' ')} --no-turbofan`;
  * hours, and some of its sweeps need minutes of CPU time.
  */
 const SWEEP_TIMEOUT_MS = isOnlyGate() ? 1_500_000 : 7_200_000;
+
+const SHARED_SETUP = ['tests/support/equal-bytes.ts', 'tests/support/seed-properties.ts'];
 
 function filesOf(group: string): { include: string[]; exclude: string[] } {
   const { include, exclude } = patternsOf(group, 'test');
@@ -42,7 +45,7 @@ function projectOf([name, group]: [string, TestGroup]): TestProjectConfiguration
       execArgv: group.hasLargeHeap === true ? LARGE_HEAP : [],
       isolate: group.sharesProcess !== true,
       ...filesOf(name),
-      setupFiles: ['tests/support/meter-vitest.ts', 'tests/support/equal-bytes.ts'],
+      setupFiles: ['tests/support/meter-vitest.ts', ...SHARED_SETUP],
     },
   };
 }
@@ -71,6 +74,7 @@ export default defineConfig({
   test: {
     // On two processors it would be one, which leaves the other to wait with the tests in the browser.
     maxWorkers: Math.max(2, availableParallelism() - 1),
+    provide: { testSeed: testSeed() },
     projects: [
       ...Object.entries(GROUPS).map(projectOf),
       {
@@ -114,7 +118,7 @@ export default defineConfig({
           testTimeout: 180_000,
           expect: { poll: { timeout: 15_000 } },
           ...filesOf('browser'),
-          setupFiles: ['tests/ui/setup.ts', 'tests/support/equal-bytes.ts'],
+          setupFiles: ['tests/ui/setup.ts', ...SHARED_SETUP],
           browser: {
             enabled: true,
             headless: true,

@@ -36,7 +36,7 @@ After --unit, --e2e and --nemesis, and for the last three commands, further argu
 as in npm run test:quick -- tests/paper. The last line is "N passed, N failed", followed by ", N skipped" if
 tests were skipped. The exit status is 0 only if tests ran and none failed. CHROMIUM_PATH and FIREFOX_PATH
 set the browsers. Tests in Firefox are skipped if there is none. TEST_TIER=gate leaves out the files that have
-".full" in their names, as .ci/run does.`;
+".full" in their names, as .ci/run does. TEST_SEED sets the seed of the property tests, which is 1 by default.`;
 
 const projects = (names) => names.map((name) => `--project=${name}`);
 const MAIN = projects(groupsIn('main'));

@@ -9,6 +9,7 @@ export const INDEXEDDB_TESTS = [
   'catalog',
   'deletion',
   'member-database',
+  'seeded-properties',
   'storage',
   'storage-faults',
   'trace-store',

@@ -112,7 +112,7 @@ export class SteeredWeb {
     return {
       ...web,
       clock: this.#countingClock(page),
-      crypto: this.#realCipher(),
+      crypto: this.#realCipher(web.crypto),
       hasWebRtc: () => this.hasWebRtc,
       queryNetworkPermission: () => Promise.resolve(this.permission as PermissionStatus | null),
       openSocket: (url) => this.#watched(web.openSocket(url)),
@@ -195,8 +195,8 @@ export class SteeredWeb {
     };
   }
 
-  /** Virtual time stands still while it works. */
-  #realCipher(): WebCrypto {
+  /** Virtual time stands still while it works. Its random values stay seeded, because the mesh picks relays with them. */
+  #realCipher(seeded: WebCrypto): WebCrypto {
     const held =
       (method: keyof SubtleCrypto) =>
       (...given: unknown[]) =>
@@ -205,7 +205,7 @@ export class SteeredWeb {
         );
     return {
       subtle: new Proxy(crypto.subtle, { get: (_, method: keyof SubtleCrypto) => held(method) }),
-      getRandomValues: (bytes) => crypto.getRandomValues(bytes),
+      getRandomValues: (bytes) => seeded.getRandomValues(bytes),
     };
   }
 }

@@ -50,6 +50,8 @@ const WITHOUT_STYLES: Plugin = {
   },
 };
 
+/** With random seeds, an edit could be killed in one run and survive the next. */
+const SEEDING = `import fc from 'fast-check'; fc.configureGlobal({ seed: 1 });`;
 const NAME_OF = `const nameOf = (task) => (task.suite?.name ? nameOf(task.suite) + ' > ' : '') + task.name;`;
 
 /**
@@ -145,7 +147,7 @@ export class Trials {
     );
     await build({
       stdin: {
-        contents: [`import { describe } from 'vitest';`, NAME_OF, prelude, ...suites].join('\n'),
+        contents: [`import { describe } from 'vitest';`, SEEDING, NAME_OF, prelude, ...suites].join('\n'),
         resolveDir: root,
       },
       outfile: join(this.#folder, 'bundle.mjs'),

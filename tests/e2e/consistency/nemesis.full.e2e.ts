@@ -71,6 +71,9 @@ for (const algorithm of ['raft', 'abd']) {
   test(title, async ({ server, profile }) => {
     const seed = Math.floor(Math.random() * 1e6);
     const options = ['--algorithm', algorithm, '--duration', `${SECONDS}s`];
+    process.stdout.write(
+      `To repeat its faults: npm run client -- --test nemesis --seed ${seed} ${options.join(' ')}\n`,
+    );
     const { reports, status, err } = await nemesis(server.url, seed, profile, options);
     expect(reports.map((report) => report.algorithm)).toEqual([algorithm]);
     for (const report of reports) {

@@ -46,7 +46,7 @@ export async function expectConsistency(
       expect(report.error ?? 'it passed', name).toBe('it passed');
       expect(report.traceEvents).toBeGreaterThan(0);
     }
-    const machine = await run(runner, 'state-machine', {});
+    const machine = await run(runner, 'state-machine', { seed: voters });
     expect(machine.error ?? 'it passed').toBe('it passed');
     for (const tab of tabs) expect(await rules(tab)).toEqual([]);
   } finally {

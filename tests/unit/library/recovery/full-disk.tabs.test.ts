@@ -1,11 +1,14 @@
-import { randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import { inTabs, type OpenTab } from '../../../support/sim-tabs.ts';
 
 /** About 200 kB that do not compress well. */
 async function fill({ cluster }: OpenTab): Promise<void> {
   for (let count = 0; count < 20; count += 1)
-    await cluster.put(`k${count}`, randomBytes(5000).toString('hex'));
+    await cluster.put(
+      `k${count}`,
+      createHash('shake128', { outputLength: 5000 }).update(`${count}`).digest('hex'),
+    );
 }
 
 const outcomeOf = (call: Promise<unknown>): Promise<string> =>

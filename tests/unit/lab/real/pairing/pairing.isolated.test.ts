@@ -6,12 +6,15 @@ import { fragmentWithOffer } from '../../../../../src/tab/net/fragment.ts';
 import { Pairing } from '../../../../../src/lab/real/pairing/pairing.ts';
 import { createSecret, deriveKeys, type ClusterKeys } from '../../../../../src/tab/net/secret.ts';
 import { createId } from '../../../../../src/shared/base/base64url.ts';
+import { seedCrypto } from '../../../../support/seeded-crypto.ts';
 
 let keys: ClusterKeys;
 beforeEach(async () => {
+  // A code's checksum has 16 bits, so a random code that is damaged can pass it.
+  seedCrypto();
   keys = await deriveKeys(createSecret());
   vi.stubGlobal('RTCPeerConnection', Object);
-  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'] });
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'Date'], now: 1_800_000_000_000 });
 });
 afterEach(() => {
   vi.useRealTimers();

@@ -1,4 +1,4 @@
-import { randomBytes } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { IceServers } from '../../../../../src/tab/webrtc/ice-servers.ts';
 import type { MeshWeb } from '../../../../../src/tab/webrtc/mesh-web.ts';
@@ -86,7 +86,7 @@ describe('WebRTC is the preferred path', () => {
       OWN_CAPABILITIES,
     ]);
     const large = { type: 'note', text: '€'.repeat(100_000) };
-    const frame = new Uint8Array(randomBytes(64 * KIB));
+    const frame = new Uint8Array(createHash('shake128', { outputLength: 64 * KIB }).digest());
     expect([a.mesh.send(pageOf('b'), large), sendFrame(a, b, frame)]).toEqual([true, true]);
     await web.pass(200);
     expect([b.messages, b.frames]).toEqual([[{ from: 'a', message: large, link: b.linkTo(a) }], [frame]]);

@@ -1,4 +1,4 @@
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import {
   parseDescription,
   toSdp,
@@ -12,6 +12,7 @@ import {
 } from '../../../../../src/lab/real/pairing/pairing-code.ts';
 import { createSecret, deriveKeys, type ClusterKeys } from '../../../../../src/tab/net/secret.ts';
 import { createId } from '../../../../../src/shared/base/base64url.ts';
+import { seedCrypto } from '../../../../support/seeded-crypto.ts';
 
 const HASH = Array.from({ length: 32 }, (_, at) => (at * 7).toString(16).padStart(2, '0').toUpperCase());
 
@@ -66,7 +67,9 @@ function described(sdp: string): Description {
 }
 
 let keys: ClusterKeys;
-beforeAll(async () => {
+beforeEach(async () => {
+  // A code's checksum has 16 bits, so a random code that is damaged can pass it.
+  seedCrypto();
   keys = await deriveKeys(createSecret());
 });
 

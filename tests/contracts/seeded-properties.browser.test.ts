@@ -1,0 +1,3 @@
+import { seededProperties } from './seeded-properties.ts';
+
+seededProperties();
