@@ -20,7 +20,11 @@ function Room() {
 }
 
 function showError(error: Error) {
-  return <p role="alert">{error.message}</p>;
+  return (
+    <p role="alert">
+      {error.message} <a href="?new">Host a new auction</a>
+    </p>
+  );
 }
 
 // A guest may paste a new link into the address bar.

@@ -29,7 +29,10 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
    * member's link in `invitation` takes precedence, unless it came from `takeLink` and this tab has opened it before.
    */
   readonly roomId?: string | null | undefined;
-  /** If false, a browser with no link and no stored cluster throws `bad-invitation` instead of creating one. */
+  /**
+   * If false, a browser with no link and no stored cluster throws `bad-invitation` instead of creating one. The default
+   * is true, except in a browser that is a guest of the app.
+   */
   readonly create?: boolean | undefined;
   /**
    * STUN and TURN servers, for connections between networks. By default, the signaling server supplies them. If you

@@ -10,6 +10,7 @@ import { setCopyFlags } from './copy-flags.ts';
 
 const UNKNOWN_ROOM = 'This browser does not have this room. Ask a member for the room’s link.';
 const NO_ROOM = 'This browser has no room yet. Ask a member for a link.';
+const ONLY_GUEST = 'This browser is a guest, and this page has no link. Open your link again.';
 
 type RoomRequest = Pick<ParsedOptions<unknown>, 'secret' | 'roomId' | 'create'>;
 
@@ -33,14 +34,19 @@ export class TabRoom {
   /**
    * Returns the secret of the room to open. The link takes precedence, then `roomId`, then the tab's last room. If this
    * returns null, the caller opens the browser's last room or creates one. Throws for an unknown `roomId`, and if
-   * `create` is false and there is no room.
+   * there is no room and none may be created. A guest creates one only if `create` is true, because its user would take
+   * the empty room for the host's.
    */
-  async choose({ secret, roomId, create = true }: RoomRequest): Promise<string | null> {
-    const { tabStorage } = this.platform;
+  async choose({ secret, roomId, create }: RoomRequest, hasGuestLink = false): Promise<string | null> {
+    const { tabStorage, browserStorage } = this.platform;
     await new PendingRooms(this.platform, this.app).finish();
     if (roomId === undefined) {
       const chosen = secret ?? (await this.#findSecret(tabStorage.getItem(this.#key)));
-      return chosen !== null || create ? chosen : this.#lastOfBrowser();
+      const isGuest =
+        hasGuestLink || browserStorage.getItem(STORAGE_KEYS.lastGuestRoom.key(this.app)) !== null;
+      const mayCreate: boolean = create ?? !isGuest;
+      if (chosen !== null || mayCreate) return chosen;
+      return this.#lastOfBrowser(isGuest ? ONLY_GUEST : NO_ROOM);
     }
     if (secret !== null) {
       // `roomId` overrides a link that this tab has already opened, because `takeLink` keeps returning that link after
@@ -143,11 +149,11 @@ export class TabRoom {
   }
 
   /** Returns the secret of the browser's last room, or throws. It waits for a tab that is creating the first room. */
-  async #lastOfBrowser(): Promise<string> {
+  async #lastOfBrowser(advice: string): Promise<string> {
     const secret = await this.platform
       .openCatalog(this.app)
       .withMostRecent((known) => Promise.resolve(known));
-    if (secret === null) throw badInvitation(NO_ROOM);
+    if (secret === null) throw badInvitation(advice);
     return secret;
   }
 

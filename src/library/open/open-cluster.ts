@@ -1,10 +1,9 @@
-import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import { APP_DEFAULTS } from '../../shared/config/node-config.ts';
 import { isGuestLink } from '../api/guest-link.ts';
 import { browserRoomPlatform } from '../browser/platform.ts';
 import { hintStorage } from '../../tab/browser/hint-storage.ts';
 import { findMissingFeature, findMissingStorage, type MissingNeed } from '../../tab/net/needs.ts';
-import { badInvitation, ClusterError } from '../../tab/api/cluster-error.ts';
+import { ClusterError } from '../../tab/api/cluster-error.ts';
 import { AppCluster, type AppSetup } from '../app/app-cluster.ts';
 import { OpeningNotices } from '../app/deletion-notices.ts';
 import { RoomDeletion } from '../app/room-deletion.ts';
@@ -22,12 +21,6 @@ import { keeperHook, type RoomOpening } from './keeper-hook.ts';
 import { testHook } from './test-hook.ts';
 import type { Cluster } from '../api/types.ts';
 
-const GUEST_TAB =
-  'This tab has a guest’s link, so it cannot create a room. Open this page in a new tab to create one.';
-const GUEST_BROWSER =
-  'This browser is a guest of another room, but this page has no link, so it is creating a new, empty room. ' +
-  'To return to the other room, open the guest link again.';
-
 interface Prepared<V> {
   readonly parsed: ParsedOptions<V>;
   readonly platform: RoomPlatform;
@@ -39,6 +32,7 @@ interface Prepared<V> {
 interface PreparedCall<V> extends Prepared<V>, Pick<AppSetup<V>, 'notices'> {
   readonly call: OpeningCall;
   readonly options: unknown;
+  readonly ignoresGuestLink: boolean;
   readonly hook: ReturnType<typeof testHook>;
 }
 
@@ -54,14 +48,7 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
   try {
     await prepared.checkStorage();
     await notices.skipEarlierDeletions((clusterId) => mightOpen(prepared, call, clusterId));
-    // Do not let a guest's tab create a room by mistake.
-    if (
-      ignoresGuestLink &&
-      parsed.roomId === undefined &&
-      (await listRooms(platform, parsed.app)).length === 0
-    )
-      throw badInvitation(GUEST_TAB);
-    return await openPrepared({ ...prepared, call, hook, options, notices });
+    return await openPrepared({ ...prepared, call, hook, options, notices, ignoresGuestLink });
   } finally {
     notices.stopListening();
   }
@@ -85,13 +72,11 @@ async function openPrepared<V>({
   hook,
   options,
   notices,
+  ignoresGuestLink,
 }: PreparedCall<V>): Promise<Cluster<V>> {
   const isNew = call === 'createCluster';
   const tabRoom = new TabRoom(platform, parsed.app);
-  const secret = isNew ? null : await tabRoom.choose(parsed);
-  // A browser that has only been a guest is about to create an empty room, perhaps by mistake. Warn instead of
-  // throwing, because a guest may also want to host a room.
-  if (!isNew && secret === null && (await isOnlyGuest(platform, parsed.app))) warn(parsed, GUEST_BROWSER);
+  const secret = isNew ? null : await tabRoom.choose(parsed, ignoresGuestLink);
   const network = openNetwork(parsed, hook?.simulated !== undefined);
   await network.iceServers.renew();
   const { voting, storage = APP_DEFAULTS.storage.kind } = parsed;
@@ -128,12 +113,6 @@ async function openPrepared<V>({
   const cluster = await (keeperHook()?.open(opening) ?? opening.asAsked());
   if (isNew) onRoomCreated(platform.tabStorage, parsed.app);
   return cluster;
-}
-
-/** Whether the browser is a guest in one of the app's rooms, and a member of none. */
-async function isOnlyGuest(platform: RoomPlatform, app: string): Promise<boolean> {
-  const isGuest = platform.browserStorage.getItem(STORAGE_KEYS.lastGuestRoom.key(app)) !== null;
-  return isGuest && (await listRooms(platform, app)).length === 0;
 }
 
 /**

@@ -206,8 +206,8 @@ export const STORAGE_KEYS = {
   /** The secret from which a guest's `self.id` is derived. If lost, the browser becomes a new guest. */
   guestSecret: define('localStorage', 'room', (address: string) => `tabraft/guest/${address}`),
   /**
-   * The address of the last room that the browser opened as a guest of this app. If lost, no warning is shown when the
-   * browser later creates its own room.
+   * The address of the last room that the browser opened as a guest of this app. If lost, a page without a link
+   * creates an empty room.
    */
   lastGuestRoom: define('localStorage', 'room', (app: string) => `tabraft/guest-of/${app}`),
   /** Like `seenHistories`, for the rooms that have served a guest. */

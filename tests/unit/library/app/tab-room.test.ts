@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { TabRoom } from '../../../../src/library/app/tab-room.ts';
 import { TAKEN_LINK_KEY } from '../../../../src/library/api/taken-link.ts';
-import type { ClusterOptions, LogEvent } from '../../../../src/library/index.ts';
+import type { ClusterOptions, ClusterError } from '../../../../src/library/index.ts';
 import { createSecret, deriveKeys } from '../../../../src/tab/net/secret.ts';
 import type { RoomPlatform } from '../../../../src/library/platform.ts';
 import type { SimTab } from '../../../../src/sim/platform/tab.ts';
@@ -181,7 +181,7 @@ it(
     take(tab, options.invitation);
     await tab.openGuest(options);
     await expect(tab.openGuest({ ...options, app: 'other' })).rejects.toThrow('another app');
-    await expect(tab.openCluster(options)).rejects.toThrow('cannot create a room');
+    await expect(tab.openCluster(options)).rejects.toThrow('Open your link again');
     expect(await tab.listClusters(OPTIONS)).toEqual([]);
     const { roomId } = await tabs.openTab(tab.browser).createCluster(OPTIONS);
     expect(await roomAfterReload(tab, options)).toBe(roomId);
@@ -189,36 +189,38 @@ it(
 );
 
 it.each([
-  ['opens a page without a link', 1],
-  ['has signed out of an earlier room', 1],
-  ['has signed out', 0],
-  ['opens another app', 0],
-  ['opens a member link', 0],
-  ['has its own room', 0],
-  ['calls createCluster', 0],
-] as const)('a guest browser that %s gets %i warnings about a new room', (situation, count) =>
+  ['opens a page without a link', 'bad-invitation'],
+  ['passes create: true', 'opened'],
+  ['has signed out', 'opened'],
+  ['opens another app', 'opened'],
+  ['opens a member link', 'opened'],
+  ['has its own room', 'opened'],
+  ['calls createCluster', 'opened'],
+] as const)('a guest browser that %s gets the result %s', (situation, expected) =>
   inTabs(async (tabs) => {
     const { browser } = tabs.openTab();
-    const visit = async () => {
-      const host = await tabs.openTab().createCluster(OPTIONS);
-      const invitation = await host.invite({ read: [''] });
-      return { host, guest: await tabs.openTab(browser).openGuest({ ...OPTIONS, invitation }) };
-    };
-    const { host, guest } = await visit();
-    if (situation === 'has signed out of an earlier room') await visit();
-    if (situation.startsWith('has signed out')) await guest.forget();
+    const host = await tabs.openTab().createCluster(OPTIONS);
+    const invitation = await host.invite({ read: [''] });
+    const guest = await tabs.openTab(browser).openGuest({ ...OPTIONS, invitation });
+    if (situation === 'has signed out') await guest.forget();
     if (situation === 'has its own room') await tabs.openTab(browser).createCluster(OPTIONS);
 
-    const events: LogEvent[] = [];
     const options = {
       ...OPTIONS,
       ...(situation === 'opens another app' && { app: 'other' }),
       ...(situation === 'opens a member link' && { invitation: host.invitation }),
-      logger: (event: LogEvent) => events.push(event),
+      ...(situation === 'passes create: true' && { create: true }),
     };
     const tab = tabs.openTab(browser);
-    await (situation === 'calls createCluster' ? tab.createCluster(options) : tab.openCluster(options));
-    expect(events.filter(({ message }) => message.includes('new, empty room'))).toHaveLength(count);
+    const opening =
+      situation === 'calls createCluster' ? tab.createCluster(options) : tab.openCluster(options);
+    expect(
+      await opening.then(
+        () => 'opened',
+        (error: unknown) => (error as ClusterError).code,
+      ),
+    ).toBe(expected);
+    if (expected !== 'opened') expect(browser.storage.members).toEqual([]);
   })(),
 );
 
