@@ -205,6 +205,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       new OpenRooms(platform.clock, app).add(supervisor);
       await this.#rememberRoom();
       if (deletion() !== null) throw closed();
+      platform.keepStorage?.();
       return this;
     } catch (error) {
       const notice = deletion();

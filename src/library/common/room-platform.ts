@@ -15,6 +15,8 @@ export interface RoomPlatform extends Platform {
   claimSelfId(clusterId: string, id: string): Promise<string>;
   /** The browser's estimate of this site's storage. Absent: this platform has none. */
   siteStorage?(): Promise<StorageEstimate & { readonly isPersistent: boolean }>;
+  /** Asks the browser not to evict this site's data. Absent: this platform evicts nothing. */
+  keepStorage?(): void;
   /** Returns false if `browserStorage` is full or blocked, so that other pages cannot see the values written to it. */
   canShareHints(): boolean;
   /** Whether a service worker controls the page, in which case a reload may serve the same code again. */
