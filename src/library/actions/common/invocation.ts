@@ -11,16 +11,9 @@ export type ActionFunction = AnyActionsOptions['actions'][string];
 export function invocationOf(context: ActionContext, action: string, args: readonly unknown[]): Invocation {
   functionOf(context, action);
   const given = [...args];
-  // Drop trailing `undefined` arguments, and turn the others into null, as JSON would.
+  // Drop trailing `undefined` arguments, which JSON would turn into null.
   while (given.length > 0 && given.at(-1) === undefined) given.pop();
-  return {
-    action,
-    args: jsonOf(
-      context,
-      `The arguments of "${action}"`,
-      given.map((each) => each ?? null),
-    ),
-  };
+  return { action, args: jsonOf(context, `The arguments of "${action}"`, given) };
 }
 
 /** Throws `invalid` if the app has no such action. Inherited properties such as `toString` do not count. */

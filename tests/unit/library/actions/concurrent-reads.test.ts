@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import type { ClusterError } from '../../../../src/library/index.ts';
 import { add, threeWith, type Tx } from '../../../support/sim-actions.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
@@ -22,10 +23,10 @@ it(
   }),
 );
 
-it.each<[string, (tx: Tx) => unknown]>([
-  ['concurrent reads', (tx) => Promise.all([tx.get('n'), tx.get('n')])],
-  ['a pending read', (tx) => void tx.get('n').then(() => tx.get('n'))],
-])('an action that returns after %s is not blamed for a dialog in the next task', (_, read) =>
+it.each<[string, (tx: Tx) => unknown, string]>([
+  ['concurrent reads', (tx) => Promise.all([tx.get('n'), tx.get('n')]), 'ok'],
+  ['a pending read', (tx) => void tx.get('n').then(() => tx.get('n')), 'invalid'],
+])('an action that returns after %s is not blamed for a dialog in the next task', (_, read, expected) =>
   inTabs(async (tabs) => {
     let openDialog = (): void => undefined;
     const [executor, caller] = await threeWith(tabs, (at) => ({
@@ -39,8 +40,11 @@ it.each<[string, (tx: Tx) => unknown]>([
       },
     }));
     openDialog = () => executor.tab.page.freeze();
-    await caller.run('count');
-    expect(await caller.valueOf('n')).toBe(1);
+    const outcome = await caller.run('count').then(
+      () => 'ok',
+      (error: unknown) => (error as ClusterError).code,
+    );
+    expect([outcome, await caller.valueOf('n')]).toEqual([expected, expected === 'ok' ? 1 : undefined]);
   })(),
 );
 

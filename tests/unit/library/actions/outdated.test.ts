@@ -96,7 +96,7 @@ describe('a member with outdated actions', () => {
       await tabs.sleep(500);
       expect(follower.cluster.status).toMatchObject({ ...RELOAD, role: 'follower' });
       withActions(follower.cluster, NEW);
-      const link = await leader.cluster.invite(RIGHTS);
+      const link = await phone.cluster.invite(RIGHTS);
       const { guest } = await visitWith(tabs, link, NEW, tabs.openTab(leader.tab.browser));
       const codes: unknown[] = [];
       guest.addEventListener('change', ({ status }) => codes.push(status.code));

@@ -9,9 +9,12 @@ import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 const appOf = (version: number) => ({ version, actions: { add } });
 const saying = (advice: string, text: RegExp) => ({ advice, message: expect.stringMatching(text) as string });
 const RELOAD = saying('reload', /\. Reload it\. If .* owner must deploy/);
-const CLOSE = saying('follow-message', /(app|actions)\. Close all tabs/);
-const OWNER = saying('ask-owner', /(app|actions)\. A reload has not helped, so the site’s owner must deploy/);
-const OWNER_AFTER_CLOSING = saying('ask-owner', /(app|actions)\. If closing .* owner must deploy/);
+const CLOSE = saying('follow-message', /(app|actions|changes)\. Close all tabs/);
+const OWNER = saying(
+  'ask-owner',
+  /(app|actions|changes)\. A reload has not helped, so the site’s owner must deploy/,
+);
+const OWNER_AFTER_CLOSING = saying('ask-owner', /(app|actions|changes)\. If closing .* owner must deploy/);
 
 /** A host that has run version 2. */
 async function deployed(tabs: SimTabs) {

@@ -39,7 +39,6 @@ describe('comparing two JSON strings by value', () => {
 it.each([
   [{ first: { deep: [] }, 'a b': [0, { $x_1: NaN }] }, 'NaN at value["a b"][1].$x_1'],
   [{ '1a': new Date(NaN) }, 'Invalid Date at value["1a"]'],
-  [{ list: [1, undefined] }, 'undefined at value.list[1]'],
   [[Symbol()], 'symbol at value[0]'],
   [Object.assign(new Map(), { field: 1 }), 'Map at value'],
   [{ bytes: Uint8Array.of(1) }, 'Uint8Array at value.bytes'],

@@ -53,11 +53,10 @@ it.each<[string, (room: Cluster<Json>) => Promise<unknown>]>([
     'an action',
     (room) => withActions(room, { version: 1, actions: { get: () => [new BackedName()] } }).run('get'),
   ],
-])('%s warns once if JSON omits the state of an instance', async (_, write) => {
-  const { tab, room } = await setUp();
-  await write(room);
-  await write(room);
-  expect(tab.warnings).toEqual([expect.stringContaining('value[0].name')]);
+])('%s is invalid if JSON would omit the state of an instance', async (_, write) => {
+  const { room } = await setUp();
+  const message: unknown = expect.stringContaining('the accessor "name" of the instance at value[0]');
+  await expect(write(room)).rejects.toMatchObject({ code: 'invalid', message });
 });
 
 it('a refinement that throws is named as a possible cause', async () => {
