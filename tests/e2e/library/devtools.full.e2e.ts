@@ -161,7 +161,10 @@ test('the panel marks invalid keys, opens deep values, and lists a guest’s fai
     const validate = (value: unknown) =>
       isStrict && typeof value !== 'number' ? { issues: [{ message: 'expected a <number>' }] } : { value };
     const options = { app: 'test', signaling: '/signaling', codec: 'json' } as const;
-    const room = await openCluster({ ...options, schemas: { 'seat/': { '~standard': { validate } } } });
+    const strip = (value: unknown) => ({ value: isStrict ? {} : value });
+    const schemas = { 'seat/': { '~standard': { validate } }, task: { '~standard': { validate: strip } } };
+    const room = await openCluster({ ...options, schemas });
+    await room.put('task', { due: 5 });
     Object.assign(globalThis, { appCluster: room });
     await room.put('deep', JSON.parse(`${'{"a":'.repeat(4000)}1${'}'.repeat(4000)}`) as object);
     await room.put('seat/1', 1);
@@ -182,6 +185,8 @@ test('the panel marks invalid keys, opens deep values, and lists a guest’s fai
   await expect(page.getByRole('textbox')).toHaveValue(/^(\{"a":){4000}1\}{4000}$/);
   await click(page, /Invalid/, 'option');
   await expectUsable(page, 'expected a <number>');
+  await click(page, /task.*Unknown property/, 'option');
+  await expectUsable(page, 'does not return value.due');
   await guest.evaluate(({ book }) => book());
   await click(page, /Errors/, 'tab');
   await expect(page.getByRole('row', { name: 'run("book")' })).toContainText('by guest');
