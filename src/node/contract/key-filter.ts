@@ -1,11 +1,11 @@
 import type { StoredChange } from '../../core/kv/history.ts';
 import type { ChangeOwners } from '../../core/kv/machine.ts';
-import { contains, type KeyScope } from './key-scope.ts';
+import { contains, covers, type KeyScope } from './key-scope.ts';
 
 /** The keys that a guest may read (docs/decisions/guests.md). */
 export interface KeyFilter {
-  /** Allows every key in these scopes. */
-  readonly scopes: readonly KeyScope[];
+  /** Allows every key in these scopes. `since` is the revision at which the scope was granted. */
+  readonly scopes: readonly (KeyScope & { readonly since: number })[];
   /** Allows the presence entries in these folders. Each folder is a presence's name and a slash. */
   readonly folders: readonly string[];
 }
@@ -45,8 +45,11 @@ export function visiblePart(
 
 /**
  * Whether a change in the history can be neither replayed nor omitted, so that the reader needs the full state instead.
- * The history does not show whether a key was ephemeral.
+ * That applies to changes from before the key was granted. A later change is safe, because even its previous value was
+ * current while the key was readable. It also applies to presence entries, because the history does not show whether a
+ * key was ephemeral.
  */
-export function withholds(filter: KeyFilter, { key }: StoredChange): boolean {
-  return showsOnlyEntries(filter, { key }) && isEntryKey(filter, key);
+export function withholds(filter: KeyFilter, { key, revision }: StoredChange): boolean {
+  const granting = filter.scopes.filter((scope) => covers(scope, key));
+  return granting.length === 0 ? isEntryKey(filter, key) : granting.every(({ since }) => revision <= since);
 }

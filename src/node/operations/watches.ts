@@ -27,6 +27,8 @@ const MAX_LISTED_KEYS = 8192;
 /** How often a watch checks whether this node has caught up with the revision that the reader has already seen. */
 const BEHIND_MS = 100;
 
+/** A room's first two log entries are its configuration and its cluster version, with which its history starts. */
+const FIRST_CHANGE_REVISION = 3;
 /** The history does not record owners. */
 const NO_OWNERS: ChangeOwners = { value: 0, previous: 0 };
 
@@ -122,8 +124,11 @@ class Watch {
   /** True for a resumed watch, until this node has reached the reader's revision and compared their histories. */
   #isUnverified: boolean;
   #isOtherHistory = false;
+  #isWithheld = false;
   /** How far the replica has been confirmed. Always `confirmed` if the reader does not track that. */
   #standing: CopyStanding;
+  /** True while a full state must wait for a majority, because the reader cannot flag it as stale. */
+  #holdsState = false;
 
   constructor(
     private scope: WatchScope,
@@ -213,7 +218,7 @@ class Watch {
   }
 
   get needsConfirmation(): boolean {
-    return this.#isAhead || this.#standing !== 'confirmed';
+    return this.#isAhead || this.#holdsState || this.#standing !== 'confirmed';
   }
 
   /**
@@ -222,6 +227,7 @@ class Watch {
    */
   setStanding(standing: CopyStanding): void {
     if (standing === 'confirmed' && this.#isAhead) this.#startOver();
+    this.#holdsState = standing !== 'confirmed' && this.scope.standing === undefined;
     if (this.#standing !== 'confirmed' && this.#standing !== standing) {
       this.#standing = standing;
       this.#isAsked = true;
@@ -248,7 +254,9 @@ class Watch {
 
   tell(): void {
     this.#compareHistory();
-    if (!this.#isReady || !this.#isDue) return;
+    // A replay of the history is correct on any replica, so it need not wait.
+    if (this.#backlog !== null && !this.#isUnverified) this.#holdsState = false;
+    if (!this.#isReady || !this.#isDue || (this.#holdsState && this.#backlog === null)) return;
     // After a restart, this node may be behind the reader. Wait until it has caught up, because sending the additional
     // scopes or a window now would replace the reader's values with older ones.
     const replacesValues = this.#added !== null || !isWhole(this.scope);
@@ -260,12 +268,14 @@ class Watch {
     const history = {
       ...(typeof mark === 'number' && { mark }),
       ...(this.#isOtherHistory && { isOtherHistory: true }),
+      ...(this.#isWithheld && { isWithheld: true }),
       ...(this.#standing !== 'confirmed' && { standing: this.#standing }),
       ...(this.#changedKeys !== null && { changedKeys: [...this.#changedKeys] }),
     };
     if (this.#added !== null) this.#windows.setScopes([this.scope, ...this.#also]);
     this.port.postMessage({ ...this.#windows.advance(this.#message(this.#backlog)), ...history });
     this.#isOtherHistory = false;
+    this.#isWithheld = false;
     this.#isReady = false;
     this.#isAsked = false;
     this.#told = this.#also;
@@ -288,18 +298,21 @@ class Watch {
    */
   #catchUp(from: number): void {
     const { values, scope } = this;
-    const changes = values.hasRevisions ? values.changesFrom(Math.max(from, scope.from ?? 0)) : null;
+    const start = Math.max(from, scope.from ?? 0);
+    const changes = values.hasRevisions && start > 0 ? changesFrom(values, start) : null;
     const scopes = this.#scopes;
     const watched = changes?.filter(({ key }) => scopes.some((each) => covers(each, key)));
     const { filter } = scope;
-    const isWithheld = filter !== undefined && watched?.some((change) => withholds(filter, change)) === true;
-    if (watched === undefined || isWithheld) this.#backlog = null;
+    this.#isWithheld ||=
+      filter !== undefined && watched?.some((change) => withholds(filter, change)) === true;
+    if (watched === undefined || this.#isWithheld) this.#backlog = null;
     else for (const change of watched) this.notice(change, NO_OWNERS);
   }
 
   close(): void {
     this.#isUnverified = false;
     this.#standing = 'confirmed';
+    this.#holdsState = false;
     this.#isReady = false;
     this.#cancelAlarm?.();
     this.port.close();
@@ -355,4 +368,10 @@ class Watch {
         .map(([key, item]) => itemView(key, item, values.hasRevisions));
     });
   }
+}
+
+/** Returns all changes at or after `revision`, or null if some of them have been discarded. */
+function changesFrom(values: KeyValueMachine, revision: number): readonly StoredChange[] | null {
+  const changes = values.changesFrom(revision);
+  return changes ?? (revision < FIRST_CHANGE_REVISION ? values.changesFrom(FIRST_CHANGE_REVISION) : null);
 }

@@ -139,7 +139,8 @@ export interface WatchOptions {
   readonly previous?: boolean;
   /**
    * Called if changes were skipped, because the reader was too slow or the cluster no longer has them. The next changes
-   * bring the reader to the state at `revision`. `keys` lists all watched keys that exist at that revision.
+   * bring the reader to the state at `revision`. `keys` lists all watched keys that exist at that revision. Without
+   * this callback or `batch`, the watch throws instead.
    */
   readonly onMissed?: (revision: number, keys: readonly string[]) => void;
 }

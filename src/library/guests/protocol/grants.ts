@@ -25,9 +25,14 @@ export interface SessionGrant extends Grant {
   readonly revision: number;
 }
 
+/** For each entry of `read` and `readOwn`, by index, the revision at which the invitation began to grant it. */
+export type ReadSince<R = number> = Readonly<Record<'read' | 'readOwn', readonly R[]>>;
+
 export interface StoredInvitation extends DatedTerms {
   readonly terms: InvitationTerms;
   readonly token: string;
+  /** Written by the update at `updatedAt`. Null stands for that update's own revision. See `read-since.ts`. */
+  readonly readSince?: ReadSince<number | null> & { readonly updatedAt: number };
 }
 
 export function invitationKeyOf(id: string): string {

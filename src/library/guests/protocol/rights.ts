@@ -6,7 +6,7 @@ import { ClusterError } from '../../../tab/api/cluster-error.ts';
 import type { Rights } from '../../api/types.ts';
 import { scopesOfRead } from '../../contract/read-rights.ts';
 import { EXECUTOR_KEY, RECEIPTS_PREFIX, VERSION_KEY } from '../../seam/action-protocol.ts';
-import { guestOfTab } from './grants.ts';
+import { guestOfTab, type ReadSince } from './grants.ts';
 
 /** The maximum length of a requested key or prefix. No stored key is this long, so more would only waste memory. */
 export const MAX_BOUND_CHARS = 2048;
@@ -31,11 +31,19 @@ export class Permit {
     private readonly rights: Rights,
     /** The tab's id, from `tabOf`. */
     private readonly tab: string,
+    /** Only the member knows these revisions. Without them, the filter allows no replay. */
+    since: ReadSince = { read: [], readOwn: [] },
   ) {
     // All guest ids have the same length, so one guest's prefix cannot match another guest's id.
-    const own = (rights.readOwn ?? []).map((prefix) => ({ prefix: prefix + guestOfTab(tab) }));
+    const own = (rights.readOwn ?? []).map((prefix, at) => ({
+      prefix: prefix + guestOfTab(tab),
+      since: since.readOwn[at] ?? Infinity,
+    }));
+    const shared = rights.read.flatMap((entry, at) =>
+      scopesOfRead(entry).map((scope) => ({ ...scope, since: since.read[at] ?? Infinity })),
+    );
     this.readable = {
-      scopes: [...rights.read.flatMap(scopesOfRead), ...own],
+      scopes: [...shared, ...own],
       folders: rights.presence.map((name) => `${name}/`),
     };
   }

@@ -339,7 +339,8 @@ export class GuestServer<V> implements ServingMember<V> {
     this.expiries = new ExpiryIndex();
     const mirror: Mirror = new Mirror(
       this.data,
-      { prefix: GUESTS },
+      // Without a majority, this member must still tell guests why it cannot serve them.
+      { prefix: GUESTS, standing: 'unconfirmed' },
       { onMessage: (hasChanged) => this.#onMirror(mirror, hasChanged), onEnd },
     );
     return mirror;

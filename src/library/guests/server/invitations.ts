@@ -20,6 +20,7 @@ import {
   type StoredInvitation,
 } from '../protocol/grants.ts';
 import { deletionOfExpired, existenceOf, updateOf } from '../protocol/invitation-writes.ts';
+import { readSinceAfter } from '../protocol/read-since.ts';
 import type { GuestServer } from './guest-server.ts';
 import { createInvitationsView, guestKeysIn, invitationsIn } from './invitation-list.ts';
 import { checkExpiry, differingTerms, parseTerms, type WantedTerms } from './invite-options.ts';
@@ -163,11 +164,13 @@ export class Invitations<V> {
     const { data, sharedClock, channelGate } = this.server;
     // Such a member could neither revoke the updated invitation nor store its guests' presence.
     if (this.#hasOlderMember) throw new ClusterError('older-tabs', 'failed', OLDER_MEMBER);
-    const { terms, token, updatedAt = 0 } = invitationIn(item);
+    const { terms, token, updatedAt: formerTime = 0 } = invitationIn(item);
+    const updatedAt = Math.max(Math.round(sharedClock.estimate()), formerTime + 1);
     const updated: StoredInvitation = {
       terms: { id: terms.id, ...wanted },
       token,
-      updatedAt: Math.max(Math.round(sharedClock.estimate()), updatedAt + 1),
+      updatedAt,
+      readSince: { ...readSinceAfter(item, wanted), updatedAt },
     };
     this.#checkSize(updated);
     const instructions = [nameCondition, ...updateOf(item, updated, guestKeys)];

@@ -31,7 +31,7 @@ function allowing(accepts: (want: Want, allows: Permit['allows']) => boolean): T
 /** Returns a patch that lets a guest read extra prefixes. It affects the checks in both the member's page and node. */
 function readingAlso(prefixesOf: (rights: Rights) => string[]): TabMutant['patchTabs'] {
   return patch(GuestSession.prototype, 'handle', (handle, { permit }) => (request) => {
-    const more = prefixesOf(Reflect.get(permit, 'rights') as Rights).map((prefix) => ({ prefix }));
+    const more = prefixesOf(Reflect.get(permit, 'rights') as Rights).map((prefix) => ({ prefix, since: 0 }));
     Object.assign(permit.readable, { scopes: withoutOverlaps([...permit.readable.scopes, ...more]) });
     handle(request);
   });
@@ -98,8 +98,17 @@ const BUGS: readonly TabMutant[] = [
   {
     name: 'guest-watch-unfiltered',
     breaks: 'no hidden key reaches a guest',
-    bug: 'a presence watch also includes keys nested deeper under its name',
+    bug: 'a presence watch also includes the stored keys under its name',
     patchTabs: readingAlso(({ presence }) => presence.map((name) => `${name}/`)),
+  },
+  {
+    name: 'guest-replays-older-values',
+    breaks: 'no hidden key reaches a guest',
+    bug: 'a guest’s watch replays the changes from before its invitation',
+    patchTabs: patch(GuestSession.prototype, 'handle', (handle, { permit }) => (request) => {
+      for (const scope of permit.readable.scopes) Object.assign(scope, { since: 0 });
+      handle(request);
+    }),
   },
   {
     name: 'guest-reads-others',

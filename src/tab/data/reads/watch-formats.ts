@@ -1,5 +1,6 @@
 import type { StoredChange } from '../../../core/kv/history.ts';
 import type { WatchMessage, WatchScope } from '../../../node/contract/contract.ts';
+import { ClusterError, invalid } from '../../api/cluster-error.ts';
 import type { KeyChange, WatchBatch, WatchOptions } from '../../api/types.ts';
 import type { Unpack } from './watch.ts';
 
@@ -49,20 +50,36 @@ export function asBatches<V>(decode: Decode<V>): Unpack<WatchBatch<V>> {
   };
 }
 
-/** Wraps `unpack` to call `onMissed` when changes were skipped, which shows as an unexpected full state. */
+/**
+ * Wraps `unpack` to report skipped changes, which show as an unexpected full state. The reader learns of them through
+ * `onMissed` or a `state` batch. If it has neither, the watch throws.
+ */
 export function reportingGaps<T>(
   scope: WatchScope,
-  onMissed: WatchOptions['onMissed'],
+  { onMissed, batch }: Pick<WatchOptions, 'onMissed'> & { readonly batch?: boolean },
   unpack: Unpack<T>,
 ): Unpack<T> {
   let expectsChanges = scope.from !== undefined;
   return function* (message) {
-    if (message.type === 'state' && expectsChanges)
+    if (message.type === 'state' && expectsChanges) {
+      if (onMissed === undefined && batch !== true) throw gapError(message);
       onMissed?.(
         message.revision,
         message.items.map(({ key }) => key),
       );
+    }
     expectsChanges = true;
     yield* unpack(message);
   };
+}
+
+function gapError({ isWithheld }: State): ClusterError {
+  const remedy = 'To continue with the current values, pass onMissed or batch: true, or use live().';
+  if (isWithheld === true)
+    return new ClusterError(
+      'forbidden',
+      'failed',
+      `The invitation does not cover this watch’s past changes. ${remedy}`,
+    );
+  return invalid(`watch: the room no longer has the next changes, or has another history. ${remedy}`);
 }

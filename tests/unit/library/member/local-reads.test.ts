@@ -151,27 +151,34 @@ it.each([
   ['is offline', 1, 1],
   ['has reached a minority', 1, 2],
   ['cannot finish connecting', 1, 5],
-])('if a returning tab %s, its view loads after %i s, and its watch starts after %i s', (kind, ...seconds) =>
-  inTabs(async (tabs) => {
-    const [ada, bob, cleo] = await tabs.gather('abc');
-    const learner = kind === 'has reached a minority' ? await tabs.open() : null;
-    await ada.cluster.put('seat', 'taken');
-    await tabs.sleep(1000);
-    for (const { tab } of [ada, bob, cleo]) tab.page.freeze();
-    bob.tab.crash();
-    cleo.tab.crash();
-    if (kind === 'is alone' || learner !== null) ada.tab.crash();
-    await tabs.sleep(kind === 'cannot finish connecting' ? 0 : 60_000);
-    bob.tab.browser.isOffline = kind === 'is offline';
+])(
+  'if a returning tab %s, its view loads after %i s, its presence after %i s, and its watch waits',
+  (kind, ...seconds) =>
+    inTabs(async (tabs) => {
+      const [ada, bob, cleo] = await tabs.gather('abc');
+      const learner = kind === 'has reached a minority' ? await tabs.open() : null;
+      await ada.cluster.put('seat', 'taken');
+      await tabs.sleep(1000);
+      for (const { tab } of [ada, bob, cleo]) tab.page.freeze();
+      bob.tab.crash();
+      cleo.tab.crash();
+      if (kind === 'is alone' || learner !== null) ada.tab.crash();
+      await tabs.sleep(kind === 'cannot finish connecting' ? 0 : 60_000);
+      bob.tab.browser.isOffline = kind === 'is offline';
 
-    const { cluster } = await tabs.open(tabs.openTab(bob.tab.browser));
-    const start = tabs.time.now;
-    const elapsed = () => Math.floor((tabs.time.now - start) / 1000);
-    const view = cluster.live({ key: 'seat' });
-    const loading = tabs.until(() => view.getSnapshot().loaded).then(elapsed);
-    const starting = cluster.watch({ key: 'seat' }).next().then(elapsed);
-    expect(await Promise.all([loading, starting])).toEqual(seconds);
-  })(),
+      const { cluster } = await tabs.open(tabs.openTab(bob.tab.browser));
+      const start = tabs.time.now;
+      const elapsed = () => Math.floor((tabs.time.now - start) / 1000);
+      const view = cluster.live({ key: 'seat' });
+      const loading = tabs.until(() => view.getSnapshot().loaded).then(elapsed);
+      const people = cluster.presence('people');
+      const starting = tabs.until(() => people.getSnapshot().loaded).then(elapsed);
+      const first = cluster.watch({ key: 'seat' }).next();
+      const invitations = cluster.liveInvitations();
+      expect(await Promise.all([loading, starting])).toEqual(seconds);
+      expect(await Promise.race([first, tabs.sleep(40_000)])).toBeUndefined();
+      expect(invitations.getSnapshot().loaded).toBe(false);
+    })(),
 );
 
 it(
@@ -202,7 +209,6 @@ it(
     ada.tab.closeWithGoodbye();
     const { cluster } = await tabs.open(older.tab);
     expect(await localData(tabs, cluster)).toEqual(COMPLETE);
-    expect((await cluster.watch({ key: 'seat' }).next()).value).toMatchObject({ value: 'taken' });
   }),
 );
 

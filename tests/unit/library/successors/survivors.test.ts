@@ -26,7 +26,6 @@ describe('startAnew()', () => {
       const [behind, newest] = await survivorsOf(tabs);
       const old = tabs.invitation;
       const changes = newest.cluster.watch({ key: 'after' });
-      await changes.next();
       await behind.cluster.startAnew();
       expect(await behind.cluster.entries()).toHaveLength(9);
       await behind.cluster.put('after', '2');

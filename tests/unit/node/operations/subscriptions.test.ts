@@ -18,7 +18,7 @@ function rig({ level = CLUSTER_VERSION, isJoining = false } = {}) {
     values,
     lease: {},
     raft: { membership: { isRemoved: false } },
-    driver: { stoppedReason: null as string | null },
+    driver: { stoppedReason: null as string | null, request: vi.fn() },
     calls: { read: vi.fn<(timeoutMs: number, done: OnRead) => void>() },
     locks: { request: vi.fn<HeldLocks['request']>(() => release) },
   };
@@ -59,9 +59,9 @@ it('a watch from a revision needs no majority', () => {
   expect([watch({ key: 'a', from: 2 }, true)(), replica.calls.read.mock.calls]).toEqual([true, []]);
 });
 
-it('a new watch falls back to the local replica after one second without a majority', () => {
+it('a reader that flags stale data falls back to the local replica after one second', () => {
   const { clock, replica, watch, answer } = rig();
-  const isFed = watch({ key: 'a' }, false);
+  const isFed = watch({ key: 'a', standing: 'unconfirmed' }, false);
   expect(isFed()).toBe(false);
   answer(NOT_HANDED_OVER);
   clock.advance(1000);
@@ -69,8 +69,9 @@ it('a new watch falls back to the local replica after one second without a major
 });
 
 it.each([
-  ['that is resumed', {}, {}, true],
-  ['on a joining node', { isJoining: true }, {}, false],
+  ['that cannot flag stale data', {}, {}, false],
+  ['that is resumed', {}, { standing: 'unconfirmed' } as const, true],
+  ['on a joining node', { isJoining: true }, { standing: 'unconfirmed' } as const, false],
   ['from a revision that the node cannot know yet', { level: FIRST_CLUSTER_VERSION }, { from: 2 }, false],
 ])('a watch %s retries its quorum read until it succeeds', (_, options, scope, isResumed) => {
   const { clock, replica, watch, answer } = rig(options);
@@ -92,7 +93,7 @@ it('a stopped node sends no watch updates', () => {
 
 it('a waiting watch’s read timeout grows to at most 30 seconds', () => {
   const { clock, replica, watch, answer } = rig({ isJoining: true });
-  watch({ key: 'a' }, false);
+  watch({ key: 'a', standing: 'unconfirmed' }, false);
   for (let failures = 0; failures < 6; failures += 1) {
     answer(NOT_HANDED_OVER);
     clock.advance(100);

@@ -214,7 +214,9 @@ describe('a watch with a filter', () => {
   ];
   const filter = {
     folders: ['d/', 'd/sub/', 'd/open/', 'e/'],
-    scopes: [{ key: 'd/1' }, { prefix: 'd/open/' }, { prefix: 'd/open/deep/' }, { prefix: 'f/' }],
+    scopes: [{ key: 'd/1' }, { prefix: 'd/open/' }, { prefix: 'd/open/deep/' }, { prefix: 'f/' }].map(
+      (scope) => ({ ...scope, since: 2 }),
+    ),
   };
   const VISIBLE = ['d/1', 'd/open/1', 'd/open/deep/1'];
 

@@ -201,6 +201,40 @@ describe('unconfirmed watches', () => {
   });
 });
 
+describe('a new watch with `from` that cannot flag stale data', () => {
+  function withoutHistory(): SubscriptionsRig {
+    const rig = new SubscriptionsRig();
+    rig.replica.values.skipTo(5);
+    return rig;
+  }
+
+  it('gets a full state only once a majority has confirmed it', () => {
+    const rig = withoutHistory();
+    const { take } = rig.watch({ from: 4 });
+    rig.endConfirmation('failed');
+    rig.clock.advance(100);
+    expect(take()).toEqual([]);
+    rig.endConfirmation('ok');
+    expect(take()).toEqual(['confirmed own']);
+  });
+
+  it.each([
+    ['is resumed', {}, true],
+    ['is already confirmed', { isConfirmed: true } as const, false],
+  ])('gets it at once if it %s', (_, options, isResumed) => {
+    const { take } = withoutHistory().watch({ from: 4, ...options }, isResumed);
+    expect(take()).toEqual(['confirmed own']);
+  });
+
+  it('causes no more reads once its reader has left', () => {
+    const rig = withoutHistory();
+    rig.watch({ from: 4 }).port.onmessage?.({ data: 'end' });
+    rig.endConfirmation('failed');
+    rig.clock.advance(100);
+    expect(rig.replica.driver.request).toHaveBeenCalledOnce();
+  });
+});
+
 describe('a reader that is ahead of its node', () => {
   it('starts over if it is still ahead after a linearizable read', () => {
     const rig = new SubscriptionsRig();

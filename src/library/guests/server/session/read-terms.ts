@@ -9,8 +9,10 @@ import {
   removalKeyOf,
   termsOf,
   type Grant,
+  type ReadSince,
 } from '../../protocol/grants.ts';
 import { deletionOfExpired } from '../../protocol/invitation-writes.ts';
+import { readSinceOf } from '../../protocol/read-since.ts';
 import type { ServingMember } from './serving-member.ts';
 
 /** The reason that a grant has ended. An expired invitation counts as `revoked`. */
@@ -20,6 +22,7 @@ interface CurrentTerms {
   readonly terms: InvitationTerms;
   readonly revision: number;
   readonly isUpdated: boolean;
+  readonly readSince: ReadSince;
 }
 
 /**
@@ -45,7 +48,8 @@ export async function readTerms<V>(
     }
     const terms = termsOf(grant, items, now);
     const isUpdated = invitationIn(stored).updatedAt !== undefined;
-    if (terms !== null) return { terms, revision: stored.revision, isUpdated };
+    if (terms !== null)
+      return { terms, revision: stored.revision, isUpdated, readSince: readSinceOf(stored) };
     return items.has(removalKeyOf(grant)) ? 'removed' : 'revoked';
   }
 }

@@ -122,13 +122,13 @@ describe.each(VIEW_KINDS)('%s', (_, live) => {
 });
 
 it(
-  'a watch and a presence do not emit unconfirmed local data before they have loaded',
+  'a presence does not emit unconfirmed local data before it has loaded',
   inTabs(async (tabs) => {
     const [, { tab, cluster }] = await cutOff(tabs);
     const present = cluster.presence('others');
     const frames = framesIn(present);
     const startedAt = tabs.time.now;
-    await cluster.watch(DISHES).next();
+    await tabs.until(() => present.getSnapshot().loaded);
     expect(tabs.time.now - startedAt).toBeGreaterThanOrEqual(950);
     await tabs.sleep(100);
     tab.browser.isOffline = false;

@@ -57,6 +57,7 @@ export class FakeData {
   readonly views = { add: () => undefined, delete: () => undefined };
   readonly calls = { node: {} as object | null, claims: { untilFree: vi.fn(() => Promise.resolve()) } };
   readonly progress = { advancedAt: -Infinity };
+  readonly checkVersion = (): void => undefined;
   readonly ownTimeoutMs = OWN_TIMEOUT_MS;
   failure: Error | null = null;
   roundTripMs = 0;

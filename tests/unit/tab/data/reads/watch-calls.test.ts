@@ -1,7 +1,11 @@
 import { describe, expect, it, vi } from 'vitest';
+import type { Guest } from '../../../../../src/library/guest.ts';
+import { visit } from '../../../../support/sim-guests.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';
 
 const next = async <T>(watch: AsyncIterator<T, unknown>) => (await watch.next()).value as T;
+type Reader = Pick<Guest<unknown>, 'watch'>;
+const SKIPPED = { code: 'invalid', message: expect.stringContaining('pass onMissed or batch') as string };
 /** More than the cluster's history holds. */
 const BULK = [1, 2, 3, 4, 5].map((number) => ({ put: `bulk/${number}`, value: 'x'.repeat(60_000) }));
 
@@ -47,11 +51,57 @@ describe('a watch', () => {
         revision,
         changes: [left],
       });
-      expect(await next(cluster.watch({ key: 'seat/1', from }))).toEqual({
+      expect(await next(cluster.watch({ key: 'seat/1', from }, { onMissed }))).toEqual({
         key: 'seat/1',
         value: null,
         revision,
       });
+    }),
+  );
+
+  it.each(['member', 'guest'])('of a %s replays a new room from its first revision', (kind) =>
+    inTabs(async (tabs) => {
+      const [first, second] = await tabs.gather('AB');
+      const link = await first.cluster.invite({ read: ['command'] });
+      for (const value of ['1', '2', '3']) await first.cluster.put('command', value);
+      const reader: Reader = kind === 'member' ? second.cluster : (await visit(tabs, link)).guest;
+      for (const from of [1, 2, 3]) {
+        const changes = reader.watch({ key: 'command', from });
+        const all = [await next(changes), await next(changes), await next(changes)];
+        expect(all.map(({ value }) => String(value))).toEqual(['1', '2', '3']);
+      }
+    })(),
+  );
+
+  it.each(['member', 'guest'])('of a %s throws instead of skipping changes unnoticed', (kind) =>
+    inTabs(async (tabs) => {
+      const [first, second] = await tabs.gather('AB');
+      const link = await first.cluster.invite({ read: ['a'] });
+      const reader: Reader = kind === 'member' ? second.cluster : (await visit(tabs, link)).guest;
+      const { revision } = await first.cluster.put('a', '1');
+      await first.cluster.transact({ then: BULK });
+      await second.cluster.get('a');
+      for (const from of [1, 2, revision, revision + 1000]) {
+        const changes = reader.watch({ key: 'a', from });
+        await expect(changes.next()).rejects.toMatchObject(SKIPPED);
+        expect(await changes.next()).toMatchObject({ done: true });
+      }
+    })(),
+  );
+
+  it(
+    'without `from` throws if its guest was away for longer than the history reaches',
+    inTabs(async (tabs) => {
+      const { cluster } = await tabs.open();
+      const { guest, tab } = await visit(tabs, await cluster.invite({ read: ['a'] }));
+      const changes = guest.watch({ key: 'a' });
+      await next(changes);
+      tab.browser.isOffline = true;
+      await tabs.sleep(20_000);
+      for (const value of ['1', '2']) await cluster.put('a', value);
+      await cluster.transact({ then: BULK });
+      tab.browser.isOffline = false;
+      await expect(changes.next()).rejects.toMatchObject(SKIPPED);
     }),
   );
 
@@ -77,16 +127,37 @@ describe('a watch', () => {
   );
 
   it(
-    'starts from the local replica if there is no quorum',
+    'replays the local history without a quorum',
     inTabs(async (tabs) => {
       const [, { cluster, tab }] = await tabs.openThree();
       await cluster.put('a', '1');
       const { revision } = await cluster.put('a', '2');
       await cluster.get('a');
       tab.browser.isOffline = true;
-      expect(await next(cluster.watch({ key: 'a' }))).toMatchObject({ value: '2' });
       expect(await next(cluster.watch({ key: 'a', from: revision - 1 }))).toMatchObject({ value: '1' });
     }),
+  );
+
+  it.each([
+    ['member', {}],
+    ['member', { from: 1 }],
+    ['guest', {}],
+    ['guest', { from: 1 }],
+  ])('of a %s with %j does not start with a key that a majority has deleted', (kind, start) =>
+    inTabs(async (tabs) => {
+      const [leader, , { cluster, tab }] = await tabs.openThree();
+      const link = await leader.cluster.invite({ read: ['job/'] });
+      await leader.cluster.transact({ then: [{ put: 'job/1', value: '1' }, ...BULK] });
+      const reader: Reader =
+        kind === 'member' ? cluster : (await visit(tabs, link, tabs.openTab(tab.browser))).guest;
+      await tabs.sleep(11_000);
+      tab.browser.isOffline = true;
+      await leader.cluster.delete('job/1');
+      const batch = next(reader.watch({ prefix: 'job/', ...start }, { batch: true }));
+      await tabs.sleep(40_000);
+      tab.browser.isOffline = false;
+      expect(await batch).toMatchObject({ type: 'state', changes: [] });
+    })(),
   );
 
   it(
@@ -106,7 +177,7 @@ describe('a watch', () => {
     'rethrows an error from onMissed, and can be aborted from onMissed',
     inTabs(async (tabs) => {
       const { cluster } = await tabs.open();
-      await cluster.put('a', '1', { ephemeral: true });
+      await cluster.transact({ then: BULK });
       const throwing = cluster.watch(
         { prefix: '', from: 1 },
         {

@@ -167,7 +167,7 @@ describe('a watch reader', () => {
 
   it('is notified once if its single watched key does not exist', async () => {
     const rig = new Rig();
-    const watch = rig.data.watch({ key: 'a' });
+    const watch = rig.data.watch({ key: 'a' }, { onMissed: () => undefined });
     rig.state(3, {});
     rig.state(9, {});
     expect(await rig.readAll(watch)).toStrictEqual([{ key: 'a', value: null, revision: 3 }]);

@@ -63,7 +63,7 @@ function watchOf(
     scope,
     reportingGaps(
       scope,
-      onMissed,
+      { onMissed },
       asChanges(scope, (change) => change),
     ),
     onEnd,

@@ -4,7 +4,7 @@ import { hold } from '../fake-data.ts';
 import { RANGE, read, times, withGuest } from '../fake-member.ts';
 
 const SCOPE = { prefix: 'public/' };
-const FILTER = { scopes: [{ prefix: 'public/' }], folders: ['people/'] };
+const FILTER = { scopes: [{ prefix: 'public/', since: 1 }], folders: ['people/'] };
 const watch = (fields: object = {}) => ({ type: 'watch', id: 1, scope: SCOPE, ...fields });
 const feed = (response: unknown, fields: object = {}) => ({ type: 'feed', id: 1, response, ...fields });
 const item = (key: string, revision = 5, value = '1') => ({
@@ -35,7 +35,7 @@ describe('a guest’s watch', () => {
   test('starts with the guest’s filter and windows', async () => {
     const { source } = await open({ window: RANGE, also: [SCOPE], windows: [RANGE] });
     const scope = { ...SCOPE, window: RANGE };
-    expect(source.scope).toEqual({ ...scope, also: [scope], standing: 'unconfirmed', filter: FILTER });
+    expect(source.scope).toEqual({ ...scope, also: [scope], filter: FILTER });
     expect(source.requests).toEqual([]);
   });
 
@@ -88,7 +88,7 @@ describe('a guest’s watch', () => {
     await data.pass(1000);
     expect(source.isOpen).toBe(false);
     await guest.say(feed('more'));
-    expect(data.watch.scope).toEqual({ ...SCOPE, from: 6, standing: 'confirmed', filter: FILTER });
+    expect(data.watch.scope).toEqual({ ...SCOPE, from: 6, filter: FILTER });
   });
 
   test('stays open while the guest waits for a message', async () => {
