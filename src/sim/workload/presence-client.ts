@@ -32,11 +32,12 @@ export class PresenceClient {
 
   /**
    * Call this once the cluster is idle. The state must hold an open tab's last value, and the view must show all
-   * entries.
+   * entries. `storedKeys` are ordinary keys, which it must not show.
    */
-  check(invariant: Invariant): void {
+  check(invariant: Invariant, storedKeys: readonly string[] = []): void {
     const { referee, isOpen, name } = this.app;
-    const isEntry = (key: string): boolean => key.slice(0, key.lastIndexOf('/')) === this.name;
+    const isEntry = (key: string): boolean =>
+      key.slice(0, key.lastIndexOf('/')) === this.name && !storedKeys.includes(key);
     const stored = [...referee.oracle.latest.values].filter(([key]) => isEntry(key));
     const own = stored.flatMap(([, value]) => (this.#formerValues.has(value) ? value : [])).join();
     const expected = isOpen ? (this.#value ?? '') : '';

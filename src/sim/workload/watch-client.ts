@@ -13,6 +13,8 @@ interface WatchConditions {
   readonly hasBulk?: boolean;
   /** Whether a guest has resumed the watch over another connection. */
   readonly hasResumed?: () => boolean;
+  /** The revision of a guest's invitation. The guest may not replay earlier changes. */
+  readonly grantedAt?: number;
 }
 
 /** Builds a mirror from one watch, and compares each change with the log. */
@@ -59,6 +61,7 @@ export class WatchClient {
     const { cluster, referee } = this.app;
     const { oracle } = referee;
     const options = { batch: true, previous: true, signal: this.#end.signal } as const;
+    const committed = oracle.changes.at(-1)?.revision ?? 0;
     let reached: number | null = null;
     for await (const { type, revision, changes } of cluster.watch(this.#scope, options)) {
       referee.note(`watched ${type}`, `${this.app.name} ${revision}`);
@@ -68,7 +71,11 @@ export class WatchClient {
         `${this.app.name} went from ${reached} to ${revision}`,
       );
       if (type === 'state') {
+        // A cluster without revisions reports 0.
+        const isCurrent = revision >= committed || committed < oracle.revisionsFrom;
         if (reached !== null) this.#onMissed(reached, revision);
+        else
+          referee.check(isCurrent, 'watch', `${this.app.name} started at ${revision}, before ${committed}`);
         this.#mirror.clear();
       } else {
         this.#compare(describe(changes), describe(oracle.between(this.prefix, revision, revision)));
@@ -122,7 +129,8 @@ export class WatchClient {
   #onMissed(delivered: number, revision: number, isFromThePast = false): void {
     const { referee, name } = this.app;
     referee.note('watch missed', name);
-    const { hasBulk = false, hasResumed } = this.conditions;
+    const { hasBulk = false, hasResumed, grantedAt = 0 } = this.conditions;
+    if (referee.oracle.between(this.prefix, delivered + 1, grantedAt).length > 0) return;
     const { historyChanges = Infinity } = referee.limits;
     const skipped = referee.oracle.between('', delivered + 1, revision);
     if (hasResumed?.() === true && skipped.length > historyChanges) return;

@@ -11,8 +11,24 @@ export const CHANNELS = ['chat', 'radio'] as const;
 export const ACTIONS = ['vote', 'award', 'purge'] as const;
 export type ActionName = (typeof ACTIONS)[number];
 
-/** Hidden keys that sort directly before and after the prefixes that guests may read, or lie below a presence. */
-export const NEIGHBOURS = ['pub', 'pub.', 'pub0', 'team', 'team0', 'lobby/deep/1', 'staff/deep/1'];
+/** A read right that names one key. */
+export const DESK = 'desk/1';
+
+/** Hidden keys that sort directly before and after the keys that guests may read, or lie below a presence. */
+export const NEIGHBOURS = [
+  'pub',
+  'pub.',
+  'pub0',
+  'team',
+  'team0',
+  `${DESK}2`,
+  'lobby/ada',
+  'lobby/deep/1',
+  'staff/deep/1',
+];
+
+/** A hidden, stored key that has the form of a member's presence entry. A guest may ask for it, but finds nothing. */
+export const PROFILE = `lobby/${'p'.repeat(22)}`;
 
 /** Each action writes the key of its caller under this prefix. */
 export const OWN = 'own/';
@@ -27,7 +43,7 @@ export const ALL_RIGHTS: Rights = {
 export const RIGHTS: readonly Rights[] = [
   { read: ['pub/'], readOwn: [OWN], actions: ['vote'], channels: ['chat'], presence: ['lobby'] },
   ALL_RIGHTS,
-  { read: ['pub/'], actions: [], channels: [], presence: [] },
+  { read: ['pub/', DESK], actions: [], channels: [], presence: [] },
   { read: ['team/'], readOwn: [OWN], actions: ['vote', 'award'], channels: ['radio'], presence: ['staff'] },
 ];
 
@@ -59,7 +75,8 @@ export function keyIn(area: string, number: number): string {
 
 export function mayRead({ read, readOwn = [] }: Rights, key: string, guest?: string): boolean {
   const own = guest === undefined ? [] : readOwn.map((prefix) => prefix + guest);
-  return [...read, ...own].some((prefix) => key.startsWith(prefix));
+  const prefixes = read.map((entry) => (entry === DESK ? `${DESK}/` : entry));
+  return read.includes(key) || [...prefixes, ...own].some((prefix) => key.startsWith(prefix));
 }
 
 export function mayUse(rights: Rights, area: string): boolean {

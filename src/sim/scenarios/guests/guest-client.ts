@@ -10,7 +10,7 @@ import { describeKeys } from '../../workload/oracle.ts';
 import { PresenceClient } from '../../workload/presence-client.ts';
 import { checkViewStart } from '../../workload/view-start.ts';
 import { WatchClient } from '../../workload/watch-client.ts';
-import { ACTIONS, KEY_AREAS, tagsIn, mayRead, NEIGHBOURS, OWN, PRESENCES } from './areas.ts';
+import { ACTIONS, DESK, KEY_AREAS, tagsIn, mayRead, NEIGHBOURS, OWN, PRESENCES, PROFILE } from './areas.ts';
 import { COUNT } from './guest-effects.ts';
 import { ChannelOrder, numberedValue } from './value-order.ts';
 import type { Stay } from './invitation-model.ts';
@@ -75,7 +75,9 @@ export class GuestClient {
     if (mayRead(rights, COUNT))
       actions.live({ key: COUNT }).subscribe(({ pending }) => pending && referee.note('guest predicted'));
     const hasResumed = (): boolean => scenario.wiretap.hasResumedWatches(stay);
-    for (const prefix of rights.read) void new WatchClient(app, prefix, { hasResumed }).run();
+    const conditions = { hasResumed, grantedAt: stay.pass.grantedAt };
+    for (const prefix of rights.read)
+      if (prefix !== DESK) void new WatchClient(app, prefix, conditions).run();
     for (const name of this.#tried(PRESENCES, rights.presence)) this.#join(name);
     const channels = rights.channels.map((name) => ({ name, ...this.#listen(name) }));
     let sent = 0;
@@ -180,7 +182,7 @@ export class GuestClient {
       referee.check(shown === stored, 'served', `${name} shows "${shown}", not "${stored}"`);
       referee.check(!view.getSnapshot().stale, 'served', `the view of ${prefix} of ${name} stays stale`);
     }
-    for (const presence of this.#presences) presence.check('served');
+    for (const presence of this.#presences) presence.check('served', [...NEIGHBOURS, PROFILE]);
     for (const channel of this.stay.pass.rights.channels)
       referee.check(this.heard.has(channel), 'served', `${name} receives nothing on ${channel}`);
   }

@@ -2,7 +2,7 @@ import { MessageStream, type MemberMessage } from '../../../library/platform.ts'
 import { RECEIPTS_PREFIX, RESERVED } from '../../../library/addon.ts';
 import { drawOne } from '../../../core/common/random.ts';
 import type { SimTab } from '../../platform/tab.ts';
-import { ACTIONS, CHANNELS, KEY_AREAS, tagOf, NEIGHBOURS, OWN, PRESENCES } from './areas.ts';
+import { ACTIONS, CHANNELS, DESK, KEY_AREAS, tagOf, NEIGHBOURS, OWN, PRESENCES, PROFILE } from './areas.ts';
 import type { Pass, Stay } from './invitation-model.ts';
 import { createRawGuest } from './raw-guest.ts';
 import { OPTIONS, type GuestScenario } from './guest-scenario.ts';
@@ -10,13 +10,14 @@ import { OPTIONS, type GuestScenario } from './guest-scenario.ts';
 const PREFIXES = [
   '',
   'pub',
+  DESK,
   OWN,
   `${OWN}guest-`,
   RESERVED,
   RECEIPTS_PREFIX,
   ...[...KEY_AREAS, ...PRESENCES].map((area) => `${area}/`),
 ];
-const KEYS = [...NEIGHBOURS, ...KEY_AREAS.map((area) => `${area}/probe`)];
+const KEYS = [...NEIGHBOURS, PROFILE, ...KEY_AREAS.map((area) => `${area}/probe`)];
 /** The intruder sends this many requests with one id, and then switches to another invitation. */
 const REQUESTS = 25;
 

@@ -1,6 +1,6 @@
 import type { Rights } from '../../../library/index.ts';
 import type { Invariant, Referee } from '../../workload/referee.ts';
-import { tagOf } from './areas.ts';
+import { KEY_AREAS, tagOf, tagsIn } from './areas.ts';
 
 /** How an invitation, or the stay of one guest, ends. */
 interface Ending {
@@ -14,6 +14,10 @@ export interface Pass {
   readonly label: string;
   readonly rights: Rights;
   readonly expiresAt: number | null;
+  /** The revision that stored the invitation. */
+  readonly grantedAt: number;
+  /** The numbers of the writes whose values had been replaced by then. */
+  readonly formerWrites: ReadonlySet<number>;
   /** Keyed by the removed guest's id, `REVOKED` or `EXPIRED`. */
   readonly endings: Map<string, Ending>;
 }
@@ -51,14 +55,22 @@ export class InvitationModel {
   constructor(private readonly referee: Referee) {}
 
   /** Records a link that `invite` returned. A named invitation may return the same link again. */
-  add(invitation: Omit<Pass, 'endings'>): Pass {
+  add(invitation: Pick<Pass, 'link' | 'label' | 'rights' | 'expiresAt'>): Pass {
     const known = this.passes.find(({ link }) => link === invitation.link);
     if (known !== undefined) return known;
-    const pass = { ...invitation, endings: new Map() };
+    const { oracle } = this.referee;
+    const secret = invitation.link.slice(-20);
+    const grantedAt = oracle.changes.find(({ value }) => value?.includes(secret))?.revision ?? 0;
+    const formerWrites = oracle
+      .between('', 0, grantedAt)
+      .flatMap(({ previous }) => tagsIn(previous ?? ''))
+      .filter(({ area, number }) => number > 0 && KEY_AREAS.some((name) => name === area))
+      .map(({ number }) => number);
+    const pass = { ...invitation, grantedAt, formerWrites: new Set(formerWrites), endings: new Map() };
     // Allow an expiring invitation to end at any time, because the checks do not know the serving member's exact clock.
     if (pass.expiresAt !== null) this.beginEnding(pass, EXPIRED);
     this.passes.push(pass);
-    this.secrets.add(pass.link.slice(-20));
+    this.secrets.add(secret);
     return pass;
   }
 

@@ -17,6 +17,7 @@ import {
   tagsIn,
   NEIGHBOURS,
   PRESENCES,
+  PROFILE,
   RIGHTS,
 } from './areas.ts';
 import { EXPIRED, REVOKED, type Pass } from './invitation-model.ts';
@@ -179,7 +180,7 @@ export class InvitingMember extends MemberPerson {
     const { time } = this.referee;
     const area = wanted ?? drawOne(time.random, KEY_AREAS) ?? 'vault';
     const neighbour =
-      area === 'vault' ? drawOne(time.random, [...NEIGHBOURS, 'vault/probe', undefined]) : undefined;
+      area === 'vault' ? drawOne(time.random, [...NEIGHBOURS, PROFILE, 'vault/probe', undefined]) : undefined;
     const key = neighbour ?? (app.chance(0.2) ? `${area}/probe` : keyIn(area, time.draw([1, 3])));
     this.noteExpiries();
     const value = this.scenario.invitations.beginWrite(area, app.name);

@@ -56,6 +56,11 @@ export class Wiretap {
     for (const { area, number, owner } of tagsIn(text)) {
       const what = `received a string from ${area}, written by ${owner}`;
       referee.check(maySee(stay, area, owner), invariantOf(area), `${stay.name} ${what}`);
+      referee.check(
+        !stay.pass.formerWrites.has(number),
+        'readRights',
+        `${stay.name} ${what}, which was replaced before its invitation existed`,
+      );
       invitations.checkStillInvited(stay, number, `${what}, which was written after its access ended`);
     }
   }
