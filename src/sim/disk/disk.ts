@@ -208,6 +208,14 @@ export class SimDisk {
     }
   }
 
+  #checkFullDisk(batch: WriteBatch): void {
+    try {
+      this.#log?.checkFullDisk(batch);
+    } catch (error) {
+      this.options.onBreach(error);
+    }
+  }
+
   /** Writes the batch at once. */
   #apply(batch: WriteBatch): void {
     try {
@@ -272,6 +280,7 @@ export class SimDisk {
         this.#inFlight = null;
         if (this.failNext) {
           this.failNext = false;
+          this.#checkFullDisk(batch);
           process.run(() => {
             reject(new StorageError('quota', 'There is no space left.'));
             onDurable();

@@ -15,6 +15,19 @@ export class Countdown {
   }
 }
 
+/** The ways in which browsers report that a write does not fit. */
+export const FULL_WRITES = ['a short count', 'an exception', 'an error code'] as const;
+export type FullWrite = (typeof FULL_WRITES)[number];
+
+/** Chromium's error code -8, as the unsigned count that `write` returns (crbug.com/541725401). */
+const NO_SPACE_CODE = 4_294_967_288;
+
+/** The space that several files share. */
+export interface FakeSpace {
+  freeBytes: number;
+  readonly fullWrite: FullWrite;
+}
+
 type Change = { readonly at: number; readonly bytes: Uint8Array } | { readonly size: number };
 
 /** The unit of atomic writes. A crash tears a write only at sector boundaries. */
@@ -31,6 +44,7 @@ export class FakeFile implements LogFile {
   constructor(
     bytes: Uint8Array = new Uint8Array(),
     private readonly countdown = new Countdown(),
+    private readonly space: FakeSpace = { freeBytes: Number.POSITIVE_INFINITY, fullWrite: 'a short count' },
   ) {
     this.#bytes = bytes.slice();
     this.#durable = this.#bytes;
@@ -50,7 +64,16 @@ export class FakeFile implements LogFile {
 
   write(buffer: AllowSharedBufferSource, { at = 0 } = {}): number {
     if (!(buffer instanceof Uint8Array)) throw new Error('bytes are written');
-    const bytes = buffer.slice();
+    this.#check();
+    const fitting = Math.max(0, this.#bytes.length + this.space.freeBytes - at);
+    if (fitting < buffer.length) {
+      const { fullWrite } = this.space;
+      if (fullWrite === 'an exception')
+        throw new DOMException('There is no space left.', 'QuotaExceededError');
+      if (fullWrite === 'an error code') return NO_SPACE_CODE;
+      if (fitting === 0) return 0;
+    }
+    const bytes = buffer.slice(0, fitting);
     this.#change({ at, bytes });
     this.bytesWritten += bytes.length;
     return bytes.length;
@@ -90,7 +113,9 @@ export class FakeFile implements LogFile {
   #change(change: Change): void {
     this.#check();
     this.countdown.step();
-    this.#bytes = applied(this.#bytes, change);
+    const bytes = applied(this.#bytes, change);
+    this.space.freeBytes -= bytes.length - this.#bytes.length;
+    this.#bytes = bytes;
     this.#pending.push(change);
   }
 
@@ -103,8 +128,9 @@ export class FakeFile implements LogFile {
 export function fakeFiles(
   bytes: readonly Uint8Array[] = [],
   countdown = new Countdown(),
+  space?: FakeSpace,
 ): readonly [FakeFile, FakeFile] {
-  return [new FakeFile(bytes[0], countdown), new FakeFile(bytes[1], countdown)];
+  return [new FakeFile(bytes[0], countdown, space), new FakeFile(bytes[1], countdown, space)];
 }
 
 export function crashedFiles(files: readonly FakeFile[], seed: number): Uint8Array[] {

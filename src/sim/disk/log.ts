@@ -3,10 +3,10 @@ import { createRandom, nextInteger, type Random } from '../../core/common/random
 import type { StoredImage } from '../../node/storage/memory.ts';
 import { StorageError, type WriteBatch } from '../../node/storage/common/storage.ts';
 import { FileReader } from '../../node/storage/wal/file.ts';
-import { readHead } from '../../node/storage/wal/format.ts';
+import { FRAME_BYTES, readHead } from '../../node/storage/wal/format.ts';
 import { WriteAheadLog, type LogFiles } from '../../node/storage/wal/log.ts';
 import { isDeepEqual } from './deep-equal.ts';
-import { Countdown, Crash, fakeFiles, type FakeFile } from './fake-files.ts';
+import { Countdown, Crash, fakeFiles, FULL_WRITES, type FakeFile } from './fake-files.ts';
 import { digestOf } from './chunks.ts';
 
 /** Index and offset of a chunk, and its bytes. */
@@ -56,6 +56,26 @@ export class SimLog {
   /** Throws if the log rejects the batch. */
   append(batch: WriteBatch): void {
     this.#log.append(batch);
+  }
+
+  /**
+   * Writes `batch` to a copy of the log on a full disk, once for each way in which browsers report that. Throws unless
+   * the log refuses the batch and keeps its content.
+   */
+  checkFullDisk(batch: WriteBatch): void {
+    // Opening the copy drops the staged chunks that such a batch needs.
+    if (batch.snapshot?.data === null) return;
+    const bytes = this.#files.map((file) => file.bytes);
+    for (const fullWrite of FULL_WRITES) {
+      const space = { freeBytes: Number.POSITIVE_INFINITY, fullWrite };
+      const files = fakeFiles(bytes, new Countdown(), space);
+      const log = this.#open(files, true);
+      // Only a part of a record fits.
+      space.freeBytes = FRAME_BYTES;
+      if (log.withSpace(() => log.append(batch)) !== null)
+        throw new Error(`the log acknowledged a write that ended with ${fullWrite}`);
+      if (!holds(this.#open(files, true), this.image)) throw new Error('a full disk damaged the log');
+    }
   }
 
   /**

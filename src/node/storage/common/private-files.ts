@@ -1,5 +1,5 @@
 import { messageOf } from '../../../core/common/error-text.ts';
-import { noSpace, takenAway } from './errors.ts';
+import { noSpace, storageError, takenAway } from './errors.ts';
 
 /**
  * Helpers for the origin private file system (OPFS), which holds logs and traces. Only one worker at a time can open a
@@ -9,6 +9,8 @@ import { noSpace, takenAway } from './errors.ts';
 /** How long to wait for a file: a worker that was just killed may still hold it. */
 const MAX_WAIT_MS = 3000;
 const RETRY_MS = 50;
+/** Without space, Chromium's `write` can return its error code -8 as an unsigned count (crbug.com/541725401). */
+const NO_SPACE_COUNT = 2 ** 32 - 8;
 
 /** Returns the reason why this worker cannot use OPFS, or null if it can. Call it before creating files. */
 export async function whyNoPrivateFiles(): Promise<string | null> {
@@ -87,7 +89,7 @@ export async function openPrivateFiles<Names extends readonly string[]>(
   return opened as { [At in keyof Names]: FileSystemSyncAccessHandle };
 }
 
-/** Throws a `StorageError` if it cannot write all bytes. */
+/** Throws unless the browser reports that it has written exactly these bytes. */
 export function writeAll(file: FileSystemSyncAccessHandle, bytes: Uint8Array<ArrayBuffer>, at: number): void {
   let written = 0;
   try {
@@ -95,8 +97,10 @@ export function writeAll(file: FileSystemSyncAccessHandle, bytes: Uint8Array<Arr
   } catch (error) {
     if (!isNamed(error, 'QuotaExceededError')) throw error;
   }
-  // On a full disk, `write` writes fewer bytes than it is given.
-  if (written < bytes.length) throw noSpace();
+  if (written === bytes.length) return;
+  const isShort = written >= 0 && written < bytes.length;
+  if (isShort || written === NO_SPACE_COUNT) throw noSpace();
+  throw storageError(new Error(`the browser returned ${written} for a write of ${bytes.length} bytes`));
 }
 
 /**
