@@ -36,6 +36,14 @@ const api = {
       return write.call(this, (bytes as Uint8Array<ArrayBuffer>).subarray(0, 1), options);
     };
   },
+  /** From now on, a read of `length` bytes reads nothing. */
+  failReads(length: number): void {
+    const { prototype } = FileSystemSyncAccessHandle;
+    const read = Object.getOwnPropertyDescriptor(prototype, 'read')?.value as typeof prototype.read;
+    prototype.read = function (bytes, options) {
+      return bytes.byteLength === length ? 0 : read.call(this, bytes, options);
+    };
+  },
   async damageHead(node: MemberId): Promise<void> {
     const head = await fileOf(node, 'head');
     head.write(new Uint8Array(8).fill(0xff), { at: 0 });

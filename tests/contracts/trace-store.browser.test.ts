@@ -68,6 +68,33 @@ it('a chunk that does not fit on a full disk is not reported as stored', async (
   expect([await store.next(0), await store.next(1)]).toEqual([FIRST, null]);
 });
 
+it('a chunk that the browser does not read is not returned as zeros', async () => {
+  const { store } = spawn();
+  await store.open(freshNode(), 100_000);
+  await store.append(FIRST);
+  await store.failReads(FIRST.bytes.length);
+  await expect(store.next(0)).rejects.toThrow('returned 0 for a read of 3 bytes');
+});
+
+it.each([
+  ['the run number', 9],
+  ['the head of a chunk', 12],
+])(
+  'a trace store does not open if the browser does not read %s, and keeps its content',
+  async (_, length) => {
+    const node = freshNode();
+    const { store } = spawn();
+    await store.open(node, 100_000);
+    await store.append(FIRST);
+    await store.close();
+    await store.failReads(length);
+    await expect(store.open(node, 100_000)).rejects.toThrow(`returned 0 for a read of ${length} bytes`);
+    const again = await open(node, 100_000);
+    expect(await again.run()).toBeGreaterThan(1);
+    expect(await again.next(0)).toEqual(FIRST);
+  },
+);
+
 it('a trace store that fails to open releases its files, so it can be wiped and recreated', async () => {
   const node = freshNode();
   const { store } = spawn();

@@ -92,9 +92,7 @@ class OpfsTrace implements TraceStore {
   next(after: number): TraceChunk | null {
     const place = this.#places.find(({ last }) => last > after);
     if (place === undefined) return null;
-    const bytes = new Uint8Array(place.length);
-    this.handles.files[place.file].read(bytes, { at: place.offset });
-    return { last: place.last, bytes };
+    return { last: place.last, bytes: readAll(this.handles.files[place.file], place.offset, place.length) };
   }
 
   close(): void {
@@ -129,20 +127,26 @@ function otherThan(file: 0 | 1): 0 | 1 {
   return file === 0 ? 1 : 0;
 }
 
+function readAll(handle: FileSystemSyncAccessHandle, at: number, length: number): Uint8Array<ArrayBuffer> {
+  const bytes = new Uint8Array(length);
+  const count = handle.read(bytes, { at });
+  if (count !== length) throw new Error(`the browser returned ${count} for a read of ${length} bytes`);
+  return bytes;
+}
+
 function readHead(head: FileSystemSyncAccessHandle): { run: number; file: 0 | 1 } {
-  const bytes = new DataView(new ArrayBuffer(HEAD_BYTES));
-  const isThere = head.read(bytes, { at: 0 }) === HEAD_BYTES;
-  const run = isThere ? bytes.getFloat64(0) : 0;
+  if (head.getSize() < HEAD_BYTES) return { run: 0, file: 0 };
+  const bytes = new DataView(readAll(head, 0, HEAD_BYTES).buffer);
+  const run = bytes.getFloat64(0);
   if (!Number.isSafeInteger(run) || run < 0) throw new Error('its head is damaged');
-  return { run, file: isThere && bytes.getUint8(8) === 1 ? 1 : 0 };
+  return { run, file: bytes.getUint8(8) === 1 ? 1 : 0 };
 }
 
 /** Yields the position of each chunk in a file, stopping at an incomplete one. */
 function* placesIn(handle: FileSystemSyncAccessHandle, file: 0 | 1): Generator<Place> {
   const size = handle.getSize();
-  const head = new DataView(new ArrayBuffer(CHUNK_HEAD_BYTES));
   for (let at = 0; at + CHUNK_HEAD_BYTES <= size;) {
-    handle.read(head, { at });
+    const head = new DataView(readAll(handle, at, CHUNK_HEAD_BYTES).buffer);
     const length = head.getUint32(0);
     const offset = at + CHUNK_HEAD_BYTES;
     if (offset + length > size) return;
