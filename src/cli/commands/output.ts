@@ -7,7 +7,6 @@ import {
   renameSync,
   rmSync,
   writeFileSync,
-  writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { isNodeLog } from './trace-files.ts';
@@ -75,7 +74,8 @@ export class AtomicFile {
   }
 
   #flush(): void {
-    writeSync(this.#descriptor, this.#waiting.join(''));
+    // Unlike `writeSync`, this continues after a short write, so a full disk makes it throw.
+    writeFileSync(this.#descriptor, this.#waiting.join(''));
     this.#waiting = [];
     this.#length = 0;
   }

@@ -178,8 +178,15 @@ function hasAppKeys(text: string): boolean {
 async function readHeader(file: string): Promise<string> {
   const handle = await open(file, 'r');
   try {
-    const { buffer, bytesRead } = await handle.read(Buffer.alloc(HEADER_BYTES), 0, HEADER_BYTES, 0);
-    return buffer.toString('utf8', 0, bytesRead);
+    const buffer = Buffer.alloc(HEADER_BYTES);
+    let length = 0;
+    // A read may return fewer bytes than the file has, and a truncated revision would make the backup look older.
+    while (length < HEADER_BYTES) {
+      const { bytesRead } = await handle.read(buffer, length, HEADER_BYTES - length, length);
+      if (bytesRead === 0) break;
+      length += bytesRead;
+    }
+    return buffer.toString('utf8', 0, length);
   } finally {
     await handle.close();
   }

@@ -66,8 +66,13 @@ export class MemoryFiles {
     if (flags === 'wx')
       await this.#write('create', path, () => this.#inodes.set(path, { content: EMPTY, synced: EMPTY }));
     return {
-      read: (buffer: Buffer) =>
-        this.#call(() => ({ buffer, bytesRead: this.#find(path).content.copy(buffer) })),
+      read: (buffer: Buffer, offset: number, length: number, position: number) =>
+        this.#call(() => ({
+          buffer,
+          bytesRead: this.#find(path)
+            .content.subarray(position, position + length)
+            .copy(buffer, offset),
+        })),
       writeFile: (content: string | Uint8Array) =>
         this.#write('write', path, () => (this.#find(path).content = Buffer.from(content))),
       sync: () => this.#write('sync', path, () => this.#sync(path)),
