@@ -144,7 +144,21 @@ async function streamFile(
     'Content-Length': end - start + 1,
   });
   if (request.method === 'HEAD' || sizeBytes === 0) response.end();
-  else await pipeline(handle.createReadStream({ start, end }), response).catch(unlessClientLeft);
+  else await sendRange(handle, start, end, response);
+}
+
+async function sendRange(
+  handle: FileHandle,
+  start: number,
+  end: number,
+  response: ServerResponse,
+): Promise<void> {
+  const content = handle.createReadStream({ start, end });
+  // A build can shorten the file meanwhile. The client would then take the next response for the missing bytes.
+  content.once('end', () => {
+    if (content.bytesRead < end - start + 1) response.destroy();
+  });
+  await pipeline(content, response).catch(unlessClientLeft);
 }
 
 /** Only GET has ranges (RFC 9110, section 14.2). */

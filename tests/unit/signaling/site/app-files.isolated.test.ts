@@ -1,5 +1,7 @@
-import { mkdir, mkdtemp, rm, symlink, utimes, writeFile } from 'node:fs/promises';
+import { once } from 'node:events';
+import { mkdir, mkdtemp, rm, symlink, truncate, utimes, writeFile } from 'node:fs/promises';
 import { type IncomingMessage, type OutgoingHttpHeaders, request } from 'node:http';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -179,4 +181,19 @@ test.each([
   const configFile = config === null ? null : join(folder, config);
   if (configFile !== null) await writeFile(configFile, '{}');
   await expect(startServer({ ...options, appDir: join(folder, name), configFile })).rejects.toThrow(problem);
+});
+
+test('a file that shrinks while it is sent ends the connection, so no other response takes its place', async () => {
+  const file = join(folder, 'dist/shrinking.mp4');
+  await writeFile(file, '');
+  // The socket's buffers cannot hold this, so the server is still reading when the file shrinks.
+  await truncate(file, 256 * 2 ** 20);
+  const socket = connect(server.port, '127.0.0.1');
+  socket.write(
+    'GET /shrinking.mp4 HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n' +
+      'GET /a.mp4 HTTP/1.1\r\nHost: 127.0.0.1\r\nConnection: close\r\n\r\n',
+  );
+  await once(socket, 'readable');
+  await truncate(file, 0);
+  expect((await text(socket)).match(/HTTP\/1\.1 \d+/g)).toEqual(['HTTP/1.1 200']);
 });
