@@ -49,7 +49,7 @@ function pry(page: Page): Promise<unknown[]> {
     const { openGuest } = (await import(file)) as typeof GuestModule;
     const guest = await openGuest({ app: 'auction', signaling: '/signaling', invitation: location.hash });
     // The guest does not know its rights yet, so the member has to refuse.
-    const reads = [guest.entries({ prefix: 'sealed/' }), guest.entries(), guest.entries({ prefix: 'sale' })];
+    const reads = [guest.entries({ prefix: 'sealed/' }), guest.entries(), guest.get('sale')];
     const results = await Promise.allSettled(reads);
     await guest.close();
     return results.map((each) =>
