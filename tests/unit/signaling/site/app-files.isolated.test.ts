@@ -197,3 +197,9 @@ test('a file that shrinks while it is sent ends the connection, so no other resp
   await truncate(file, 0);
   expect((await text(socket)).match(/HTTP\/1\.1 \d+/g)).toEqual(['HTTP/1.1 200']);
 });
+
+test('no bytes follow the end of a range', async () => {
+  const socket = connect(server.port, '127.0.0.1');
+  socket.write('GET /a.mp4 HTTP/1.1\r\nHost: 127.0.0.1\r\nRange: bytes=2-4\r\nConnection: close\r\n\r\n');
+  expect(await text(socket)).toMatch(/\r\n\r\n234$/);
+});
