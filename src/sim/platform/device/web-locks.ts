@@ -27,6 +27,8 @@ export class WebLocks {
 
   /** Resolves with the function that releases the lock, or with null after `timeoutMs`. */
   acquire(thread: Thread, name: string, timeoutMs: number | null): Promise<(() => void) | null> {
+    // An ended thread finishes its task in the simulation, but would never release the lock.
+    if (!thread.isAlive) return new Promise(() => undefined);
     const queue = this.#queues.get(name) ?? [];
     this.#queues.set(name, queue);
     if (timeoutMs === 0 && queue.length > 0) return thread.sleep(1).then(() => null);
