@@ -8,7 +8,7 @@ import type { RoomStatus } from '../../contract/room-contract.ts';
 import { StoredCopies } from './stored-copies.ts';
 
 /** How long a node that has just stopped may still hold the lock of a corrupt copy, because it repeats a failed read. */
-const READER_MS = 1500;
+export const READER_MS = 1500;
 
 /** What a member knew when the room confirmed its removal. */
 export interface Removal {
@@ -45,7 +45,7 @@ export async function deleteCorruptCopies(
 }
 
 /** Reads the copy again, because an earlier failure may have passed. Other errors say nothing about its data. */
-async function isCorrupt(copies: StoredCopies, member: MemberId): Promise<boolean> {
+export async function isCorrupt(copies: StoredCopies, member: MemberId): Promise<boolean> {
   try {
     await copies.load(member);
     return false;

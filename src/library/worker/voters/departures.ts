@@ -62,7 +62,10 @@ export class Departures {
     this.keepers = new Keepers(common);
     const parts = { ...common, admission, keepers: this.keepers, policy: () => this.#policy };
     this.#placer = new VotePlacer(parts);
-    this.#handOver = new HandOver(parts, this.#placer, () => this.#siblings.stopped);
+    this.#handOver = new HandOver(parts, this.#placer, {
+      stopped: () => this.#siblings.stopped,
+      lock: () => this.#siblings.lockCorrupt(),
+    });
     this.#leases = new EndedLeases(parts);
     this.#siblings = new Siblings({ ...deps, ...core, onChange: () => this.#changed() });
   }
@@ -73,7 +76,7 @@ export class Departures {
   }
 
   get checkedCopies(): readonly string[] {
-    return this.#handOver.checkedCopies;
+    return this.#handOver.checkedCopies.filter((id) => this.#siblings.locked.includes(id));
   }
 
   get divergedSiblings(): Siblings['parted'] {

@@ -20,7 +20,7 @@ const RECONNECT_MS = 10_000;
  * membership).
  */
 export class HandOver {
-  /** The browser's copies that were not running when this leaving member learned who votes (`#catchUp`). */
+  /** The browser's copies that were locked when this leaving member learned who votes (`#catchUp`). */
   checkedCopies: readonly string[] = [];
   #hasRead = false;
   /** When each member's transfer last made progress. */
@@ -29,7 +29,7 @@ export class HandOver {
   constructor(
     private readonly deps: PlacerDeps,
     private readonly placer: Pick<VotePlacer, 'members'>,
-    private readonly stoppedCopies: () => readonly string[],
+    private readonly copies: { stopped(): readonly string[]; lock(): Promise<readonly string[]> },
   ) {}
 
   /** Call this whenever a transfer to or from `member` has made progress, even before a handover. */
@@ -68,7 +68,7 @@ export class HandOver {
         return 'alone';
       }
       if (raft.observers.parent !== null) return 'removed'; // This tab only observes, and is no member.
-      if (!this.#hasRead && raft.leader !== null && this.stoppedCopies().length > 0) {
+      if (!this.#hasRead && raft.leader !== null && this.copies.stopped().length > 0) {
         await this.#catchUp(deadline);
         continue;
       }
@@ -99,15 +99,16 @@ export class HandOver {
    */
   async #catchUp(deadline: SlidingDeadline): Promise<void> {
     const { clock, request } = this.deps;
-    const copies = this.stoppedCopies();
     this.#hasRead = true;
     await new Promise<void>((resolve) => {
       const cancel = clock.after(leftMsOf(deadline, clock.now()) / 4, resolve);
-      request({ kind: 'read' }, deadline, ({ outcome }) => {
-        if (outcome === 'ok') this.checkedCopies = copies;
-        cancel();
-        resolve();
-      });
+      void this.copies.lock().then((locked) =>
+        request({ kind: 'read' }, deadline, ({ outcome }) => {
+          if (outcome === 'ok') this.checkedCopies = locked;
+          cancel();
+          resolve();
+        }),
+      );
     });
   }
 

@@ -8,6 +8,7 @@ import type { RoomStatus, TabAnnouncement } from '../../contract/room-contract.t
 import { memberLock } from '../../../node/platform/claim.ts';
 import type { Pinger } from '../../../node/round-trips/pinger.ts';
 import { differenceOf, hasWrittenSince, haveDiverged } from '../copies/comparison.ts';
+import { isCorrupt, READER_MS } from '../copies/corrupt-copies.ts';
 import type { OwnHistory } from '../copies/own-history.ts';
 import type { StoredCopies } from '../copies/stored-copies.ts';
 import type { WorkerPlatform } from '../../../node/platform/platform.ts';
@@ -58,8 +59,8 @@ export class Siblings {
   #uncompared: readonly string[] = [];
   #hadLeader = false;
   readonly #failedReads = new Map<MemberId, number>();
-  /** Callbacks that release the member locks of unreadable copies. This node holds those locks until it closes. */
-  readonly #releases: (() => void)[] = [];
+  /** The copies that this node keeps from running, because they may be unreadable, each with its lock's release. */
+  readonly #locked = new Map<string, () => void>();
   /** When this browser last got a new member. */
   #grownAt = Number.NEGATIVE_INFINITY;
   #pauseMs = POLL_MS.first;
@@ -96,6 +97,31 @@ export class Siblings {
     );
   }
 
+  get locked(): string[] {
+    return [...this.#locked.keys()];
+  }
+
+  /**
+   * Locks the stopped copies, and releases each as soon as it proves readable, because a handover may need its stand-in.
+   * The corrupt ones stay locked until this node closes, so none of them can receive a vote.
+   */
+  async lockCorrupt(): Promise<string[]> {
+    const { platform, clusterId, copies } = this.deps;
+    const lock = async (member: MemberId): Promise<void> => {
+      const release = await platform.acquireLock(memberLock(clusterId, member), READER_MS);
+      if (release === null) return;
+      const reading = isCorrupt(copies, member);
+      this.#locked.set(member, () => void reading.then(release));
+      void reading.then((mustStay) => {
+        if (mustStay && !this.#isClosed) return;
+        this.#locked.delete(member);
+        release();
+      });
+    };
+    await Promise.all((this.stopped as MemberId[]).filter((id) => !this.#locked.has(id)).map(lock));
+    return this.locked;
+  }
+
   get parted(): Pick<RoomStatus, 'forkedSiblings' | 'newerSibling'> {
     const members = [...this.#parted.keys()];
     const forkedSiblings = members.filter((id) => this.#parted.get(id) === 'forked');
@@ -108,7 +134,7 @@ export class Siblings {
 
   close(): void {
     this.#isClosed = true;
-    for (const release of this.#releases) release();
+    for (const release of this.#locked.values()) release();
     this.#cancel?.();
   }
 
@@ -182,7 +208,7 @@ export class Siblings {
       this.#pauseMs = POLL_MS.first;
     } finally {
       // Keep the lock of an unreadable copy until this node closes, so that no tab tries to read or run that member.
-      if (this.#failedReads.get(member) === READS && !this.#isClosed) this.#releases.push(release);
+      if (this.#failedReads.get(member) === READS && !this.#isClosed) this.#locked.set(member, release);
       else release();
     }
   }

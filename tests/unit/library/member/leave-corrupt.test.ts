@@ -145,6 +145,23 @@ describe('leave()', () => {
   );
 
   it(
+    'keeps a replica that was readable when the call began, because it may have received a vote since',
+    inTabs(async (tabs) => {
+      const [, , leaving, closed] = await tabs.gather('abcc');
+      const { storage } = leaving.tab.browser;
+      const [, member = ''] = storage.members;
+      await closed.cluster.close();
+      await tabs.sleep(1000);
+      const { raft } = leaving.tab.worker?.replica ?? expect.unreachable();
+      const left = leaving.cluster.leave();
+      await tabs.until(() => raft.membership.isRemoved);
+      failLoads(closed, member, CORRUPT);
+      await left;
+      expect(storage.members).toEqual([member]);
+    }),
+  );
+
+  it(
     'deletes a corrupt replica while another member keeps writing',
     inTabs(async (tabs) => {
       const [writer, , leaving, closed] = await tabs.gather('abcc');

@@ -9,7 +9,10 @@ const REMOVAL = { kind: 'change', changes: [{ kind: 'remove', id: id('A') }] };
 
 class Rig extends VotingNode {
   stoppedCopies: string[] = [];
-  readonly handOver = new HandOver(this, new VotePlacer(this), () => this.stoppedCopies);
+  readonly handOver = new HandOver(this, new VotePlacer(this), {
+    stopped: () => this.stoppedCopies,
+    lock: () => Promise.resolve(this.stoppedCopies),
+  });
 
   start(wish: 'yield' | 'leave', timeoutMs = 2000) {
     this.announce('A', { wish });
