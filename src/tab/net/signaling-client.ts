@@ -30,8 +30,16 @@ export type SignalingState =
   | { readonly state: 'connecting'; readonly detail: string | null }
   /** The page has joined the room. `hasRelay` is set if both the page and the server have the relay enabled. */
   | { readonly state: 'connected'; readonly hasRelay?: true }
-  /** The connection has failed. `refusal` says why the server rejected the join, and is null for other failures. */
-  | { readonly state: 'lost'; readonly detail: string; readonly refusal: 'full' | 'other' | null };
+  /**
+   * The connection has failed. `refusal` says why the server rejected the join, and is null for other failures.
+   * `mayBeSlow` is set until an attempt with the longer timeout has failed too.
+   */
+  | {
+      readonly state: 'lost';
+      readonly detail: string;
+      readonly refusal: 'full' | 'other' | null;
+      readonly mayBeSlow?: true;
+    };
 
 export interface SignalingHandlers {
   onState(state: SignalingState): void;
@@ -191,8 +199,9 @@ export class SignalingClient {
     this.#lastRejection = null;
     this.#rejection = null;
     this.#setTimer(this.#openTimeoutMs, () => {
+      const mayBeSlow = this.#openTimeoutMs < SLOW_OPEN_MS;
       this.#openTimeoutMs = SLOW_OPEN_MS;
-      this.#abandon();
+      this.#abandon(mayBeSlow);
     });
     socket.onopen = () => this.#join();
     socket.onmessage = ({ data }) => {
@@ -212,12 +221,12 @@ export class SignalingClient {
   }
 
   /** Drops a socket without waiting for its closing handshake, which takes minutes if the socket is dead. */
-  #abandon(): void {
+  #abandon(mayBeSlow = false): void {
     this.#socket?.close();
-    this.#onClose();
+    this.#onClose(mayBeSlow);
   }
 
-  #onClose(): void {
+  #onClose(mayBeSlow = false): void {
     const now = this.web.clock.now();
     const wasCut = now - (this.#joinedAt ?? now) >= STABLE_MS && this.#lastRejection === null;
     this.#socket = null;
@@ -227,7 +236,12 @@ export class SignalingClient {
       this.handlers.onState({ state: 'connecting', detail: null });
     } else {
       const why = this.#lastRejection ?? `${this.options.url} does not answer`;
-      this.handlers.onState({ state: 'lost', detail: why, refusal: this.#rejection });
+      this.handlers.onState({
+        state: 'lost',
+        detail: why,
+        refusal: this.#rejection,
+        ...(mayBeSlow && { mayBeSlow }),
+      });
     }
     if (wasCut) {
       this.#dialAtOnce();
