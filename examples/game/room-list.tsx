@@ -15,7 +15,12 @@ export function RoomList() {
   }
 
   async function deleteRoom(invitation: string) {
-    await deleteCluster({ ...OPTIONS, invitation });
+    try {
+      await deleteCluster({ ...OPTIONS, invitation });
+    } catch {
+      if (confirm('Other players may still need this room’s copy. Erase it anyway?'))
+        await deleteCluster({ ...OPTIONS, invitation, force: true });
+    }
     setRooms(await listClusters(OPTIONS));
   }
 

@@ -14,15 +14,22 @@ export function Lists() {
 
   // Only an open list can be read. So the browser notes each title for the menu of the others.
   useEffect(() => {
-    if (loaded) localStorage.setItem(titleKey(room.roomId), title || 'Untitled list');
+    if (loaded && room.status.phase !== 'closed')
+      localStorage.setItem(titleKey(room.roomId), title || 'Untitled list');
   }, [room, loaded, title]);
 
   async function signOut() {
     if (!confirm('Delete all lists from this browser? Lists that are not on another device will be lost.'))
       return;
-    const lists = [room, ...(await listClusters({ app }))];
-    await deleteAllClusters({ app });
-    for (const { roomId } of lists) localStorage.removeItem(titleKey(roomId));
+    // Do not wait before the call, so that it takes effect even if the user closes the tab at once.
+    for (const key of Object.keys(localStorage))
+      if (key.startsWith(titleKey(''))) localStorage.removeItem(key);
+    try {
+      await deleteAllClusters({ app });
+    } catch {
+      if (confirm('Other people may still need this browser’s copy of a list. Erase it anyway?'))
+        await deleteAllClusters({ app, force: true });
+    }
   }
 
   return (

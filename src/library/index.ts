@@ -2,10 +2,8 @@
 
 import type { Codec, Json } from '../tab/api/codec.ts';
 import type { NoSchemas, Schemas } from '../tab/api/schemas.ts';
-import { open, prepare } from './open/open-cluster.ts';
-import type { ClusterOptions, CreateOptions } from './api/options.ts';
-import { RoomDeletion } from './app/room-deletion.ts';
-import { listRooms } from './app/rooms.ts';
+import { deleteRooms, list, open } from './open/open-cluster.ts';
+import type { ClusterOptions, CreateOptions, DeleteOptions } from './api/options.ts';
 import type { Cluster, KnownCluster } from './api/types.ts';
 
 /**
@@ -41,39 +39,23 @@ export async function createCluster(options: unknown): Promise<unknown> {
 
 /** Lists the app's clusters that this browser has created or joined, most recently opened first. */
 export async function listClusters(options: { readonly app: string }): Promise<KnownCluster[]> {
-  const { parsed, platform, checkStorage } = prepare(options, 'listClusters');
-  await checkStorage();
-  return listRooms(platform, parsed.app);
+  return list(options);
 }
 
-/** Closes the cluster in all tabs of this browser, and deletes its data and its secret here. Other browsers keep theirs. */
-export async function deleteCluster(options: {
-  readonly app: string;
-  readonly invitation: string;
-}): Promise<void> {
-  const { parsed, platform, checkStorage } = prepare(options, 'deleteCluster');
-  const { app, secret, roomId } = parsed;
-  if (secret === null) throw new TypeError('invitation: expected the invitation of the cluster to delete');
-  await explained(new RoomDeletion(platform, app).deleteRoom(secret, roomId), checkStorage);
+/**
+ * Closes and hides the cluster in all tabs of this browser at once. It then hands over, as `leave` does, and deletes the
+ * data and the secret here. If other members may still need this browser, it throws `not-handed-over`, and keeps the copy.
+ */
+export async function deleteCluster(options: DeleteOptions & { readonly invitation: string }): Promise<void> {
+  return deleteRooms(options, 'deleteCluster');
 }
 
 /**
  * Signs this browser out: does what `deleteCluster` does for all of the app's clusters, including those that a tab is
- * still creating, restoring or joining.
+ * still creating, restoring or joining. It also erases the app's guest identities.
  */
-export async function deleteAllClusters(options: { readonly app: string }): Promise<void> {
-  const { parsed, platform, checkStorage } = prepare(options, 'deleteAllClusters');
-  await explained(new RoomDeletion(platform, parsed.app).deleteAllRooms(), checkStorage);
-}
-
-/** A deletion must take its lock in the task of the call, so the storage is checked only to explain a failure. */
-async function explained(deletion: Promise<void>, checkStorage: () => Promise<void>): Promise<void> {
-  try {
-    await deletion;
-  } catch (error) {
-    await checkStorage();
-    throw error;
-  }
+export async function deleteAllClusters(options: DeleteOptions): Promise<void> {
+  return deleteRooms(options, 'deleteAllClusters');
 }
 
 export type { Rollback } from './rollbacks/rollbacks.ts';
@@ -117,7 +99,7 @@ export type {
 } from './status/diagnosis.ts';
 export type { LogEvent, LogFields, Logger, LogLevel } from './status/logger.ts';
 export type { AskForIceServers } from '../tab/webrtc/ice-servers.ts';
-export type { ClusterOptions, CreateOptions } from './api/options.ts';
+export type { ClusterOptions, CreateOptions, DeleteOptions } from './api/options.ts';
 export type { Outage } from './status/outage.ts';
 export type { ForkKind } from './common/departure-messages.ts';
 export type { ClusterMember, ClusterStatus, Fork, Phase } from './status/status.ts';

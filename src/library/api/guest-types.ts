@@ -72,7 +72,7 @@ export interface Guest<V = string, S extends Schemas = NoSchemas>
   ready(options?: { readonly signal?: AbortSignal }): Promise<void>;
   /** Waits for pending actions as a member's `close` does, and then ends the guest's presences, views and calls. */
   close(): Promise<void>;
-  /** Signs out: closes this guest in all tabs of the browser, and erases its id and its cache. The next guest gets a new id. */
+  /** Signs out: closes the app's guests in all tabs of the browser, empties their views, and erases their ids and caches. */
   forget(): Promise<void>;
   /** Like `close`, for `await using`. Browsers that lack the symbol have no such method. */
   [Symbol.asyncDispose](): Promise<void>;

@@ -91,6 +91,15 @@ export interface CreateOptions<V = string, S extends Schemas = NoSchemas> extend
   readonly from?: Blob | undefined;
 }
 
+/** The connection options are those of `openCluster`. They serve to hand over a room that no tab has open. */
+export interface DeleteOptions extends Pick<
+  ClusterOptions,
+  'app' | 'signaling' | 'iceServers' | 'relay' | 'worker'
+> {
+  /** If true, the call erases a room even if it could not be handed over. Other members may then lose it. */
+  readonly force?: boolean | undefined;
+}
+
 export interface ParsedOptions<V> {
   readonly app: string;
   readonly signalingUrl: string | null;
@@ -98,6 +107,7 @@ export interface ParsedOptions<V> {
   readonly secret: string | null;
   readonly roomId?: string;
   readonly create?: boolean;
+  readonly force?: boolean;
   /** If null, the signaling server supplies the ICE servers. */
   readonly iceServers: RTCIceServer[] | AskForIceServers | null;
   readonly relay?: boolean;
@@ -162,11 +172,12 @@ function parseWith<V>(
 ): ParsedOptions<V> {
   if (typeof options !== 'object' || options === null)
     throw new TypeError(`${call}: expected an object of options`);
-  const problem = checkNames(options, NAMES[call === 'createCluster' ? call : 'openCluster'], 'option');
+  const names = NAMES[call === 'createCluster' ? call : 'openCluster'];
+  const problem = checkNames(options, call.startsWith('delete') ? [...names, 'force'] : names, 'option');
   if (problem !== null) throw new TypeError(`${call}: ${problem}`);
   const given = options as Partial<Record<string, unknown>>;
   const { app, signaling, invitation, create, iceServers, relay, worker, storage } = given;
-  const { codec, quorum, voters, keeper, cache, schemas, from, logger } = given;
+  const { codec, quorum, voters, keeper, cache, schemas, from, logger, force } = given;
   const isFile = typeof Reflect.get(Object(from) as object, 'arrayBuffer') === 'function';
   // Null may come from an empty file input. Reject it, or the user would mistake an empty cluster for a restored one.
   if (from !== undefined && !isFile)
@@ -179,6 +190,7 @@ function parseWith<V>(
     ...(roomId !== '' && { roomId }),
     // Null is rejected, because `create: user && user.isStaff` would otherwise create a room for a stranger.
     ...(create !== undefined && { create: parseBoolean('create', create) }),
+    ...(force !== undefined && { force: parseBoolean('force', force) }),
     iceServers: parseIceServers(iceServers),
     ...(relay !== undefined && relay !== null && { relay: parseBoolean('relay', relay) }),
     worker: parseWorker(worker),

@@ -104,7 +104,12 @@ function storedLink(): string {
   try {
     const taken = takenLinkWith(sessionStorage, '');
     if (taken === null) return '';
-    const isSignedOut = taken.signIn !== undefined && !isStored(taken.signIn);
+    // A deletion that has not hidden its rooms yet may cover this one. If not, a member finds its room without the link.
+    const isInDoubt =
+      taken.app !== undefined &&
+      !taken.link.startsWith('#g=') &&
+      isStored(STORAGE_KEYS.deletionRequests.key(taken.app));
+    const isSignedOut = isInDoubt || (taken.signIn !== undefined && !isStored(taken.signIn));
     // A stored link is normally cleared when the tab leaves its room. A damaged link never opens a room, so it is
     // cleared when the user navigates to another page.
     const isAbandoned = !isIntact(taken.link) && hasNavigated();

@@ -248,7 +248,8 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   close(): Promise<void>;
   /**
    * Gives up this tab's vote and membership, deletes its copy, and closes. The last member keeps its copy. If the
-   * others cannot take over in time, it still closes, keeps the copy, and throws `not-handed-over`.
+   * others cannot take over in time, it still closes, keeps the copy, and throws `not-handed-over`. If the browser does
+   * not delete the copy, it throws `not-running`.
    */
   leave(): Promise<void>;
   /** Like `close`, for `await using`. Browsers that lack the symbol have no such method. */

@@ -11,9 +11,10 @@ import type { PageNetworkOptions } from '../../tab/supervisor/connections.ts';
 import type { RunOptions } from '../../tab/supervisor/node-handle.ts';
 import { findSelfId } from '../member/identity.ts';
 import { forgetTakenLink } from '../api/taken-link.ts';
-import { DeletionLocks } from '../member/deletion-locks.ts';
-import { allRoomsOf, type OpeningNotices } from './deletion-notices.ts';
-import { RoomDeletion } from './room-deletion.ts';
+import { isNeeded } from '../member/give-up.ts';
+import { eraseViews } from '../data/views/view-store.ts';
+import { allRoomsOf, isNoticeOf, type OpeningNotices } from './deletion-notices.ts';
+import { deletionErrorOf, RoomDeletion } from './room-deletion.ts';
 import { StatusModel } from './status-model.ts';
 import { TabRoom } from './tab-room.ts';
 import { CatalogRepair } from './catalog-repair.ts';
@@ -47,7 +48,6 @@ import {
   type MemberInspection,
 } from '../seam/inspection.ts';
 import { nextChange } from '../status/next-change.ts';
-import { othersOf } from '../status/outage.ts';
 import { fragmentOf } from '../../tab/net/fragment.ts';
 import type { ClusterKeys } from '../../tab/net/secret.ts';
 import { CLOSED, DELETED, type ClusterStatus } from '../status/status.ts';
@@ -63,6 +63,8 @@ export interface AppSetup<V> extends RoomSetup<V> {
   readonly onNotice: (notice: NodeNotice) => void;
   /** The deletions that have begun while the app was waiting for this room to open. */
   readonly notices: Pick<OpeningNotices, 'noticeFor'>;
+  /** The value of `STORAGE_KEYS.roomNetwork`. */
+  readonly savedNetwork?: string;
   /** Called before the tab starts. The test kits attach here. */
   onCreated?(cluster: Cluster<V>, tab: RoomTab<V>): void;
 }
@@ -95,7 +97,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
   readonly #stopListening: () => void;
   #isDeleted = false;
   /** Shared by all notices, so that none erases anything once the page has lost its locks. */
-  #deletionLocks: DeletionLocks | null = null;
+  readonly #deletion: RoomDeletion;
   /** The members that this opening has created since its page was last frozen. No later user can have run them. */
   readonly #createdMembers = new Set<string>();
   /** True if startup found that the browser has lost its stored replica of this room. */
@@ -125,6 +127,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     super(tab, setup, selfId);
     this.#tab = tab;
     this.#setup = setup;
+    this.#deletion = new RoomDeletion(setup.platform, setup.app, (options) =>
+      this.#createExtraRun(options, () => undefined),
+    );
     this.#standIns = this.#createStandIns();
     this.#successorAnnouncer = new SuccessorAnnouncer(setup);
     this.#recovery = new RecoveryCalls(setup.platform.clock, () => this.#model.update());
@@ -150,9 +155,10 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#published = this.#model.current;
     this.#subscribe();
     this.#stopListening = setup.platform.onDeletion((id) => {
-      this.#recovering?.onDeletion(id);
-      const ownIds = [allRoomsOf(setup.app), ...this.#currentRooms().map(({ clusterId }) => clusterId)];
-      if (ownIds.includes(id)) this.#onDeleted(id).catch(this.#reportError);
+      const named = this.#currentRooms().find((keys) => isNoticeOf(id, setup.app, keys))?.clusterId;
+      this.#recovering?.onDeletion(named ?? id);
+      if (named !== undefined || id === allRoomsOf(setup.app))
+        this.#onDeleted(named ?? id).catch(this.#reportError);
     });
     // `await using` looks for this method. Older browsers do not have the symbol.
     if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
@@ -174,7 +180,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
         : STORAGE_KEYS.roomCopyFlag.key(supervisor.keys.clusterId);
     const flag = platform.browserStorage.getItem(flagKey);
     this.#setup.onCreated?.(this, this.#tab);
-    const deletion = (): string | null => notices.noticeFor(supervisor.keys.clusterId);
+    const deletion = (): string | null => notices.noticeFor(supervisor.keys);
     try {
       if (deletion() !== null) throw closed();
       await this.#tab.start({
@@ -222,15 +228,24 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
 
   /** Records the tab's room for a reload, now and after each move. */
   async #rememberRoom(): Promise<void> {
-    const { platform, app, askedSecret } = this.#setup;
+    const { platform, app, askedSecret, savedNetwork } = this.#setup;
     const { supervisor, listeners } = this.#tab;
     const tabRoom = new TabRoom(platform, app);
     let { roomId } = supervisor.keys;
+    const saveNetwork = (): void => {
+      if (savedNetwork !== undefined && !supervisor.isClosed)
+        platform.browserStorage.setItem(
+          STORAGE_KEYS.roomNetwork.key(supervisor.keys.clusterId),
+          savedNetwork,
+        );
+    };
+    saveNetwork();
     listeners.add(() => {
       // Wait until a new room exists, because the tab returns to its old one if the creation fails.
       if (supervisor.keys.roomId === roomId || supervisor.isCreating) return;
       tabRoom.onMoved(roomId, supervisor.keys).catch(this.#reportError);
       ({ roomId } = supervisor.keys);
+      saveNetwork();
     });
     await tabRoom.onOpened(supervisor.keys, askedSecret);
   }
@@ -379,50 +394,59 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#forgetInTab();
     new TabRoom(platform, app).forget(supervisor.keys);
     await this.#close(async (run) => (ended.result = await run.leave()));
-    await new TabRoom(platform, app).forgetEarlierLinks(supervisor.keys);
     const { result } = ended;
-    if (result === 'removed') await new RoomDeletion(platform, app).forgetLeftRoom(supervisor.keys);
+    try {
+      await new TabRoom(platform, app).forgetEarlierLinks(supervisor.keys);
+      const problem = supervisor.run?.wipeProblem ?? null;
+      if (problem !== null) throw new Error(problem);
+      if (result === 'removed') await this.#deletion.eraser.forgetLeftRoom(supervisor.keys);
+    } catch (error) {
+      throw deletionErrorOf(error);
+    }
     if (result === 'failed' || result === 'unknown')
       throw new ClusterError('not-handed-over', result, NOT_HANDED_OVER);
   }
 
   /**
-   * Called when any tab of this browser deletes the room, or all rooms. If this tab has a quorum and can reach a member
-   * in another browser, it leaves the cluster first, so that its vote is handed over. If the deletion is still in
-   * progress, this tab erases the room too, because the deleting page may be about to unload. Otherwise the notice may be
-   * old, so the tab erases only what it has stored itself.
+   * Called when any tab of this browser deletes the room, or all rooms. The tab hands over, and finishes the deletion,
+   * because the deleting page may be about to unload. If the room is no longer being deleted, the notice may be old, so
+   * the tab erases only what it has stored itself.
    */
   async #onDeleted(deletedId: string): Promise<void> {
-    const { platform, app } = this.#setup;
-    const { supervisor } = this.#tab;
-    const status = supervisor.run?.hasDeparted === false ? supervisor.run.status : null;
-    const hasOthers = status?.hasQuorum === true && othersOf(status).length > 0;
+    const { supervisor, data } = this.#tab;
+    const deletion = this.#deletion;
     this.#isDeleted = true;
-    const isAll = deletedId === allRoomsOf(app);
+    const isAll = deletedId === allRoomsOf(this.#setup.app);
     if (isAll || supervisor.keys.clusterId === deletedId) this.#forgetInTab();
     const before = this.#currentRooms();
     const recovering = this.#recovering;
     const isDeleted = async (keys: ClusterKeys): Promise<boolean> =>
       isAll || (recovering?.isDeleted(keys) ?? keys.clusterId === deletedId);
-    const closing = this.#close(async (run) =>
-      hasOthers && (await isDeleted(supervisor.keys)) ? run.leave() : run.end(false),
-    );
     // Lock the rooms while the tab closes, so that no other tab takes over a member that this one is about to erase.
-    const clusterIds = before.map(({ clusterId }) => clusterId);
-    const locks = (this.#deletionLocks ??= new DeletionLocks(platform, app));
-    const erasing = locks.whileDeleting(clusterIds, async () => {
-      const decided = await locks.decidedAmong(clusterIds);
+    const locking = deletion.locks.lock(before.map(({ clusterId }) => clusterId));
+    const closing = this.#close(async (run) => {
+      await locking;
+      if (await isDeleted(supervisor.keys))
+        await deletion.giveUpOwn(run, supervisor.keys).catch(this.#reportError);
+      if (run.hasNode) await run.end(false);
+    });
+    eraseViews(data);
+    const release = await locking;
+    try {
       await closing;
       // Closing waits for a recovery call, which may have moved the tab and listed both rooms.
       if (await isDeleted(supervisor.keys)) this.#forgetInTab();
-      const deletion = new RoomDeletion(platform, app, locks);
+      await deletion.hideRequested();
       for (const keys of new Set([...before, supervisor.keys])) {
-        if (!(await isDeleted(keys))) continue;
-        if (decided.includes(keys.clusterId)) await deletion.finishDeletion(keys);
-        else await deletion.eraseLeftovers(keys, this.#createdMembers);
+        // The deleting call reports a failure. If its page has closed, the room stays hidden.
+        if (!(await isDeleted(keys)) || (await deletion.finishIfHidden(keys).catch(() => true))) continue;
+        const { run } = supervisor;
+        const mustStay = keys === supervisor.keys && run !== null && isNeeded(run, [...this.#createdMembers]);
+        await deletion.eraser.eraseLeftovers(keys, mustStay ? new Set() : this.#createdMembers);
       }
-    });
-    await Promise.all([closing, erasing]);
+    } finally {
+      release();
+    }
   }
 
   /** The tab's room, preceded by the one that a running recovery call has left. */

@@ -1,11 +1,20 @@
-import { messageOf } from '../../core/common/error-text.ts';
-import { ClusterError } from '../../tab/api/cluster-error.ts';
+import type { ClusterKeys } from '../../tab/net/secret.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
-import { DeletionLocks, type RoomFilter } from '../member/deletion-locks.ts';
+import type { DeletionRequest } from './deletion-record.ts';
 
 /** The deletion notice that stands for all of an app's rooms. It is no room's id, so earlier releases ignore it. */
 export function allRoomsOf(app: string): string {
   return `app/${app}`;
+}
+
+/** The notice that a call sends at once. It names a room by its secret, because deriving the room's id takes a while. */
+export function noticeOf(app: string, { secret, roomId }: Omit<DeletionRequest, 'force'>): string {
+  return secret === null ? allRoomsOf(app) : JSON.stringify([app, secret, roomId]);
+}
+
+/** Whether the notice is about this room in particular. */
+export function isNoticeOf(notice: string, app: string, { clusterId, secret, roomId }: ClusterKeys): boolean {
+  return [clusterId, noticeOf(app, { secret }), noticeOf(app, { secret, roomId })].includes(notice);
 }
 
 /** Resolves once this page has received its own notice, which then cannot close a room that the page opens next. */
@@ -26,38 +35,26 @@ export function announceAndWait(platform: RoomPlatform, id: string): Promise<voi
  */
 export class OpeningNotices {
   readonly stopListening: () => void;
-  readonly #clusterIds = new Set<string>();
-  #isSignedOut = false;
+  #notices: string[] = [];
 
   constructor(
-    private readonly platform: RoomPlatform,
+    platform: RoomPlatform,
     private readonly app: string,
   ) {
-    this.stopListening = platform.onDeletion((id) => {
-      if (id === allRoomsOf(app)) this.#isSignedOut = true;
-      else this.#clusterIds.add(id);
-    });
+    this.stopListening = platform.onDeletion((id) => this.#notices.push(id));
   }
 
   /** Returns the notice that deletes the room, or null if none has arrived. */
-  noticeFor(clusterId?: string): string | null {
-    if (this.#isSignedOut) return allRoomsOf(this.app);
-    return clusterId !== undefined && this.#clusterIds.has(clusterId) ? clusterId : null;
+  noticeFor(keys?: ClusterKeys): string | null {
+    if (this.#notices.includes(allRoomsOf(this.app))) return allRoomsOf(this.app);
+    return keys && this.#notices.some((id) => isNoticeOf(id, this.app, keys)) ? keys.clusterId : null;
   }
 
   /**
-   * Waits for the deletions in progress of the rooms that the call might open, and discards their notices. The call then
-   * finds the browser as those deletions have left it.
+   * Discards the notices that name a room by its id, because an earlier deletion may have sent them. Those of `noticeOf`
+   * reach only the openings that began before their call.
    */
-  async skipEarlierDeletions(mightOpen: RoomFilter): Promise<void> {
-    const locks = new DeletionLocks(this.platform, this.app);
-    try {
-      while (await locks.isDeleting(mightOpen)) {
-        await locks.untilDeleted(mightOpen);
-        this.#clusterIds.clear();
-      }
-    } catch (error) {
-      throw new ClusterError('not-running', 'failed', messageOf(error), { cause: error });
-    }
+  discardIds(): void {
+    this.#notices = this.#notices.filter((id) => id === allRoomsOf(this.app) || id.startsWith('['));
   }
 }

@@ -7,6 +7,7 @@ import { lastSuccessor } from '../../tab/supervisor/platform.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
 import { PendingRooms } from '../member/pending-rooms.ts';
 import { setCopyFlags } from './copy-flags.ts';
+import { isHidden } from './rooms.ts';
 
 const UNKNOWN_ROOM = 'This browser does not have this room. Ask a member for the room’s link.';
 const NO_ROOM = 'This browser has no room yet. Ask a member for a link.';
@@ -173,10 +174,14 @@ export class TabRoom {
   async #knownSecrets(): Promise<string[]> {
     const { platform, app } = this;
     const own = platform.tabStorage.getItem(this.#secretKey);
-    const listed = (await platform.openCatalog(app).list()).map(({ secret }) => secret);
+    const known = await platform.openCatalog(app).list();
+    const listed = known.map(({ secret }) => secret).filter((secret) => !isHidden(known, secret));
     if (own === null) return listed;
-    if (!listed.includes(own) && (await platform.hasReplica((await platform.deriveKeys(own, app)).clusterId)))
-      return [...listed, own];
+    if (known.every(({ secret }) => secret !== own)) {
+      const { clusterId } = await platform.deriveKeys(own, app);
+      const isDeleted = platform.browserStorage.getItem(STORAGE_KEYS.deletionState.key(clusterId)) !== null;
+      if (!isDeleted && (await platform.hasReplica(clusterId))) return [...listed, own];
+    }
     platform.tabStorage.removeItem(this.#secretKey);
     return listed;
   }

@@ -1,3 +1,4 @@
+import type { BrowserKey } from '../../shared/base/storage-keys.ts';
 import type { PageLimits } from '../contract/page-limits.ts';
 import type { RollbackStore } from '../rollbacks/rollbacks.ts';
 import type { Platform } from '../../tab/supervisor/platform.ts';
@@ -17,6 +18,8 @@ export interface RoomPlatform extends Platform {
   siteStorage?(): Promise<StorageEstimate & { readonly isPersistent: boolean }>;
   /** Asks the browser not to evict this site's data. Absent: this platform evicts nothing. */
   keepStorage?(): void;
+  /** Lists the keys in `browserStorage`. */
+  storedKeys(): BrowserKey[];
   /** Returns false if `browserStorage` is full or blocked, so that other pages cannot see the values written to it. */
   canShareHints(): boolean;
   /** Whether a service worker controls the page, in which case a reload may serve the same code again. */

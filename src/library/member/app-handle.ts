@@ -50,6 +50,8 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   readonly lastVoters: LastVoters;
   readonly replica: ReplicaTransfer;
   readonly revisions: MemberRevisions;
+  /** Why `leave` could not delete the replica of its removed member. */
+  wipeProblem: string | null = null;
   /**
    * The handlers for messages between pages. Null if there is no voting policy: members then behave like ordinary Raft
    * servers, without handovers or goodbyes.
@@ -250,6 +252,8 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   async leave(): Promise<LeaveResult> {
     // `#handOver` returns null if the node has already stopped. That counts as success if the member was removed.
     const result = (await this.#handOver('leave')) ?? (this.status?.removed === true ? 'removed' : 'failed');
+    // The members that have left meanwhile decide whether a deletion may erase the last one.
+    if (result === 'alone') await this.refresh();
     // Record the remaining voters before the log is deleted, because tabs that are closed now will still list this
     // member as a voter when they reopen.
     if (result === 'removed' && this.status !== null) this.lastVoters.onLeft(this.status);
@@ -257,8 +261,10 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     // contain writes that the room lacks.
     const diverged = [...(this.status?.forkedSiblings ?? []), this.status?.newerSibling];
     const formerMembers = (this.options.removedMembers ?? []).filter((member) => !diverged.includes(member));
-    await this.end(result === 'removed', formerMembers);
-    if (result === 'removed') this.#progress.forget();
+    const problem = await this.end(result === 'removed', formerMembers);
+    if (result !== 'removed') return result;
+    this.wipeProblem = problem;
+    this.#progress.forget();
     return result;
   }
 

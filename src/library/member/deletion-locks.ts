@@ -3,7 +3,7 @@ import { roomPrefix } from '../../shared/base/storage-keys.ts';
 import { ClusterError } from '../../tab/api/cluster-error.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
 
-/** How long a tab waits for a deletion. It exceeds the time for which a deletion waits for the room's tabs. */
+/** How long a tab waits for a deletion. */
 const DELETION_MS = 30_000;
 const POLL_MS = 50;
 
@@ -12,7 +12,7 @@ const STILL_DELETING =
 
 const INTERRUPTED = 'The user left this page before the deletion had finished. Delete the rooms again.';
 
-/** Ends the name of a lock whose holder will erase the rooms, whatever it finds. Other holders check first. */
+/** Release 1.0.0 appends this to some of its locks. */
 const DECIDED = '/decided';
 
 type LockPlatform = Pick<RoomPlatform, 'clock' | 'holdLock' | 'heldLocks' | 'hasReplica' | 'onPageEvent'>;
@@ -34,9 +34,9 @@ export class DeletionLocks {
   }
 
   /** Keeps the nodes of these rooms from starting. Requests the locks at once, and resolves with their release. */
-  async lock(clusterIds: readonly string[] | 'all', { isDecided = false } = {}): Promise<() => void> {
+  async lock(clusterIds: readonly string[] | 'all'): Promise<() => void> {
     const ids = clusterIds === 'all' ? [''] : clusterIds;
-    const names = ids.map((id) => this.#prefix + id + (isDecided ? DECIDED : ''));
+    const names = ids.map((id) => this.#prefix + id);
     const stopListening = this.platform.onPageEvent((event) => (this.#isLost ||= event === 'restored'));
     try {
       const releases = await Promise.all(names.map((name) => this.platform.holdLock(name)));
@@ -60,27 +60,13 @@ export class DeletionLocks {
     if (this.#isLost) throw new ClusterError('not-running', 'unknown', INTERRUPTED);
   }
 
-  async whileDeleting<T>(
-    clusterIds: readonly string[] | 'all',
-    work: () => Promise<T>,
-    options?: { readonly isDecided: boolean },
-  ): Promise<T> {
-    const release = await this.lock(clusterIds, options);
+  async whileDeleting<T>(clusterIds: readonly string[] | 'all', work: () => Promise<T>): Promise<T> {
+    const release = await this.lock(clusterIds);
     try {
       return await work();
     } finally {
       release();
     }
-  }
-
-  /**
-   * Returns those of the rooms that a call of the app is deleting now. A caller that holds their locks may finish that
-   * deletion, because no node can have started since the call.
-   */
-  async decidedAmong(clusterIds: readonly string[]): Promise<string[]> {
-    const held = await this.platform.heldLocks();
-    const isDecided = (id: string): boolean => held.includes(this.#prefix + id + DECIDED);
-    return clusterIds.filter((id) => isDecided('') || isDecided(id));
   }
 
   /** Runs `work` under the room's lock, unless the browser has a replica or a starting node may be about to store one. */
@@ -125,13 +111,13 @@ export class DeletionLocks {
     const { clock } = this.platform;
     const end = clock.now() + DELETION_MS;
     while (isWanted() && (await this.isDeleting(matches))) {
-      if (clock.now() >= end) throw new Error(STILL_DELETING);
+      if (clock.now() >= end) throw new ClusterError('not-running', 'failed', STILL_DELETING);
       await sleep(clock, POLL_MS);
     }
   }
 }
 
-export type RoomFilter = (clusterId: string) => boolean | Promise<boolean>;
+type RoomFilter = (clusterId: string) => boolean | Promise<boolean>;
 
 /** It has the room's prefix, so that tabs of release 0.9.0 also take the room for open. */
 function startingLock(clusterId: string): string {

@@ -3,6 +3,7 @@ import type { Clock } from '../../shared/base/clock.ts';
 import type { RoomStatus } from '../contract/room-contract.ts';
 import { reachableOf } from '../../tab/supervisor/quorum.ts';
 import type { AppHandle } from './app-handle.ts';
+import { standInOptions } from './give-up.ts';
 import { nullIfGone } from '../../tab/supervisor/operation-calls.ts';
 import type { RunOptions } from '../../tab/supervisor/node-handle.ts';
 import { electionTimeoutOf, logViewOf, missingVotes, votersOf, type LogView } from '../common/votes.ts';
@@ -234,15 +235,7 @@ export class StandIns {
   #start(member: string): void {
     const { clock } = this.deps;
     const options: Omit<RunOptions, 'keys'> = {
-      preferredMember: member,
-      isSameMember: true,
-      isStandIn: true,
-      bootstrap: false,
-      initialState: null,
-      onJoined: () => undefined,
-      // Keep a removed member's replica, which may be the browser's only one. A node that has the room's data deletes
-      // it later. `onStopped` ends the stand-in.
-      onObsolete: () => undefined,
+      ...standInOptions(member),
       onStopped: ({ reason, canRestart }) => {
         this.#noteFailure(member, canRestart);
         clock.soon(() => void this.#end(member, run));

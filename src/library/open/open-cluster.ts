@@ -1,12 +1,14 @@
+import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import { APP_DEFAULTS } from '../../shared/config/node-config.ts';
 import { isGuestLink } from '../api/guest-link.ts';
 import { browserRoomPlatform } from '../browser/platform.ts';
 import { hintStorage } from '../../tab/browser/hint-storage.ts';
 import { findMissingFeature, findMissingStorage, type MissingNeed } from '../../tab/net/needs.ts';
-import { ClusterError } from '../../tab/api/cluster-error.ts';
+import { closed, ClusterError } from '../../tab/api/cluster-error.ts';
 import { AppCluster, type AppSetup } from '../app/app-cluster.ts';
 import { OpeningNotices } from '../app/deletion-notices.ts';
-import { RoomDeletion } from '../app/room-deletion.ts';
+import { deletionErrorOf, RoomDeletion } from '../app/room-deletion.ts';
+import { AppHandle } from '../member/app-handle.ts';
 import { listRooms } from '../app/rooms.ts';
 import { TabRoom } from '../app/tab-room.ts';
 import { linkUseOf, onRoomCreated } from '../api/taken-link.ts';
@@ -19,21 +21,25 @@ import { parseOptions, type OpeningCall, type ParsedOptions } from '../api/optio
 import { openOrReload } from './hot-updates.ts';
 import { keeperHook, type RoomOpening } from './keeper-hook.ts';
 import { testHook } from './test-hook.ts';
-import type { Cluster } from '../api/types.ts';
+import type { Cluster, KnownCluster } from '../api/types.ts';
+
+type Hook = ReturnType<typeof testHook>;
 
 interface Prepared<V> {
   readonly parsed: ParsedOptions<V>;
   readonly platform: RoomPlatform;
   /** Rejects if the browser does not let the site store data. */
   readonly checkStorage: () => Promise<void>;
+  readonly deletion: RoomDeletion;
 }
 
 /** A call of `openCluster` or `createCluster` whose options have been parsed. */
-interface PreparedCall<V> extends Prepared<V>, Pick<AppSetup<V>, 'notices'> {
+interface PreparedCall<V> extends Prepared<V> {
+  readonly notices: OpeningNotices;
   readonly call: OpeningCall;
   readonly options: unknown;
   readonly ignoresGuestLink: boolean;
-  readonly hook: ReturnType<typeof testHook>;
+  readonly hook: Hook;
 }
 
 /**
@@ -43,25 +49,56 @@ interface PreparedCall<V> extends Prepared<V>, Pick<AppSetup<V>, 'notices'> {
 export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
   const hook = testHook();
   const { ignoresGuestLink, ...prepared } = prepareOpening<V>(options, call);
-  const { parsed, platform } = prepared;
+  const { parsed, platform, deletion } = prepared;
   const notices = new OpeningNotices(platform, parsed.app);
   try {
     await prepared.checkStorage();
-    await notices.skipEarlierDeletions((clusterId) => mightOpen(prepared, call, clusterId));
+    await deletion.hideRequested();
+    await deletion.locks.untilDeleted((clusterId) => mightOpen(prepared, call, clusterId));
+    notices.discardIds();
     return await openPrepared({ ...prepared, call, hook, options, notices, ignoresGuestLink });
   } finally {
     notices.stopListening();
+    // The opening has reported any problem of the storage, and the next one tries again.
+    deletion.resume().catch(() => undefined);
   }
 }
 
-/** Whether the call's choice of a room can depend on this one. Without a link, it chooses from the catalog. */
+/** Implements `listClusters`. */
+export async function list(options: unknown): Promise<KnownCluster[]> {
+  const { parsed, platform, checkStorage, deletion } = prepare(options, 'listClusters');
+  await checkStorage();
+  await deletion.hideRequested();
+  return listRooms(platform, parsed.app);
+}
+
+/** Implements `deleteCluster` and `deleteAllClusters`. */
+export async function deleteRooms(
+  options: unknown,
+  call: 'deleteCluster' | 'deleteAllClusters',
+): Promise<void> {
+  const { parsed, checkStorage, deletion } = prepare(options, call);
+  const { secret, roomId, force = false } = parsed;
+  if (call === 'deleteCluster' && secret === null)
+    throw new TypeError('invitation: expected the invitation of the cluster to delete');
+  try {
+    await deletion.delete(call === 'deleteCluster' ? { secret, roomId, force } : { secret: null, force });
+  } catch (error) {
+    // A deletion must begin in the task of the call, so the storage is checked only to explain a failure.
+    await checkStorage();
+    throw error instanceof TypeError ? error : deletionErrorOf(error);
+  }
+}
+
+/** Whether the call's choice of a room can depend on this one. Without a link, it chooses among those not hidden. */
 async function mightOpen<V>(
-  { parsed, platform }: Prepared<V>,
+  { parsed, platform, deletion }: Prepared<V>,
   call: OpeningCall,
   clusterId: string,
 ): Promise<boolean> {
   if (call === 'createCluster') return false;
-  if (parsed.secret === null || parsed.roomId !== undefined) return true;
+  if (parsed.secret === null || parsed.roomId !== undefined)
+    return deletion.record.stateOf(clusterId) === null;
   return (await platform.deriveKeys(parsed.secret, parsed.app)).clusterId === clusterId;
 }
 
@@ -73,24 +110,29 @@ async function openPrepared<V>({
   options,
   notices,
   ignoresGuestLink,
+  deletion,
 }: PreparedCall<V>): Promise<Cluster<V>> {
   const isNew = call === 'createCluster';
   const tabRoom = new TabRoom(platform, parsed.app);
   const secret = isNew ? null : await tabRoom.choose(parsed, ignoresGuestLink);
-  const network = openNetwork(parsed, hook?.simulated !== undefined);
-  await network.iceServers.renew();
-  const { voting, storage = APP_DEFAULTS.storage.kind } = parsed;
+  if (secret !== null && secret === parsed.secret) {
+    const keys = await platform.deriveKeys(secret, parsed.app);
+    const isWanted = (): boolean => notices.noticeFor(keys) === null;
+    if (isWanted()) await deletion.reopen(keys, isWanted);
+    if (!isWanted()) throw closed();
+  }
+  const common = commonSetupOf(parsed, platform, hook);
+  await common.network.iceServers.renew();
+  const { signalingUrl, relay, iceServers } = parsed;
   const setup: AppSetup<V> = {
-    ...parsed,
+    ...common,
     secret: secret && (await tabRoom.followMoves(secret, parsed)),
     askedSecret: secret,
     notices,
     ...(isNew && { secret: platform.createSecret(), bootstrap: true }),
-    platform,
-    config: { ...APP_DEFAULTS, voting, storage: { kind: storage } },
-    network,
+    // The app's own ICE servers may have credentials, so they are not stored.
+    savedNetwork: JSON.stringify({ signalingUrl, relay, iceServers: iceServers && [] }),
     guestNetwork: hook?.simulated ? hook.simulated.guestNetwork : guestNetworkOf(browserWeb),
-    onNotice: tell,
   };
   const start = (chosen: AppSetup<V>): Promise<Cluster<V>> =>
     AppCluster.open(hook?.adjust(chosen, options) ?? chosen);
@@ -108,11 +150,43 @@ async function openPrepared<V>({
         guestNetwork: undefined,
       }),
     list: () => listRooms(platform, parsed.app),
-    erase: (other) => new RoomDeletion(platform, parsed.app).deleteRoom(other),
+    erase: (other) => deletion.delete({ secret: other, force: true }),
   };
   const cluster = await (keeperHook()?.open(opening) ?? opening.asAsked());
   if (isNew) onRoomCreated(platform.tabStorage, parsed.app);
   return cluster;
+}
+
+function commonSetupOf<V>(parsed: ParsedOptions<V>, platform: RoomPlatform, hook: Hook): AppSetup<V> {
+  const { voting, storage = APP_DEFAULTS.storage.kind } = parsed;
+  return {
+    ...parsed,
+    askedSecret: null,
+    notices: { noticeFor: () => null },
+    platform,
+    config: { ...APP_DEFAULTS, voting, storage: { kind: storage } },
+    network: openNetwork(parsed, hook?.simulated !== undefined),
+    onNotice: tell,
+  };
+}
+
+/** A deletion connects as the room last did, unless the call names a signaling server. */
+function deletionOf<V>(
+  parsed: ParsedOptions<V>,
+  platform: RoomPlatform,
+  hook: Hook,
+  options: unknown,
+): RoomDeletion {
+  return new RoomDeletion(platform, parsed.app, (run) => {
+    const key = STORAGE_KEYS.roomNetwork.key(run.keys.clusterId);
+    const saved = parsed.signalingUrl === null ? platform.browserStorage.getItem(key) : null;
+    const connection = JSON.parse(saved ?? '{}') as Partial<ParsedOptions<V>>;
+    const setup = commonSetupOf({ ...parsed, ...connection }, platform, hook);
+    const { app, config, network } = hook?.adjust(setup, options) ?? setup;
+    const ignore = (): void => undefined;
+    const callbacks = { isDeleted: () => true, onCreated: ignore, onChange: ignore, onNotice: ignore };
+    return new AppHandle({ ...run, ...callbacks, app, config, network, platform });
+  });
 }
 
 /**
@@ -137,18 +211,18 @@ function prepareOpening<V>(
  * Parses the options and creates the platform. Throws if the environment is unsupported or an option is invalid. It is
  * synchronous, so that openings and deletions take effect in the order of their calls.
  */
-export function prepare<V>(options: unknown, call: Parameters<typeof parseOptions>[2]): Prepared<V> {
-  const simulated = testHook()?.simulated;
-  if (simulated) {
-    const parsed = parseOptions<V>(options, simulated.baseUrl, call);
-    return { parsed, platform: simulated.platform, checkStorage: () => Promise.resolve() };
-  }
-  throwIfMissing(findMissingFeature());
-  const parsed = parseOptions<V>(options, document.baseURI, call);
+function prepare<V>(options: unknown, call: Parameters<typeof parseOptions>[2]): Prepared<V> {
+  const hook = testHook();
+  const simulated = hook?.simulated;
+  if (!simulated) throwIfMissing(findMissingFeature());
+  const parsed = parseOptions<V>(options, simulated?.baseUrl ?? document.baseURI, call);
+  const platform =
+    simulated?.platform ?? browserRoomPlatform(workerStarter(parsed.worker), (text) => warn(parsed, text));
   return {
     parsed,
-    platform: browserRoomPlatform(workerStarter(parsed.worker), (text) => warn(parsed, text)),
-    checkStorage: async () => throwIfMissing(await findMissingStorage()),
+    platform,
+    checkStorage: async () => throwIfMissing(simulated ? null : await findMissingStorage()),
+    deletion: deletionOf(parsed, platform, hook, options),
   };
 }
 

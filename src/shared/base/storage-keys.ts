@@ -73,6 +73,12 @@ export const STORAGE_KEYS = {
    * whose creation or first join was interrupted.
    */
   unlistedRooms: define('localStorage', 'room', (app: string) => `tabraft/unlisted/${app}`),
+  /** The deletions whose rooms are not hidden yet. If lost, a deletion whose page closes at once has no effect. */
+  deletionRequests: define('localStorage', 'room', (app: string) => `tabraft/deletions/${app}`),
+  /** How far a hidden room's deletion has come. If lost, the next opening repeats the handover, without `force`. */
+  deletionState: define('localStorage', 'room', (clusterId: string) => `tabraft/deletion/${clusterId}`),
+  /** How the room last connected. If lost, deleting the closed room needs the `signaling` option to hand over. */
+  roomNetwork: define('localStorage', 'room', ofRoom('network')),
   /** The member id for the tab's nth opening of a room. If lost, a reload may run a different stored member. */
   tabMember: define(
     'sessionStorage',
@@ -210,6 +216,8 @@ export const STORAGE_KEYS = {
    * creates an empty room.
    */
   lastGuestRoom: define('localStorage', 'room', (app: string) => `tabraft/guest-of/${app}`),
+  /** The app to which a guest's secret belongs. If lost, signing out of any app erases the secret. */
+  guestApp: define('localStorage', 'room', (address: string) => `tabraft/guest-app/${address}`),
   /** Like `seenHistories`, for the rooms that have served a guest. */
   guestHistories: define('localStorage', 'room', (address: string) => `tabraft/guest-histories/${address}`),
   /** The guest's last `Sighting`. If lost, the guest cannot reveal a fork to the next room that serves it. */

@@ -1,5 +1,5 @@
 import { expose } from 'comlink';
-import { roomPrefix, STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
+import { roomPrefix, STORAGE_KEYS, type BrowserKey } from '../../shared/base/storage-keys.ts';
 import {
   deriveKeys,
   roomIdOf,
@@ -147,11 +147,11 @@ export class SimTab {
     return this.inPage(() => listClusters(options));
   }
 
-  deleteCluster(options: { readonly app: string; readonly invitation: string }): Promise<void> {
+  deleteCluster(options: Parameters<typeof deleteCluster>[0]): Promise<void> {
     return this.inPage(() => deleteCluster(options));
   }
 
-  deleteAllClusters(options: { readonly app: string }): Promise<void> {
+  deleteAllClusters(options: Parameters<typeof deleteAllClusters>[0]): Promise<void> {
     return this.inPage(() => deleteAllClusters(options));
   }
 
@@ -307,6 +307,7 @@ export class SimTab {
       rollbacks: browser.storage.rollbackStoreOf(page),
       tabStorage: hintStorage(this.sessionStorage),
       browserStorage: hintStorage(browser.localStorage),
+      storedKeys: () => [...browser.localStorage.keys()] as BrowserKey[],
       canShareHints: () => {
         const key = STORAGE_KEYS.probe.key();
         browser.localStorage.set(key, '');

@@ -1,4 +1,4 @@
-import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
+import { STORAGE_KEYS, type BrowserKey } from '../../shared/base/storage-keys.ts';
 import type { HintStorage } from '../supervisor/platform.ts';
 
 /** The consequence that the warning describes when each kind of storage is full or blocked. */
@@ -65,6 +65,14 @@ export function hintStorage(
       attempt((storage) => storage.removeItem(key));
     },
   };
+}
+
+export function storedKeys(): BrowserKey[] {
+  try {
+    return Object.keys(localStorage) as BrowserKey[];
+  } catch {
+    return [];
+  }
 }
 
 export function canShareHints(): boolean {

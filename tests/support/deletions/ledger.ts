@@ -6,16 +6,23 @@ import type { ClusterKeys } from '../../../src/tab/net/secret.ts';
 
 export const LOST_WRITE = 'An acknowledged write is lost';
 export const LEFT_BEHIND = 'A completed deletion has left';
+export const STILL_VISIBLE = 'After a deletion was requested, the next user';
+export const STRANDED = 'A deletion has taken the room from another browser';
 
 /** A call of `openCluster` or `createCluster`. Moments are numbers from `Ledger.tick`. */
 export interface Opening {
   readonly page: Thread;
   readonly calledAt: number;
+  /** The link that the call was given, or an empty string. */
+  readonly link: string;
   /** The room, once the call has chosen it. */
   keys?: ClusterKeys;
   chosenAt?: number;
   resolvedAt?: number;
+  readyAt?: number;
   isClosed?: boolean;
+  /** Whether a view of the room shows entries. */
+  showsData?: () => boolean;
   pageEndedAt?: number;
 }
 
@@ -25,6 +32,11 @@ export interface Deletion {
   readonly requestedAt: number;
   /** The replicas that it was asked to remove. */
   readonly replicas: readonly string[];
+  readonly force: boolean;
+  /** The secrets of the rooms that no later call may find without a link. */
+  readonly hidden: readonly string[];
+  /** The openings whose views must become empty. */
+  readonly open: readonly Opening[];
   isComplete: boolean;
 }
 
@@ -33,13 +45,16 @@ export interface Write {
   readonly key: string;
   /** The member of the tab that got the acknowledgement. */
   readonly member: string;
+  readonly opening: Opening;
 }
 
 /** Records what a browser's tabs ask for, and judges what its storage loses and keeps. */
 export class Ledger {
   readonly openings: Opening[] = [];
   readonly #deletions: Deletion[] = [];
-  readonly #writes: Write[] = [];
+  readonly writes: Write[] = [];
+  /** What later calls have wrongly found. It is reported last, so that it masks no lost write. */
+  readonly leaks: string[] = [];
   /** A replica dates from the start of the worker that creates it. */
   readonly #bornAt = new Map<string, number>();
   #now = 0;
@@ -86,22 +101,32 @@ export class Ledger {
     return [...new Map(all.map((keys) => [keys.secret, keys])).values()];
   }
 
-  /** The writes for whose room no deletion has been requested since their replica exists. */
+  /** The writes for whose room no deletion has been requested since their replica exists and their opening began. */
   get owedWrites(): Write[] {
-    return this.#writes.filter(({ keys, member }) => {
-      const bornAt = this.#bornAt.get(member) ?? 0;
-      return !this.#deletions.some((each) => covers(each, keys) && each.requestedAt > bornAt);
+    return this.writes.filter(({ keys, member, opening }) => {
+      const since = Math.max(this.#bornAt.get(member) ?? 0, opening.calledAt);
+      return !this.#deletions.some((each) => covers(each, keys) && each.requestedAt > since);
     });
   }
 
   onAcknowledged(write: Write): void {
-    this.#writes.push(write);
+    this.writes.push(write);
   }
 
-  onRequested(secret: string | null): Deletion {
+  onRequested(secret: string | null, force: boolean): Deletion {
     const rooms = this.rooms.filter((keys) => covers({ secret }, keys));
     const replicas = rooms.flatMap(({ clusterId }) => this.browser.storage.replicasOf(clusterId));
-    const deletion = { secret, requestedAt: this.tick(), replicas, isComplete: false };
+    // A tab that is still joining lists its room until it gets the notice.
+    const isJoining = ({ keys, link, readyAt, page }: Opening, room: string): boolean =>
+      readyAt === undefined &&
+      page.isAlive &&
+      (keys ? keys.secret === room : link === '' || link.endsWith(room));
+    const hidden = this.browser
+      .catalogOf(this.app)
+      .map((entry) => entry.secret)
+      .filter((room) => (secret ?? room) === room && !this.openings.some((each) => isJoining(each, room)));
+    const open = this.openings.filter((each) => isOpen(each) && each.keys && covers({ secret }, each.keys));
+    const deletion = { secret, force, requestedAt: this.tick(), replicas, hidden, open, isComplete: false };
     this.#deletions.push(deletion);
     return deletion;
   }
@@ -110,6 +135,26 @@ export class Ledger {
     deletion.isComplete = true;
     const left = deletion.replicas.filter((member) => this.browser.storage.members.includes(member));
     if (left.length > 0) throw new Error(`${LEFT_BEHIND} a replica that existed at its request.`);
+  }
+
+  /** Records that a call without a link has found a room. */
+  onFound(secret: string, calledAt: number, how: string): void {
+    const isReopened = ({ requestedAt }: Deletion): boolean =>
+      this.openings.some((each) => each.calledAt > requestedAt && each.link.endsWith(secret));
+    const isHiding = (each: Deletion): boolean =>
+      each.requestedAt < calledAt && each.hidden.includes(secret) && !isReopened(each);
+    if (this.#deletions.some(isHiding)) this.leaks.push(`${STILL_VISIBLE} ${how}.`);
+  }
+
+  /** Call this once all tabs are awake and idle. */
+  checkViews(): void {
+    const openings = this.#deletions.flatMap(({ open }) => open);
+    if (openings.some(({ page, showsData }) => page.isAlive && showsData?.() === true))
+      this.leaks.push(`${STILL_VISIBLE} sees its data in a view.`);
+  }
+
+  wasForced(room: ClusterKeys): boolean {
+    return this.#deletions.some((each) => each.force && covers(each, room));
   }
 
   /** Call this once all tabs are awake and idle. Returns how many deleted rooms it has checked. */
@@ -134,10 +179,10 @@ export class Ledger {
   /** Whether nothing of the room may remain after this deletion. */
   #isFinal(deletion: Deletion, room: ClusterKeys): boolean {
     const { requestedAt } = deletion;
-    const isLater = ({ calledAt, chosenAt = 0, resolvedAt }: Opening): boolean =>
-      // `deleteCluster` lets a call go on if it was still waiting for an earlier deletion.
+    const isLater = ({ calledAt, link, chosenAt = 0, resolvedAt }: Opening): boolean =>
+      // A call without a link chooses its room later, when another call may have reopened it.
       calledAt > requestedAt ||
-      (deletion.secret !== null && chosenAt > requestedAt && resolvedAt !== undefined);
+      (deletion.secret !== null && link === '' && chosenAt > requestedAt && resolvedAt !== undefined);
     // A tab that was frozen during the deletion cleans up when it wakes. It cannot do so if it crashes first.
     const isCutOff = ({ pageEndedAt = 0 }: Opening): boolean => pageEndedAt > requestedAt;
     // A call that ended before it reported its room may have chosen any.

@@ -1,4 +1,4 @@
-import type { Cluster } from '../../../src/library/index.ts';
+import type { Cluster, ClusterError } from '../../../src/library/index.ts';
 import { corrupt } from '../../../src/node/storage/common/errors.ts';
 import { memberLock } from '../../../src/node/platform/claim.ts';
 import type { SimBrowser } from '../../../src/sim/platform/device/browser.ts';
@@ -6,12 +6,12 @@ import type { SimTab } from '../../../src/sim/platform/tab.ts';
 import { fragmentOf } from '../../../src/tab/net/fragment.ts';
 import type { ClusterKeys } from '../../../src/tab/net/secret.ts';
 import { SimTabs } from '../sim-tabs.ts';
-import { isOpen, Ledger, LEFT_BEHIND, LOST_WRITE, type Opening } from './ledger.ts';
+import { isOpen, Ledger, LEFT_BEHIND, LOST_WRITE, STILL_VISIBLE, STRANDED, type Opening } from './ledger.ts';
 import { withSteps } from './stepped-platform.ts';
 
 const APP = { app: 'test', signaling: '/signaling' };
 const TABS = 3;
-const ACTIONS = 16;
+const ACTIONS = 22;
 /** One in this many steps of a page is followed by a freeze or a crash. */
 const STEPS_PER_FAULT = 70;
 const STEPS_PER_LONG_TASK = 12;
@@ -23,6 +23,8 @@ export interface Tally {
   /** The acknowledged writes that had to survive. */
   readonly writes: number;
   readonly deletedRooms: number;
+  /** The deletions that threw `not-handed-over`. */
+  readonly refusals: number;
 }
 
 interface OpenRoom {
@@ -36,7 +38,8 @@ export type TabFactory = (tabs: SimTabs, browser: SimBrowser) => SimTab;
 
 /**
  * The tabs of one browser create, join, leave and delete rooms at random, without waiting for each other. Another browser
- * hosts one room. A page can freeze or crash after any of its steps.
+ * hosts one room. A third comes and goes in a room whose votes this browser holds at first. A page can freeze or crash
+ * after any of its steps.
  */
 export class SharedComputer {
   readonly #tabs: SimTabs;
@@ -49,10 +52,26 @@ export class SharedComputer {
   #calling: Opening | null = null;
   #hasFaults = true;
   #keys = 0;
+  #refusals = 0;
+  readonly #visitor: SimTab;
+  /** The room that the visitor has joined. */
+  #shared: ClusterKeys | null = null;
+  #isVisiting = false;
+  /** The links to two rooms in which the browser can be a guest. */
+  readonly #guestLinks: string[] = [];
+  /** When each guest id was first seen. */
+  readonly #guestIds = new Map<string, number>();
+  #signedOutAt = 0;
 
-  constructor(seed: number, createTab: TabFactory = (tabs, browser) => tabs.openTab(browser)) {
+  /** Earlier releases have no `force` option. */
+  constructor(
+    seed: number,
+    createTab: TabFactory = (tabs, browser) => tabs.openTab(browser),
+    private readonly canForce = true,
+  ) {
     this.#tabs = new SimTabs({ seed });
     this.#browser = this.#tabs.openTab().browser;
+    this.#visitor = this.#tabs.openTab();
     this.#ledger = new Ledger(this.#browser, APP.app, this.#tabs.time);
     this.#own = Array.from({ length: TABS }, () => this.#watch(createTab(this.#tabs, this.#browser)));
   }
@@ -64,6 +83,9 @@ export class SharedComputer {
   async #play(): Promise<Tally> {
     const tabs = this.#tabs;
     const host = await tabs.open();
+    for (const room of [host.cluster, await host.tab.createCluster(APP)])
+      this.#guestLinks.push(await room.invite({ read: [''] }));
+    await this.#shareRoom();
     for (let count = 0; count < ACTIONS; count += 1) {
       const tab = this.#pick(this.#own);
       if (!tab.page.isFrozen) this.#act(tab).catch((error: unknown) => this.#onRejected(error));
@@ -75,16 +97,77 @@ export class SharedComputer {
     await tabs.sleep(9000);
     await tabs.until(() => !this.#browser.locks.query().held.some(isDeleting));
     const deletedRooms = this.#ledger.checkDeletedRooms();
+    this.#ledger.checkViews();
+    await this.#list(tabs.openTab(this.#browser));
     host.tab.crash();
-    return { deletedRooms, writes: await this.#checkWrites() };
+    const writes = await this.#checkWrites();
+    await this.#checkSharedRoom();
+    const [leak] = this.#ledger.leaks;
+    if (leak !== undefined) throw new Error(leak);
+    return { deletedRooms, writes, refusals: this.#refusals };
+  }
+
+  async #shareRoom(): Promise<void> {
+    const tab = this.#pick(this.#own);
+    this.#hasFaults = false;
+    const { keys, cluster } = await this.#open(tab, '', () => tab.createCluster(APP), false);
+    this.#shared = keys;
+    await (await this.#toggleVisitor())?.ready();
+    await this.#tabs.sleep(500);
+    if (this.#pick([true, false])) await this.#toggleVisitor();
+    if (this.#pick([true, false])) await cluster.close();
+    this.#hasFaults = true;
+  }
+
+  async #toggleVisitor(): Promise<Cluster | null> {
+    this.#isVisiting = !this.#isVisiting;
+    this.#visitor.closeWithGoodbye();
+    return this.#isVisiting ? this.#visitor.openCluster({ ...APP, invitation: this.#sharedLink }) : null;
+  }
+
+  get #sharedLink(): string {
+    return fragmentOf(this.#shared?.secret ?? '');
+  }
+
+  /** Unless a deletion was forced, the shared room works and has every write, at least once its link is opened here. */
+  async #checkSharedRoom(): Promise<void> {
+    const keys = this.#shared;
+    if (keys === null || this.#ledger.wasForced(keys)) return;
+    if (this.#browser.storage.hasReplica(keys.clusterId))
+      await this.#tabs.openTab(this.#browser).openCluster({ ...APP, invitation: this.#sharedLink });
+    this.#isVisiting = false;
+    const room = await this.#toggleVisitor();
+    const entries = await room?.entries({}, { timeoutMs: 60_000 }).catch(() => undefined);
+    const written = this.#ledger.writes.filter((each) => each.keys.secret === keys.secret);
+    if (!written.every(({ key }) => entries?.some((entry) => entry.key === key)))
+      throw new Error(`${STRANDED}.`);
+  }
+
+  async #list(tab: SimTab): Promise<void> {
+    const calledAt = this.#ledger.tick();
+    for (const { invitation } of await tab.listClusters(APP))
+      this.#ledger.onFound(invitation.slice('#c='.length), calledAt, 'finds its room listed');
+  }
+
+  /** Opens a guest link, and sometimes signs out there. */
+  async #visitAsGuest(tab: SimTab): Promise<void> {
+    const signedOutAt = this.#signedOutAt;
+    const guest = await tab.openGuest({ ...APP, invitation: this.#pick(this.#guestLinks) });
+    const seenAt = this.#guestIds.get(guest.self.id) ?? this.#ledger.tick();
+    this.#guestIds.set(guest.self.id, seenAt);
+    if (seenAt < signedOutAt) this.#ledger.leaks.push(`${STILL_VISIBLE} acts as the former guest.`);
+    if (this.#tabs.time.draw([0, 3]) > 0) return guest.close();
+    this.#signedOutAt = this.#ledger.tick();
+    return guest.forget();
   }
 
   #act(tab: SimTab): Promise<void> {
     const room = this.#rooms.findLast((each) => each.tab === tab && isOpen(each.opening));
     const known = this.#pick([...this.#ledger.rooms, undefined]);
-    const join = (invitation: string) => this.#open(tab, () => tab.openCluster({ ...APP, invitation }));
+    const join = (invitation: string) =>
+      this.#open(tab, invitation, () => tab.openCluster({ ...APP, invitation }));
     const joinHost = () => join(this.#tabs.invitation);
-    const create = () => this.#open(tab, () => tab.createCluster(APP));
+    const create = () => this.#open(tab, '', () => tab.createCluster(APP));
     const remove = () => (known ? this.#delete(tab, known.secret) : create());
     const actions: (() => unknown)[] = [
       create,
@@ -107,14 +190,26 @@ export class SharedComputer {
               .then((again) => this.#leave(again))
           : joinHost(),
       () => this.#interrupt(tab),
+      () => join(this.#sharedLink),
+      () => this.#toggleVisitor(),
+      () => this.#list(tab),
+      () => this.#visitAsGuest(tab),
+      () => this.#visitAsGuest(tab).then(() => this.#visitAsGuest(tab)),
+      () => Promise.all([join(this.#sharedLink), this.#delete(tab, this.#shared?.secret ?? null)]),
+      // The page closes in the task of the call.
+      () => {
+        const deleting = this.#delete(tab, this.#pick([null, known?.secret ?? null]));
+        tab.closeWithGoodbye();
+        return deleting;
+      },
     ];
     return Promise.resolve(this.#pick(actions)()).then(() => undefined);
   }
 
   /** Opens a room and writes to it. Some users close it at once, which leaves no tab to protect the write. */
-  async #open(tab: SimTab, call: () => Promise<Cluster>): Promise<OpenRoom> {
+  async #open(tab: SimTab, link: string, call: () => Promise<Cluster>, mayClose = true): Promise<OpenRoom> {
     const ledger = this.#ledger;
-    const opening: Opening = { page: tab.page, calledAt: ledger.tick() };
+    const opening: Opening = { page: tab.page, calledAt: ledger.tick(), link };
     ledger.openings.push(opening);
     tab.page.onEnd(() => (opening.pageEndedAt = ledger.tick()));
     this.#calling = opening;
@@ -125,30 +220,48 @@ export class SharedComputer {
     noteClosing();
     const { keys } = opening;
     if (keys === undefined) throw new Error('The call has resolved without a room.');
+    if (link === '') ledger.onFound(keys.secret, opening.calledAt, 'opens its room without the link');
+    if (!opening.isClosed) {
+      const view = cluster.live({ prefix: '' });
+      opening.showsData = () => view.getSnapshot().entries.length > 0;
+    }
     const room = { tab, cluster, opening, keys };
     this.#rooms.push(room);
     const key = `key ${(this.#keys += 1)}`;
     await cluster.ready();
+    opening.readyAt = ledger.tick();
     const member = memberOf(cluster);
     await cluster.put(key, '1');
-    if (member !== undefined && member === memberOf(cluster)) ledger.onAcknowledged({ keys, key, member });
-    if (this.#tabs.time.draw([0, 2]) === 0) await cluster.close();
+    if (member !== undefined && member === memberOf(cluster))
+      ledger.onAcknowledged({ keys, key, member, opening });
+    if (mayClose && this.#tabs.time.draw([0, 2]) === 0) await cluster.close();
     return room;
   }
 
   async #delete(tab: SimTab, secret: string | null): Promise<void> {
-    const deletion = this.#ledger.onRequested(secret);
-    const { app } = APP;
-    await (secret === null
-      ? tab.deleteAllClusters({ app })
-      : tab.deleteCluster({ app, invitation: fragmentOf(secret) }));
+    const force = this.#tabs.time.draw([1, 8]) === 1 && this.canForce;
+    const deletion = this.#ledger.onRequested(secret, force);
+    if (secret === null) this.#signedOutAt = deletion.requestedAt;
+    const options = { app: APP.app, ...(force && { force }) };
+    try {
+      await (secret === null
+        ? tab.deleteAllClusters(options)
+        : tab.deleteCluster({ ...options, invitation: fragmentOf(secret) }));
+    } catch (error) {
+      if ((error as ClusterError).code !== 'not-handed-over') throw error;
+      if (force) throw new Error('A forced deletion has waited for a handover.', { cause: error });
+      this.#refusals += 1;
+      return;
+    }
     this.#ledger.onCompleted(deletion);
   }
 
   /** Deletes each listed room, and creates a new one while the last deletion is in progress. */
   async #replaceRooms(tab: SimTab, create: () => Promise<unknown>): Promise<void> {
     const { page } = tab;
-    const [last, ...others] = this.#browser.catalogOf(APP.app);
+    const [last, ...others] = this.#browser
+      .catalogOf(APP.app)
+      .filter(({ successor }) => successor === undefined);
     for (const { secret } of others) await this.#delete(tab, secret);
     const deleting = page
       .sleep(this.#tabs.time.draw([0, 60]))
@@ -232,7 +345,7 @@ export class SharedComputer {
       const invitation = fragmentOf(secret);
       const writes = owed.filter(({ keys }) => keys.secret === secret);
       const isStored = writes.some(({ member }) => this.#browser.storage.members.includes(member));
-      const isHosted = invitation === this.#tabs.invitation;
+      const isHosted = [this.#tabs.invitation, this.#sharedLink].includes(invitation);
       if (writes.length === 0 || (isHosted && !isStored)) continue;
       if (!listed.includes(invitation))
         throw new Error(`${LOST_WRITE}: the browser no longer lists its room.`);

@@ -83,7 +83,7 @@ class HeldPresence<V> {
   ) {
     const { clock } = deps.data.deps.platform;
     this.stored = createPresenceView(deps.data, name);
-    this.#shown = createViewStore<V>(clock);
+    this.#shown = createViewStore<V>(deps.data);
     this.#absent = new AbsentEntries(
       clock,
       () => deps.data.roundTripMs,

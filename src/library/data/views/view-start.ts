@@ -57,7 +57,7 @@ export function startView<V>(data: ReadableData<V>, options: LiveOptions): Start
     options;
   const { prefix, reverse } = rangeOptions;
   const range = keyRangeOf(rangeOptions);
-  const store = createViewStore<V, PredictedSnapshot<V>>(data.deps.platform.clock);
+  const store = createViewStore<V, PredictedSnapshot<V>>(data);
   const entries = new ViewEntries(data, reverse, () => store.getSnapshot().entries);
   let inherited: Origin | null = null;
   const getOrigin = (): Origin | null => (entries.isParsed ? { range, entries } : inherited);

@@ -18,6 +18,23 @@ export const LOADING: Snapshot<never> = Object.freeze({
   error: null,
 });
 
+/** The data of an open room. */
+interface ViewOwner {
+  readonly deps: { readonly platform: { readonly clock: Clock } };
+}
+
+interface Eraser {
+  isErased: boolean;
+  erase(): void;
+}
+
+/** Each room's views. A closed view may still be on the screen, so it stays here until the app drops it. */
+const erasers = new WeakMap<ViewOwner, Set<WeakRef<Eraser>>>();
+const collected = /* @__PURE__ */ new FinalizationRegistry<{
+  own: Set<WeakRef<Eraser>>;
+  reference: WeakRef<Eraser>;
+}>(({ own, reference }) => own.delete(reference));
+
 /** The snapshot of a view, and its listeners. */
 export interface ViewStore<V, T = Snapshot<V>> extends SnapshotStore<T> {
   /** Publishes the error that ended the view. A guest that has lost its permission also loses the cached entries. */
@@ -36,8 +53,9 @@ interface SnapshotStore<T> {
 }
 
 /** If `T` adds fields to `Snapshot`, the caller must publish their initial values first. */
-export function createViewStore<V, T extends Snapshot<V> = Snapshot<V>>(clock: Clock): ViewStore<V, T> {
-  const store = createStore(clock, LOADING as Snapshot<V> as T);
+export function createViewStore<V, T extends Snapshot<V> = Snapshot<V>>(data: ViewOwner): ViewStore<V, T> {
+  const erased: Partial<Snapshot<V>> = { entries: LOADING.entries };
+  const store = createStore(data, LOADING as Snapshot<V> as T, erased as Partial<T>);
   const fail = (error: ClusterError): void => {
     const last = store.getSnapshot();
     const losesEntries = error.code === 'forbidden' && !last.loaded;
@@ -47,7 +65,18 @@ export function createViewStore<V, T extends Snapshot<V> = Snapshot<V>>(clock: C
   return { ...store, fail };
 }
 
-export function createStore<T extends object>(clock: Clock, first: T): SnapshotStore<T> {
+/** Empties all views of a room for good, because the browser has signed out. */
+export function eraseViews(data: ViewOwner): void {
+  for (const eraser of erasers.get(data) ?? []) eraser.deref()?.erase();
+}
+
+/** `erased` has the fields that `eraseViews` replaces. */
+export function createStore<T extends object>(
+  data: ViewOwner,
+  first: T,
+  erased: Partial<T>,
+): SnapshotStore<T> {
+  const { clock } = data.deps.platform;
   const listeners = new Set<(snapshot: T) => void>();
   let snapshot = first;
   let notified = first;
@@ -55,6 +84,23 @@ export function createStore<T extends object>(clock: Clock, first: T): SnapshotS
   let isRefreshing = false;
   /** Counts the synchronous notifications until the scheduled microtask runs. Null if none is scheduled. */
   let burst: { urgentCount: number } | null = null;
+  const eraser: Eraser = {
+    isErased: false,
+    erase: () => {
+      if (eraser.isErased) return;
+      eraser.isErased = true;
+      publish({});
+    },
+  };
+  const own = erasers.get(data) ?? new Set();
+  const reference = new WeakRef(eraser);
+  erasers.set(data, own.add(reference));
+  collected.register(eraser, { own, reference });
+
+  function publish(changes: Partial<T>): void {
+    snapshot = Object.freeze({ ...snapshot, ...changes, ...(eraser.isErased && erased) });
+    notify();
+  }
 
   /**
    * Runs any deferred refresh, and returns the snapshot. This must not notify listeners, because React calls it during
@@ -90,17 +136,14 @@ export function createStore<T extends object>(clock: Clock, first: T): SnapshotS
   return {
     getSnapshot,
     subscribe: (listener) => {
-      const own = (next: T): void => listener(next);
+      const each = (next: T): void => listener(next);
       const current = getSnapshot();
       if (listeners.size === 0) notified = current;
-      listeners.add(own);
+      listeners.add(each);
       listener(current);
-      return () => void listeners.delete(own);
+      return () => void listeners.delete(each);
     },
-    publish: (changes) => {
-      snapshot = Object.freeze({ ...snapshot, ...changes });
-      notify();
-    },
+    publish,
     invalidate: (refresh, isUrgent) => {
       dueRefresh = refresh;
       burst ??= beginBurst();

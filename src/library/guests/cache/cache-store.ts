@@ -64,16 +64,6 @@ export class CacheStore {
     this.#hasWarned = true;
   }
 
-  /** Erases the records that this guest has under any invitation. */
-  eraseAll(): void {
-    const { grant } = this.deps;
-    for (const invitation of this.#attempt((storage) => this.#otherInvitations(storage)) ?? []) {
-      const other = new CacheStore({ ...this.deps, grant: { ...grant, invitation } });
-      if (other.read() !== null) other.erase();
-    }
-    this.erase();
-  }
-
   erase(): void {
     this.#attempt((storage) => {
       storage.removeItem(this.#key);

@@ -4,6 +4,8 @@ import type { Guest, GuestStatus } from '../../api/guest-types.ts';
 import type * as Data from '../../../tab/api/types.ts';
 import type * as T from '../../api/types.ts';
 import { createLiveView } from '../../data/views/live.ts';
+import { eraseViews } from '../../data/views/view-store.ts';
+import { allGuestsOf, forgetGuests } from '../../common/guest-identities.ts';
 import type { ReadDeps } from '../../../tab/data/reads/readable-data.ts';
 import { createCommonSeam, TAB_PARTS, type TabParts } from '../../seam/common-seam.ts';
 import { remedyFor, remedyForHosts, type Remedy, type RemedyPlatform } from '../../status/remedy.ts';
@@ -42,7 +44,16 @@ import type { LastSighting } from './last-sighting.ts';
 
 export interface GuestSetup<V> extends ReadDeps<V> {
   readonly platform: RemedyPlatform &
-    Pick<RoomPlatform, 'limits' | 'createSecret' | 'onPageEvent' | 'announceDeletion' | 'onDeletion'>;
+    Pick<
+      RoomPlatform,
+      | 'limits'
+      | 'createSecret'
+      | 'onPageEvent'
+      | 'announceDeletion'
+      | 'onDeletion'
+      | 'browserStorage'
+      | 'storedKeys'
+    >;
   readonly app: string;
   readonly grant: Grant;
   /** The credentials. The invitation id is derived from the link's `token`, and the guest id from `secret`. */
@@ -163,7 +174,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       if (event === 'departing') this.#dialer.hangUp();
     });
     this.#stopAwaitingSignOut = platform.onDeletion((id) => {
-      if (id === setup.secretKey) this.#signOut();
+      if (id === setup.secretKey || id === allGuestsOf(setup.app)) this.#signOut();
     });
     if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
     this.#status = this.#buildStatus();
@@ -236,7 +247,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   forget(): Promise<void> {
-    this.#setup.platform.announceDeletion(this.#setup.secretKey);
+    forgetGuests(this.#setup.platform, this.#setup.app);
     this.#signOut();
     return Promise.resolve();
   }
@@ -247,8 +258,9 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
    */
   #signOut(): void {
     this.#setup.forgetSecret();
-    this.#setup.cacheStore.eraseAll();
+    this.#setup.cacheStore.erase();
     this.#closeNow();
+    eraseViews(this.#data);
   }
 
   #createSeam({ platform, app }: GuestSetup<V>): GuestSeam {

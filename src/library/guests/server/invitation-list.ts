@@ -119,7 +119,9 @@ function isEqual(one: unknown, other: unknown): boolean {
 /** Implements `liveInvitations()`. */
 export function createInvitationsView<V>(server: ListingMember<V>): InvitationsView {
   const { clock } = server.data.deps.platform;
-  const { publish, getSnapshot, subscribe } = createStore(clock, LOADING);
+  const { publish, getSnapshot, subscribe } = createStore(server.data, LOADING, {
+    invitations: LOADING.invitations,
+  });
   let cancelLook = (): void => undefined;
 
   function lookAfter(delayMs: number): void {

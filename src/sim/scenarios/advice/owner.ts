@@ -66,7 +66,7 @@ export class Owner {
   async #send(person: DayPerson, link: string): Promise<void> {
     const { room, site } = this;
     for (const { tab, cluster } of person.visits.slice(0, 1))
-      await tab.deleteCluster({ app: APP, invitation: cluster.invitation });
+      await tab.deleteCluster({ app: APP, invitation: cluster.invitation, force: true });
     site.holdings.forgive();
     site.depart([person]);
     site.links.set(person, link);

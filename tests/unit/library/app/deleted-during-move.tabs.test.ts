@@ -37,7 +37,9 @@ it.each([
       const hasMoved = room.invitation === links.new;
       if (name !== step || hasMoved !== (step === 'open a replica')) return;
       scene.steps.onStep = () => undefined;
-      deletions.push(deleter.deleteCluster({ app: APP.app, invitation: links[deleted] }));
+      // The host has abandoned the old room, so no member can take over its votes.
+      const force = deleted === 'old';
+      deletions.push(deleter.deleteCluster({ app: APP.app, invitation: links[deleted], force }));
       return scene.tabs.sleep(500);
     };
     await room.joinOtherSide().catch(() => undefined);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { RoomDeletion } from '../../../../src/library/app/room-deletion.ts';
+import { RoomEraser } from '../../../../src/library/app/room-eraser.ts';
+import { DeletionLocks } from '../../../../src/library/member/deletion-locks.ts';
 import type { SimTab } from '../../../../src/sim/platform/tab.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
@@ -12,7 +13,10 @@ const listedIn = async (tab: SimTab): Promise<string[]> =>
 async function eraseLeftovers(tabs: SimTabs, tab: SimTab, created: readonly string[]): Promise<void> {
   const { platform } = tab.hook().simulated ?? expect.unreachable();
   const keys = await platform.deriveKeys(tabs.invitation.slice('#c='.length), APP.app);
-  await new RoomDeletion(platform, APP.app).eraseLeftovers(keys, new Set(created));
+  await new RoomEraser(platform, APP.app, new DeletionLocks(platform, APP.app)).eraseLeftovers(
+    keys,
+    new Set(created),
+  );
 }
 
 describe('a tab that gets a late deletion notice', () => {
@@ -77,7 +81,7 @@ describe('a tab that gets a late deletion notice', () => {
 
 describe('deleteCluster', () => {
   it(
-    'fails if the storage cannot be erased, and leaves the room listed for another attempt',
+    'fails if the storage cannot be erased, and hides the room until another attempt',
     inTabs(async (tabs) => {
       const [{ tab, cluster }] = await tabs.gather('a');
       await cluster.close();
@@ -92,7 +96,7 @@ describe('deleteCluster', () => {
       const room = { ...APP, invitation: tabs.invitation };
       await expect(tab.deleteCluster(room)).rejects.toThrow('The files are in use.');
       tab.hook = hook;
-      expect(await listedIn(tab)).toEqual([tabs.invitation]);
+      expect([storage.members.length, await listedIn(tab)]).toEqual([1, []]);
       await tab.deleteCluster(room);
       expect([storage.members, await listedIn(tab)]).toEqual([[], []]);
     }),

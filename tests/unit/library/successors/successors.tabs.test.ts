@@ -240,7 +240,7 @@ describe('a successor whose creator has left', () => {
       joiner.cluster.startAnew().catch(() => undefined);
       await tabs.until(() => clustersIn(joiner) === 2);
       joiner.tab.crash();
-      await joiner.tab.deleteCluster({ app: 'test', invitation: old });
+      await joiner.tab.deleteCluster({ app: 'test', invitation: old, force: true });
       expect(clustersIn(joiner)).toBe(0);
     }),
   );

@@ -6,7 +6,7 @@ import { ManualClock } from '../../../../support/manual-clock.ts';
 import { itemOf } from '../../../../support/scripted-data.ts';
 
 function setUp() {
-  const store = createStore(new ManualClock(), { n: 0 });
+  const store = createStore({ deps: { platform: { clock: new ManualClock() } } }, { n: 0 }, {});
   const seen: number[] = [];
   const stop = store.subscribe(({ n }) => seen.push(n));
   const invalidate = (n: number, isUrgent: boolean) => store.invalidate(() => store.publish({ n }), isUrgent);
@@ -87,7 +87,9 @@ describe.each([{}, { pending: true }])('a view with the fields %j that fails', (
     ['forbidden', true, 'keeps'],
     ['not-running', false, 'keeps'],
   ] as const)('with `%s` (loaded: %s) %s its entries', (code, loaded, fate) => {
-    const store = createViewStore<string, PredictedSnapshot<string>>(new ManualClock());
+    const store = createViewStore<string, PredictedSnapshot<string>>({
+      deps: { platform: { clock: new ManualClock() } },
+    });
     const error = new ClusterError(code, 'failed', '');
     const shown = { loaded, stale: true, revision: 1, entries: [itemOf('a')], ...fields };
     store.publish(shown);

@@ -59,18 +59,18 @@ it(
 );
 
 it(
-  'forget() works after close(), and does not affect guests of other rooms',
+  'forget() works after close(), and also signs out of the app’s other rooms',
   inTabs(async (tabs) => {
     const one = await openRoom(tabs);
     const other = await openRoom(tabs);
     const { tab, guest } = await answer(tabs, one.links[0], 'erased');
-    const staying = await answer(tabs, other.links[0], 'kept', tabs.openTab(tab.browser));
+    const elsewhere = await answer(tabs, other.links[0], 'also erased', tabs.openTab(tab.browser));
     await guest.close();
     await guest.forget();
     await tabs.sleep(1000);
     const stored = [...tab.browser.localStorage.values()].join();
-    expect([stored.includes('erased'), stored.includes('kept')]).toEqual([false, true]);
-    expect(staying.guest.status.phase).toBe('ready');
+    expect(stored).toBe('');
+    expect(elsewhere.guest.status.phase).toBe('closed');
   }),
 );
 
