@@ -2,6 +2,7 @@ import { expect } from 'vitest';
 import type { Cluster } from '../../../src/library/index.ts';
 import { APP_DEFAULTS } from '../../../src/shared/config/node-config.ts';
 import { APP, type Scene } from './scene.ts';
+import { insisting } from './sign-out.ts';
 
 /** `unfinished`: the tab has crashed, or the call is still waiting. */
 export type Outcome = 'resolved' | 'rejected' | 'unfinished';
@@ -110,16 +111,20 @@ async function expectNothingStored(scene: Scene): Promise<void> {
 }
 
 const deleteFirstRoom = ({ tab, link }: Scene): Promise<void> =>
-  tab.deleteCluster({ app: APP.app, invitation: link });
+  insisting((options) => tab.deleteCluster({ ...options, invitation: link }));
 const dropWrites = (scene: Scene): Promise<void> =>
   scene.roomOf(scene.tab).joinOtherSide({ dropWrites: true });
 
 async function judgeDeletion(scene: Scene, outcome: Outcome): Promise<void> {
   scene.owed.clear();
-  // The user can finish an interrupted deletion only if the room is still listed.
-  if (outcome !== 'resolved')
+  if (outcome !== 'resolved') {
+    // The room is still listed if the page has crashed before the call took effect.
     for (const invitation of await scene.listedLinks())
-      await scene.tab.deleteCluster({ app: APP.app, invitation });
+      await insisting((options) => scene.tab.deleteCluster({ ...options, invitation }));
+    // Otherwise the next opening finishes the deletion.
+    await expect(scene.tab.openCluster({ ...APP, create: false })).rejects.toThrow('no room yet');
+    await scene.tabs.sleep(10_000);
+  }
   await expectNothingStored(scene);
 }
 

@@ -1,21 +1,34 @@
 import { expect } from 'vitest';
-import type { Cluster } from '../../../src/library/index.ts';
+import type { Cluster, ClusterError } from '../../../src/library/index.ts';
 import type { SimBrowser } from '../../../src/sim/platform/device/browser.ts';
 import type { SimTab } from '../../../src/sim/platform/tab.ts';
 import { APP } from './scene.ts';
 
 const SECRET = /(?<![\w-])[\w-]{22}(?![\w-])/g;
 
-/** The `signOut` function of docs/library.md. */
+/** The user insists if the room cannot be handed over. Any other failure is passed on. */
+export async function insisting(
+  remove: (options: { readonly app: string; readonly force?: true }) => Promise<void>,
+): Promise<void> {
+  const { app } = APP;
+  try {
+    await remove({ app });
+  } catch (error) {
+    if ((error as ClusterError).code !== 'not-handed-over') throw error;
+    await remove({ app, force: true });
+  }
+}
+
 export function signOut(tab: SimTab): Promise<void> {
-  return tab.deleteAllClusters({ app: APP.app });
+  return insisting((options) => tab.deleteAllClusters(options));
 }
 
 /** The guide's sign-out up to release 0.8.0, which apps have copied. It spares a room that another tab is opening. */
 export async function deleteEachRoom(tab: SimTab, room: Cluster | undefined): Promise<void> {
   const { app } = APP;
   const rooms = [...(room ? [room] : []), ...(await tab.listClusters({ app }))];
-  for (const { invitation } of rooms) await tab.deleteCluster({ app, invitation });
+  for (const { invitation } of rooms)
+    await insisting((options) => tab.deleteCluster({ ...options, invitation }));
 }
 
 /** The browser has no data, and none of the `links` that could fetch it. An empty replica is not data. */
