@@ -1,4 +1,5 @@
 import { useState, type FocusEvent, type KeyboardEvent } from 'react';
+import { useAskBeforeLeaving } from './ask-before-leaving.ts';
 import { list, type Todo } from './data.ts';
 
 interface ItemProps {
@@ -9,19 +10,23 @@ interface ItemProps {
 
 export function Item({ todo, onChange, onRemove }: ItemProps) {
   const [isEditing, setEditing] = useState(false);
+  const title = list.useField(`todo/${todo.id}`, { path: 'title' });
   const note = list.useField(`todo/${todo.id}`, { path: 'note' });
+  const shownTitle = title.loaded ? title.value : todo.title;
   const classes = [todo.completed && 'completed', isEditing && 'editing'].filter(Boolean).join(' ');
+  const error = title.error ?? note.error;
+  useAskBeforeLeaving(title.pending || note.pending);
 
   function save({ target }: FocusEvent<HTMLInputElement>) {
-    const title = target.value.trim();
+    const text = target.value.trim();
     setEditing(false);
-    if (title === '') onRemove();
-    else if (title !== todo.title) onChange({ title });
+    if (text === '') onRemove();
+    else if (text !== shownTitle) title.onChange(text);
   }
 
   function endOnKey({ key, currentTarget, nativeEvent }: KeyboardEvent<HTMLInputElement>) {
     if (nativeEvent.isComposing) return;
-    if (key === 'Escape') currentTarget.value = todo.title;
+    if (key === 'Escape') currentTarget.value = shownTitle;
     if (key === 'Escape' || key === 'Enter') currentTarget.blur();
   }
 
@@ -41,7 +46,7 @@ export function Item({ todo, onChange, onRemove }: ItemProps) {
           onDoubleClick={() => setEditing(true)}
           onKeyUp={({ key }) => key === 'F2' && setEditing(true)}
         >
-          {todo.title}
+          {shownTitle}
         </label>
         <button className="destroy" aria-label="Delete" onClick={onRemove} />
       </div>
@@ -49,7 +54,7 @@ export function Item({ todo, onChange, onRemove }: ItemProps) {
         <input
           className="edit"
           aria-label="Edit"
-          defaultValue={todo.title}
+          defaultValue={shownTitle}
           autoFocus
           onBlur={save}
           onKeyDown={endOnKey}
@@ -63,9 +68,9 @@ export function Item({ todo, onChange, onRemove }: ItemProps) {
         onChange={note.onChange}
         disabled={!note.loaded}
       />
-      {note.error && (
+      {error && (
         <p className="note" role="alert">
-          {note.error.message}
+          {error.message}
         </p>
       )}
     </li>

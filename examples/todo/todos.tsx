@@ -1,4 +1,5 @@
-import { useEffect, useState, type KeyboardEvent } from 'react';
+import { useState, type KeyboardEvent } from 'react';
+import { useAskBeforeLeaving } from './ask-before-leaving.ts';
 import { list, useTodos } from './data.ts';
 import { Footer, useFilter } from './footer.tsx';
 import { Item } from './item.tsx';
@@ -23,8 +24,11 @@ export function Todos() {
   function addOnEnter({ key, currentTarget, nativeEvent }: KeyboardEvent<HTMLInputElement>) {
     const text = currentTarget.value.trim();
     if (key !== 'Enter' || nativeEvent.isComposing || text === '') return;
-    attempt(add(text));
+    const added = add(text);
+    attempt(added);
     currentTarget.value = '';
+    // If the write fails, give the text back, in front of anything that the user has typed since.
+    added.catch(() => (currentTarget.value = `${text} ${currentTarget.value}`.trim()));
   }
 
   return (
@@ -84,14 +88,4 @@ export function Todos() {
       <p role="status">{message ?? (isSaving ? 'Saving…' : 'Saved')}</p>
     </>
   );
-}
-
-/** A write that is still pending may be lost with its page. */
-function useAskBeforeLeaving(isSaving: boolean) {
-  useEffect(() => {
-    if (!isSaving) return;
-    const ask = (event: Event) => event.preventDefault();
-    addEventListener('beforeunload', ask);
-    return () => removeEventListener('beforeunload', ask);
-  }, [isSaving]);
 }

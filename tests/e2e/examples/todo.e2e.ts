@@ -70,6 +70,10 @@ test('a second device edits the list without waiting for its 150 ms round trip, 
   await device.add('bread');
   await expect(page.getByRole('alert')).not.toBeEmpty();
   expect(await device.shown()).toEqual(['soy milk']);
+  await expect(page.getByLabel('New todo')).toHaveValue('bread');
+  await device.edit('soy milk', 'rice milk');
+  await expect(device.items.getByRole('alert')).toBeVisible({ timeout: 45_000 });
+  await expect(page.getByTestId('todo-title')).toHaveText('rice milk');
 });
 
 test('a list’s URL creates no room in another browser, and signing out removes the lists from every tab', async ({

@@ -1,6 +1,6 @@
 import { useCallback, useEffect, useMemo, useSyncExternalStore } from 'react';
 import { isGuest, seamOf, useClient, type Client } from './context.ts';
-import { draftOf, type SaveDraft, type SaveText } from './drafts.ts';
+import { draftOf, isPending, type SaveDraft, type SaveText } from './drafts.ts';
 import { useLatest } from './latest.ts';
 import { textAt, withText } from './text-path.ts';
 import { usePredictedKey } from './views.ts';
@@ -8,7 +8,10 @@ import { usePredictedKey } from './views.ts';
 export interface FieldOptions<Path extends string = string> {
   /** The property to edit, such as `title` or `address.city`. Absent: the key's whole value is the text. */
   readonly path?: Path | undefined;
-  /** A function that saves the text instead of the default write. It must return the promise of its write. */
+  /**
+   * A function that saves the text instead of the default write. It must return the promise of its write. After a
+   * failure, it may be called again with the same text.
+   */
   readonly save?: SaveText | undefined;
 }
 
@@ -23,7 +26,7 @@ export interface FieldState {
   readonly value: string;
   /** Takes the element's event, or the new text. */
   readonly onChange: (change: FieldEvent | string) => void;
-  /** True while the text is being saved. */
+  /** True while the text is being saved, including retries. */
   readonly pending: boolean;
   /** The error from saving the text, or from reading the stored value as a string. Null if there is none. */
   readonly error: Error | null;
@@ -79,7 +82,7 @@ export function useField(key: string, options: SaveText | FieldOptions = {}): Fi
   return {
     value: state.kind === 'none' ? storedText : state.text,
     onChange,
-    pending: state.kind === 'saving' || stored.pending,
+    pending: isPending(state) || stored.pending,
     error: typeError ?? state.error ?? stored.error,
     loaded: stored.loaded,
   };

@@ -16,7 +16,7 @@ import {
   type FieldState,
 } from '../../../../src/library/bindings/react.ts';
 import { openGuest } from '../../../../src/library/guest.ts';
-import type { Cluster, Json } from '../../../../src/library/index.ts';
+import { ClusterError, type Cluster, type Json } from '../../../../src/library/index.ts';
 import { createNetwork, createScreen, probe } from './support.ts';
 
 const options = { app: 'a', signaling: '/signaling' };
@@ -86,24 +86,151 @@ test('a field saves typed text one write at a time, and then tracks the stored v
   expect(last().value).toBe('of the host');
 });
 
-test('a failed write restores the stored text, and shows its error until the next write', async () => {
-  const { network, tab, host, cluster, sleep, type, stored, show } = await setUp();
-  await host.put('title', 'a');
-  const { Probe, last } = probe(() => useField('title'));
+test.each([
+  ['title', undefined, 'ab'],
+  ['card', 'address.city', { title: 'Rent', address: { city: 'ab' } }],
+])('the field of %s keeps its text in an outage, and saves it afterwards', async (key, path, expected) => {
+  const { network, tab, host, cluster, sleep, type, stored, show } = await setUp(TYPED);
+  await host.put(key, (path === undefined ? 'a' : { title: 'Pay', address: { city: 'a' } }) as never);
+  const { Probe, last, results } = probe(() => useField(key, { path }));
   show(h(ClusterProvider, { cluster }, h(Probe)));
   await sleep(1000);
   await network.isolate(tab);
   await type(last, 'b');
-  await sleep(20_000);
-  expect(last()).toMatchObject({ value: 'ab', pending: true, error: null });
-  await sleep(12_000);
-  expect(last()).toMatchObject({ value: 'a', pending: false, error: { name: 'ClusterError' } });
+  results.splice(0, results.length - 1);
+  await host.put('card', { title: 'Rent', address: { city: 'a' } } as never);
+  await sleep(200_000);
+  expect(last()).toMatchObject({ value: 'ab', pending: true, error: { name: 'ClusterError' } });
   await network.heal();
-  await cluster.ready();
-  flushSync(() => last().onChange('again'));
-  expect(last()).toMatchObject({ value: 'again', error: null });
+  await sleep(40_000);
+  expect([await stored(key), last()]).toMatchObject([expected, { pending: false, error: null }]);
+  expect(results.filter(({ value }) => value !== 'ab')).toEqual([]);
+});
+
+test('a field that unmounts in an outage shows its text when it returns, and saves it while unmounted', async () => {
+  const { network, tab, cluster, sleep, type, stored, show } = await setUp();
+  const { Probe, last } = probe(() => useField('title'));
+  show(h(ClusterProvider, { cluster }, h(Probe)));
+  await network.isolate(tab);
+  await type(last, 'ab');
+  show(null);
+  await sleep(100_000);
+  show(h(ClusterProvider, { cluster }, h(Probe)));
+  expect(last()).toMatchObject({ value: 'ab', pending: true });
+  show(null);
+  await network.heal();
+  await sleep(40_000);
+  expect(await stored()).toBe('ab');
+});
+
+test('a guest’s field keeps its text while no member is reachable, and saves it afterwards', async () => {
+  const { network, host, sleep, type, stored, show } = await setUp();
+  withActions(host, RULES);
+  const invitation = await host.invite({ read: ['title'], actions: ['rename'] });
+  const tab = network.openTab();
+  tab.makeCurrent();
+  const guest = await openGuest({ ...options, invitation });
+  const { run } = withActions(guest, RULES);
+  const { Probe, last } = probe(() => forGuests.useField('title', (text) => run('rename', text)));
+  show(h(forGuests.ClusterProvider, { cluster: guest }, h(Probe)));
   await sleep(3000);
-  expect(await stored()).toBe('again');
+  await network.isolate(tab);
+  await type(last, 'party');
+  await sleep(200_000);
+  expect(last()).toMatchObject({ value: 'party', pending: true, error: { name: 'ClusterError' } });
+  await network.heal();
+  await sleep(60_000);
+  expect([await stored(), last()]).toMatchObject(['party', { value: 'party', pending: false, error: null }]);
+});
+
+test.each(['failed', 'unknown'] as const)(
+  'a write that ends as %s at once is retried with backoff, and typing ends the wait',
+  async (outcome) => {
+    const { cluster, sleep, type, stored, show } = await setUp();
+    const save = vi.fn<(text: string) => Promise<unknown>>();
+    save.mockRejectedValue(new ClusterError('overloaded', outcome, 'Busy.'));
+    const { Probe, last } = probe(() => useField('title', save));
+    show(h(ClusterProvider, { cluster }, h(Probe)));
+    await type(last, 'a');
+    await sleep(95_000);
+    // The writes start after 0, 1, 3, 7, 15, 31, 61 and 91 seconds.
+    expect(save.mock.calls.join('')).toBe('aaaaaaaa');
+    save.mockClear().mockImplementation((text) => cluster.put('title', text));
+    await type(last, 'b');
+    await sleep(1000);
+    expect([await stored(), last().error]).toEqual(['ab', null]);
+    await sleep(60_000);
+    expect(save.mock.calls).toEqual([['ab']]);
+  },
+);
+
+test.each(['outdated', 'forbidden', 'invalid'] as const)(
+  'text that is refused as %s stays through other writes and a remount, and is not retried',
+  async (code) => {
+    const { host, cluster, sleep, type, show } = await setUp();
+    const save = vi.fn<() => Promise<void>>().mockRejectedValue(new ClusterError(code, 'failed', 'No.'));
+    const { Probe, last } = probe(() => useField('title', save));
+    show(h(ClusterProvider, { cluster }, h(Probe)));
+    await type(last, 'a');
+    await host.put('title', 'of the host');
+    show(null);
+    show(h(ClusterProvider, { cluster }, h(Probe)));
+    await sleep(100_000);
+    expect(last()).toMatchObject({ value: 'a', pending: false, error: { code } });
+    expect(save).toHaveBeenCalledOnce();
+  },
+);
+
+test.each(['member', 'guest'])('a %s’s sign-out removes unsaved text from the field', async (kind) => {
+  const { network, host, cluster, sleep, type, show } = await setUp();
+  const invitation = await host.invite({ read: ['title'] });
+  network.openTab().makeCurrent();
+  const client = kind === 'member' ? cluster : await openGuest({ ...options, invitation });
+  const { Probe, last } = probe(() => forGuests.useField('title', () => Promise.reject(new Error('No.'))));
+  show(h(forGuests.ClusterProvider, { cluster: client }, h(Probe)));
+  await type(last, 'secret');
+  expect(last().value).toBe('secret');
+  await ('leave' in client ? client.leave() : client.forget());
+  await sleep(0);
+  expect(last().value).toBe('');
+});
+
+test('a guest’s unsaved text stays when its invitation is revoked', async () => {
+  const { network, host, sleep, type, show } = await setUp();
+  withActions(host, RULES);
+  const invitation = await host.invite({ read: ['title'], actions: ['rename'] });
+  const tab = network.openTab();
+  tab.makeCurrent();
+  const guest = await openGuest({ ...options, invitation });
+  const { run } = withActions(guest, RULES);
+  const { Probe, last } = probe(() => forGuests.useField('title', (text) => run('rename', text)));
+  show(h(forGuests.ClusterProvider, { cluster: guest }, h(Probe)));
+  await sleep(3000);
+  await network.isolate(tab);
+  await type(last, 'party');
+  await host.revoke(invitation);
+  await network.heal();
+  await sleep(60_000);
+  expect(last()).toMatchObject({ value: 'party', pending: false, error: { code: 'forbidden' } });
+});
+
+test('close() ends the retries of a field', async () => {
+  const { network, tab, cluster, sleep, type, show } = await setUp();
+  const logged = vi.spyOn(console, 'error').mockImplementation(() => undefined);
+  const save = vi.fn<(text: string) => Promise<unknown>>((text) =>
+    cluster.put('title', text, { timeoutMs: 100 }),
+  );
+  const { Probe, last } = probe(() => useField('title', save));
+  show(h(ClusterProvider, { cluster }, h(Probe)));
+  await network.isolate(tab);
+  await type(last, 'a');
+  await sleep(40_000);
+  save.mockClear();
+  await cluster.close();
+  await sleep(100_000);
+  expect([save.mock.calls.length, last()]).toMatchObject([1, { pending: false, error: { code: 'closed' } }]);
+  expect(logged).toHaveBeenCalledOnce();
+  logged.mockRestore();
 });
 
 test('only the last write’s failure is reported, and it is logged to the console after unmounting', async () => {
@@ -200,7 +327,7 @@ test('a guest’s field saves through an action, and reports an error without on
   expect([await stored(), plain.last().value]).toEqual(['summer party', 'summer party']);
   await type(plain.last, '!');
   expect(plain.last()).toMatchObject({
-    value: 'summer party',
+    value: 'summer party!',
     error: { message: expect.stringContaining('actions') as string },
   });
   expect(forbidden.last().error).toMatchObject({ code: 'forbidden' });
@@ -258,7 +385,7 @@ test('a field reports a non-string value, and does not overwrite it', async () =
   expect(await stored('card')).toEqual(value);
 });
 
-test('invalid text stays with its error until it is corrected, or the field unmounts', async () => {
+test('invalid text stays with its error until it is corrected', async () => {
   const { host, cluster, sleep, type, stored, show } = await setUp(TYPED);
   const { Probe, last } = probe(() => useField('mail'));
   show(h(ClusterProvider, { cluster }, h(Probe)));
@@ -269,11 +396,6 @@ test('invalid text stays with its error until it is corrected, or the field unmo
   await type(last, 'example.org');
   await sleep(1000);
   expect([await stored('mail'), last().error]).toEqual(['a@example.org', null]);
-  await type(last, '@');
-  show(null);
-  show(h(ClusterProvider, { cluster }, h(Probe)));
-  await sleep(1000);
-  expect(last()).toMatchObject({ value: 'a@example.org', error: null });
 });
 
 test.each(['its schema', 'its save function'])(
