@@ -95,6 +95,37 @@ it.runIf(hasReleases())(
   },
 );
 
+it.runIf(hasReleases())('a 1.0.0 executor waits for the retry of a failed timer, and fires it', async () => {
+  const earlier = await addOnOf('1.0.0');
+  await inTabs(async (tabs) => {
+    let failures = 0;
+    const appOf = (ring: (tx: ActionScope<string>, key: string) => unknown) => ({
+      version: 1,
+      actions: {
+        ring,
+        set: (tx: ActionScope<string>) => tx.schedule('t', { action: 'ring', args: ['n'], at: 0 }),
+      },
+      onTimerError: () => void (failures += 1),
+    });
+    const { cluster, tab } = await tabs.open();
+    await withActions(
+      cluster,
+      appOf(() => new Promise(() => undefined)),
+    ).run('set');
+    await tabs.until(() => failures === 5);
+    tab.close();
+    const { cluster: old } = await tabs.open(tabs.openTab(tab.browser));
+    earlier(
+      old,
+      appOf((tx, key) => COUNTER.actions.add(tx, key)),
+    );
+    await tabs.sleep(10_000);
+    expect(await old.get('n')).toBeNull();
+    await tabs.sleep(30_000);
+    expect([(await old.get('n'))?.value, failures]).toEqual(['1', 5]);
+  })();
+});
+
 it.runIf(hasReleases())('a call with an endless loop blocks one page in a room with 0.6.0 tabs', async () => {
   const earlier = await addOnOf('0.6.0');
   for (const [first, second] of [

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { withActions } from '../../../../src/library/actions/index.ts';
-import { ClusterError } from '../../../../src/library/index.ts';
+import { ClusterError, type Cluster } from '../../../../src/library/index.ts';
 import { partsOf } from '../../../../src/sim/workload/tab-parts.ts';
 import { add, openWith, threeWith, type Tx } from '../../../support/sim-actions.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
@@ -105,6 +105,27 @@ it(
     await raw.put('rung/t', '5');
     await tabs.sleep(5000);
     expect([await valueOf('rung/t'), failed.length]).toEqual([6, 2]);
+  }),
+);
+
+it(
+  'a timer whose edit would erase an unknown property waits for a deploy that knows it',
+  inTabs(async (tabs) => {
+    const failed: string[] = [];
+    const { cluster, valueOf } = await openWith(tabs, appOf(0, ring));
+    await cluster.put('lot', { isOpen: true, note: 'new' });
+    const close: Ring = async (tx, key) =>
+      tx.put(key, { ...Object((await tx.get(key))?.value), isOpen: false });
+    const deploy = async (version: number, lot: z.ZodType) => {
+      const options = { app: 'test', signaling: '/signaling', invitation: tabs.invitation };
+      const room = await tabs.openTab().openCluster({ ...options, codec: 'json', schemas: { lot } });
+      return withActions(room as unknown as Cluster<unknown>, appOf(version, close, failed));
+    };
+    await (await deploy(1, z.object({ isOpen: z.boolean() }))).run('set', ['lot']);
+    await tabs.until(() => failed.length === 3);
+    await deploy(2, z.object({ isOpen: z.boolean(), note: z.string() }));
+    await tabs.sleep(3000);
+    expect(await valueOf('lot')).toEqual({ isOpen: false, note: 'new' });
   }),
 );
 
