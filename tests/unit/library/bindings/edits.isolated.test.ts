@@ -20,17 +20,18 @@ const SEEDS = Array.from({ length: Number(process.env['EDIT_SEEDS'] ?? 6) }, (_,
 const STEPS = 80;
 const APP = { app: 'test', signaling: '/signaling', codec: 'json' } as const;
 
-const OLD_ZOD = z.object({
+// The old schemas keep unknown properties, because the library would otherwise refuse their edits.
+const OLD_ZOD = z.looseObject({
   old: z.string(),
   fields: z.record(z.string(), z.string()),
-  steps: z.array(z.object({ name: z.string(), old: z.string() })),
-  tags: z.array(z.object({ name: z.string() })),
+  steps: z.array(z.looseObject({ name: z.string(), old: z.string() })),
+  tags: z.array(z.looseObject({ name: z.string() })),
 });
-const OLD_VALIBOT = v.object({
+const OLD_VALIBOT = v.looseObject({
   old: v.string(),
   fields: v.record(v.string(), v.string()),
-  steps: v.array(v.object({ name: v.string(), old: v.string() })),
-  tags: v.array(v.object({ name: v.string() })),
+  steps: v.array(v.looseObject({ name: v.string(), old: v.string() })),
+  tags: v.array(v.looseObject({ name: v.string() })),
 });
 const NEW = OLD_ZOD.extend({
   added: z.string().optional(),
