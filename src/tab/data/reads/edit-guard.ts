@@ -53,13 +53,14 @@ export class EditGuard<V> {
     throw new ClusterError('outdated', 'failed', message);
   }
 
-  /** Call this when the app gets a value together with its revision. */
-  noteRead({ key, value, revision, version }: StoredValue, output: V): void {
-    // Predictions have revision 0.
-    if (revision < (this.#newest.get(key)?.revision ?? 1)) return;
+  /** Like `partialRead`, for a value that the app gets together with its revision. */
+  noteRead({ key, value, revision, version }: StoredValue, output: V): PartialRead | null {
     const read = this.partialRead(key, value, output);
+    // Predictions and uncommitted writes have revision 0.
+    if (revision < (this.#newest.get(key)?.revision ?? 1)) return read;
     if (read === null) this.#newest.delete(key);
     else this.#newest.set(key, { ...read, revision, ...(version !== undefined && { version }) });
+    return read;
   }
 
   /** Checks a `transact` call that changes a key on the condition that it is still as the app has read it. */

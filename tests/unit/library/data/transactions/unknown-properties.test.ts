@@ -79,6 +79,10 @@ describe('an edit of a value with an unknown property', () => {
     ]),
     ['a swap of the revision from get', async (room) => swap(room, (await read(room)).revision)],
     [
+      'a swap of the revision from a transaction',
+      async (room) => swap(room, (await room.runTransaction((tx) => tx.get('todo/1')))?.revision ?? 0),
+    ],
+    [
       'a swap of the revision from a view',
       (room) =>
         new Promise<number>((resolve) => {
