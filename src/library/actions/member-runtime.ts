@@ -20,6 +20,7 @@ import {
   executorOf,
   isExecutor,
   isTimerDue,
+  reviewVersion,
   standingOf,
   TICK_MS,
   type AnyActionsOptions,
@@ -121,9 +122,12 @@ export class MemberRuntime implements MemberContext {
    * matter too, because the executor requests them to wake up for due timers.
    */
   #onMirror(hasChanged: boolean): Promise<void> | undefined {
-    // While the node is still waiting for a quorum (`early`), update only the views. The replica's executor record and
-    // timer failures may be long outdated.
-    if (this.mirror.standing === 'early') return this.views.refresh('mirror-changed');
+    // While the node is still waiting for a quorum (`early`), update only the version and the views. The replica's
+    // executor record and timer failures may be long outdated.
+    if (this.mirror.standing === 'early') {
+      reviewVersion(this);
+      return this.views.refresh('mirror-changed');
+    }
     this.views.confirmation.review();
     const shown = hasChanged ? this.#onMirrorChange() : undefined;
     this.#executor.review();

@@ -97,3 +97,16 @@ it(
     await expect(cluster.put('dish', 'x')).rejects.toMatchObject(OUTDATED);
   }),
 );
+
+it(
+  'a page that loads the old version again is refused an update before it has a quorum',
+  inTabs(async (tabs) => {
+    const { newer, older, tab } = await afterDeploy(tabs);
+    await tabs.sleep(2000);
+    await older.close();
+    const { cluster } = await tabs.open(tab);
+    withActions(cluster, { version: 1, actions: {} });
+    await expect(cluster.update('dish', () => 'x')).rejects.toMatchObject(OUTDATED);
+    expect(await newer.entries()).toMatchObject([{ key: 'dish', value: 'old' }]);
+  }),
+);

@@ -130,8 +130,9 @@ describe('a member with outdated actions', () => {
       const from = await (await deploy(tabs)).phone.cluster.export();
       const options = { app: 'test', signaling: '/signaling', codec: 'json', from } as const;
       const cluster = await tabs.openTab().createCluster<unknown>(options);
+      const link = await cluster.invite(RIGHTS);
       withActions(cluster, OLD);
-      const { run } = await visitWith(tabs, await cluster.invite(RIGHTS), NEW);
+      const { run } = await visitWith(tabs, link, NEW);
       await expect(run('add', 'n')).rejects.toMatchObject(REFUSED);
       expect(await cluster.diagnose()).toMatchObject({ ...RELOAD, actions: { executor: null } });
     }),
