@@ -11,6 +11,7 @@ import type { ReadableData } from '../../tab/data/reads/readable-data.ts';
 import { createViewItems } from '../data/views/view-items.ts';
 import { viewScopeOf, withSpareKeys } from '../data/views/view-scope.ts';
 import { startView } from '../data/views/view-start.ts';
+import { addEraser } from '../data/views/view-store.ts';
 import { WriteOverlay } from '../data/transactions/write-overlay.ts';
 import { openScope } from '../data/transactions/transaction-scope.ts';
 import type { SharedClock } from '../topics/shared-clock.ts';
@@ -68,6 +69,7 @@ export function createCommonSeam(
         ...view,
       };
     },
+    addEraser: (eraser) => addEraser(data, eraser),
     createScopeIndex: () => new ScopeIndex(),
 
     parse: (key, value) => validate(data.schemas ?? {}, key, value),

@@ -19,6 +19,7 @@ import type { Mirror, MirrorListener } from '../data/views/mirror.ts';
 import type { ViewItems, WindowSource } from '../data/views/view-items.ts';
 import type { ViewCache } from '../data/views/view-cache.ts';
 import type { StartedView } from '../data/views/view-start.ts';
+import type { Eraser } from '../data/views/view-store.ts';
 import type { WriteOverlay, Source, Write } from '../data/transactions/write-overlay.ts';
 import type { ReadSet } from '../data/transactions/read-set.ts';
 import type { OpenScope, ScopeOptions } from '../data/transactions/transaction-scope.ts';
@@ -50,6 +51,8 @@ export interface CommonSeam {
   clusterTime(): number;
   /** The error with which all calls now fail. Null while calls are served or queued. */
   failure(): ClusterError | null;
+  /** Calls `eraser` when a sign-out empties the room's views. The reference to it is weak. */
+  addEraser(eraser: Eraser): void;
   /** The current default action timeout, which adapts to the round-trip time. */
   defaultTimeoutMs(): number;
   /** Returns the monotonic time at which this tab's data transfers last made progress. Progress extends timeouts. */

@@ -23,8 +23,8 @@ interface ViewOwner {
   readonly deps: { readonly platform: { readonly clock: Clock } };
 }
 
-interface Eraser {
-  isErased: boolean;
+/** Removes what a view or a field shows. */
+export interface Eraser {
   erase(): void;
 }
 
@@ -70,6 +70,14 @@ export function eraseViews(data: ViewOwner): void {
   for (const eraser of erasers.get(data) ?? []) eraser.deref()?.erase();
 }
 
+/** Makes `eraseViews` call `eraser`, for as long as the caller keeps a reference to it. */
+export function addEraser(data: ViewOwner, eraser: Eraser): void {
+  const own = erasers.get(data) ?? new Set();
+  const reference = new WeakRef(eraser);
+  erasers.set(data, own.add(reference));
+  collected.register(eraser, { own, reference });
+}
+
 /** `erased` has the fields that `eraseViews` replaces. */
 export function createStore<T extends object>(
   data: ViewOwner,
@@ -84,7 +92,7 @@ export function createStore<T extends object>(
   let isRefreshing = false;
   /** Counts the synchronous notifications until the scheduled microtask runs. Null if none is scheduled. */
   let burst: { urgentCount: number } | null = null;
-  const eraser: Eraser = {
+  const eraser = {
     isErased: false,
     erase: () => {
       if (eraser.isErased) return;
@@ -92,10 +100,7 @@ export function createStore<T extends object>(
       publish({});
     },
   };
-  const own = erasers.get(data) ?? new Set();
-  const reference = new WeakRef(eraser);
-  erasers.set(data, own.add(reference));
-  collected.register(eraser, { own, reference });
+  addEraser(data, eraser);
 
   function publish(changes: Partial<T>): void {
     snapshot = Object.freeze({ ...snapshot, ...changes, ...(eraser.isErased && erased) });

@@ -16,7 +16,7 @@ import {
   type FieldState,
 } from '../../../../src/library/bindings/react.ts';
 import { openGuest } from '../../../../src/library/guest.ts';
-import { ClusterError, type Cluster, type Json } from '../../../../src/library/index.ts';
+import { ClusterError, deleteAllClusters, type Cluster, type Json } from '../../../../src/library/index.ts';
 import { createNetwork, createScreen, probe } from './support.ts';
 
 const options = { app: 'a', signaling: '/signaling' };
@@ -193,6 +193,19 @@ test.each(['member', 'guest'])('a %s’s sign-out removes unsaved text from the 
   await ('leave' in client ? client.leave() : client.forget());
   await sleep(0);
   expect(last().value).toBe('');
+});
+
+test('a sign-out removes unsaved text without waiting for the handover', async () => {
+  const { network, tab, cluster, sleep, type, show } = await setUp();
+  const { Probe, last } = probe(() => useField('title', () => Promise.reject(new Error('No.'))));
+  show(h(ClusterProvider, { cluster }, h(Probe)));
+  await type(last, 'secret');
+  await network.isolate(tab);
+  tab.makeCurrent();
+  const signingOut = deleteAllClusters({ ...options, force: true });
+  await sleep(100);
+  expect(last().value).toBe('');
+  await signingOut;
 });
 
 test('a guest’s unsaved text stays when its invitation is revoked', async () => {
