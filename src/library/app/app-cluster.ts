@@ -433,7 +433,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     eraseViews(data);
     const release = await locking;
     try {
-      await closing;
+      // The tab may already be handing over, for `leave` or `close`.
+      await deletion.eraser.whileHandingOver(supervisor.keys.clusterId, () => closing);
       // Closing waits for a recovery call, which may have moved the tab and listed both rooms.
       if (await isDeleted(supervisor.keys)) this.#forgetInTab();
       await deletion.hideRequested();

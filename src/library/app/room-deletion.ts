@@ -125,7 +125,8 @@ export class RoomDeletion {
     await this.eraser.whileHandingOver(clusterId, async () => {
       await this.hideRequested();
       const isDue = (await this.#hiddenFamilyOf(keys)) !== null;
-      if (!isDue && (run.hasDeparted || run.status?.hasQuorum !== true)) return;
+      // The status of a run without a worker is outdated, because another worker may have run its member since.
+      if (!run.hasNode || (!isDue && run.status?.hasQuorum !== true)) return;
       const verdict = await giveUp([run], await this.platform.listReplicas(clusterId));
       if (isDue && verdict !== null && !this.locks.isLost) this.record.settle(clusterId, verdict);
     });

@@ -59,10 +59,16 @@ export async function giveUpStored(
   }
 }
 
-/** Whether the member's own log says that it votes in a room that has members in other browsers. */
+/**
+ * Whether the member's own log says that it votes in a room that has members in other browsers. A demotion counts only
+ * once it is committed, because the others may not have received it.
+ */
 export function isNeeded({ status }: AppHandle, stored: readonly string[]): boolean {
-  const voters = status === null ? [] : logViewOf(status).ballot.flat();
-  return voters.some(({ id }) => id === status?.memberId) && hasOthers(status, stored);
+  if (status === null || !hasOthers(status, stored)) return false;
+  const { member, ballot } = logViewOf(status);
+  return (
+    ballot.flat().some(({ id }) => id === member) || status.voting?.formerVoters?.includes(member) === true
+  );
 }
 
 /** Whether the signaling server lists a page that may be in another browser, or the run is connected to one. */

@@ -167,6 +167,60 @@ it(
   }),
 );
 
+it.each([0, 50, 100, 150])('leaves a working room or its vote if the network fails after %i ms', (afterMs) =>
+  inTabs(
+    async (tabs) => {
+      const [{ tab, cluster }, bob] = await tabs.gather('ab');
+      await tabs.sleep(3000);
+      await cluster.put('seat', 'Ada');
+      const signOut = (): Promise<unknown> =>
+        tab.deleteAllClusters({ app }).catch((error: unknown) => expect(error).toMatchObject(KEPT));
+      const first = signOut();
+      await tabs.sleep(afterMs);
+      tab.browser.isOffline = true;
+      await first;
+      // This call judges the stored log.
+      await signOut();
+      tab.browser.isOffline = false;
+      await tab.deleteAllClusters({ app });
+      expect((await bob.cluster.get('seat'))?.value).toBe('Ada');
+    },
+    { networkMs: [50, 50] },
+  )(),
+);
+
+it(
+  'does not trust a tab whose worker failed before the room was shared',
+  inTabs(async (tabs) => {
+    const [failed] = await tabs.gather('a');
+    while (failed.cluster.status.phase !== 'stopped') {
+      await failed.cluster.ready();
+      failed.tab.worker?.crash();
+      await tabs.sleep(50);
+    }
+    const { tab, cluster } = await tabs.open(tabs.openTab(failed.tab.browser));
+    const bob = await tabs.open();
+    await bob.cluster.ready();
+    bob.tab.closeWithGoodbye();
+    await cluster.close();
+    await expect(tab.deleteAllClusters({ app })).rejects.toMatchObject(KEPT);
+  }),
+);
+
+it(
+  'waits for a tab that is leaving over a slow network',
+  inTabs(
+    async (tabs) => {
+      const [{ tab, cluster }] = await tabs.gather('ab');
+      await tabs.sleep(20_000);
+      await Promise.all([cluster.leave(), tab.deleteAllClusters({ app })]);
+      await tabs.sleep(1000);
+      expect(storedBy(tab)).toEqual([]);
+    },
+    { networkMs: [1500, 1500] },
+  ),
+);
+
 it.each(['forget', 'deleteAllClusters'])(
   '%s erases the guest’s identity in all rooms of its app only',
   (call) =>
