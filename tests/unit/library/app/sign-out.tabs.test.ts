@@ -77,6 +77,17 @@ describe.each(['deleteAllClusters', 'deleteCluster'] as const)('%s', (call) => {
   );
 
   it(
+    'removes a member without a vote from a closed room, so that the last member can delete its copy too',
+    inTabs(async (tabs) => {
+      const [host, { tab, cluster }] = await tabs.gather('ab');
+      await cluster.close();
+      await remove(tab, cluster);
+      await remove(host.tab, cluster);
+      expect([storedBy(tab), storedBy(host.tab)]).toEqual([[], []]);
+    }),
+  );
+
+  it(
     'hands over even if it is forced',
     inTabs(async (tabs) => {
       const [{ tab, cluster }, bob] = await tabs.gather('ab');
@@ -147,6 +158,16 @@ describe.each(['deleteAllClusters', 'deleteCluster'] as const)('%s', (call) => {
     }),
   );
 });
+
+it(
+  'simultaneous deletions leave no request that would delete a room again',
+  inTabs(async (tabs) => {
+    const tab = tabs.openTab();
+    const rooms = [await tab.createCluster(APP), await tab.createCluster(APP)];
+    await Promise.all(rooms.map(({ invitation }) => tab.deleteCluster({ app, invitation })));
+    expect(storedBy(tab)).toEqual([]);
+  }),
+);
 
 it(
   'a blocked tab keeps only its own room from being erased, and finishes the sign-out when it continues',
