@@ -12,6 +12,7 @@ import { Announcements } from './announcements.ts';
 import { DeletionLocks } from './deletion-locks.ts';
 import { handOver } from './hand-over.ts';
 import { LastVoters } from './last-voters.ts';
+import { OtherBrowsers } from './other-browsers.ts';
 import { MemberRevisions } from './member-revisions.ts';
 import { ReplicaTransfer } from './replica-transfer.ts';
 import { SeenWrites } from './seen-writes.ts';
@@ -48,6 +49,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   /** This browser's record of the cluster's predecessors, successor and forks. */
   readonly lineage: Lineage;
   readonly lastVoters: LastVoters;
+  readonly otherBrowsers: OtherBrowsers;
   readonly replica: ReplicaTransfer;
   readonly revisions: MemberRevisions;
   /** Why `leave` could not delete the replica of its removed member. */
@@ -81,6 +83,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
       parseAncestors(this.status?.ancestors),
     );
     this.lastVoters = new LastVoters(options.platform.browserStorage, options.keys.clusterId);
+    this.otherBrowsers = new OtherBrowsers(options.platform.browserStorage, options.keys.clusterId);
     this.#seenWrites = new SeenWrites(options.platform.browserStorage, options.keys.clusterId, (hint) =>
       this.#sendHint(hint),
     );
@@ -293,6 +296,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     if (this.status !== null) this.#announcements?.setStatus(this.status);
     if (this.status !== null && !this.isOutdated) this.#progress.onStatus(this.status);
     if (this.status !== null) this.revisions.onStatus(this.status);
+    if (this.status !== null && this.isRunning) this.otherBrowsers.onStatus(this.status);
     if (this.status !== null && this.#seenWrites.onStatus(this.status))
       this.lineage.reportFork('copied-browser');
     this.survivors?.onChange();

@@ -24,9 +24,18 @@ export async function giveUp(runs: readonly AppHandle[], stored: readonly string
   const isOnlyBrowser = (statuses: readonly RoomStatus[]): boolean => {
     const newest = statuses.toSorted((one, other) => compareLogs(logEndOf(one), logEndOf(other))).at(-1);
     const isCurrent = isComplete() || (newest?.role === 'leader' && newest.hasQuorum);
-    return newest !== undefined && isCurrent && !hasOthers(newest, stored);
+    return (
+      newest !== undefined &&
+      isCurrent &&
+      !hasOthers(newest, stored) &&
+      !runs.some(({ otherBrowsers }) => otherBrowsers.wereAway)
+    );
   };
   const hasNoVote = (): boolean => isComplete() && !runs.some((run) => isNeeded(run, stored));
+  // A member that was removed for its absence can take over once it has rejoined.
+  for (const run of runs)
+    if (run.otherBrowsers.wereAway && !hasOthers(run.status, stored) && (await findsOthers(run)))
+      await run.until(() => !run.isRunning || !run.otherBrowsers.wereAway, CONNECT_MS);
   // A member without a vote leaves only so that the room stops expecting it.
   const needsNoLeave = async (): Promise<boolean> =>
     hasNoVote() && !(await Promise.all(runs.map(findsOthers))).includes(true) && hasNoVote();
@@ -60,11 +69,11 @@ export async function giveUpStored(
 }
 
 /**
- * Whether the member's own log says that it votes in a room that has members in other browsers. A demotion counts only
+ * Whether the member's own log says that it votes in a room that other browsers use. A demotion counts only
  * once it is committed, because the others may not have received it.
  */
-export function isNeeded({ status }: AppHandle, stored: readonly string[]): boolean {
-  if (status === null || !hasOthers(status, stored)) return false;
+export function isNeeded({ status, otherBrowsers }: AppHandle, stored: readonly string[]): boolean {
+  if (status === null || !(hasOthers(status, stored) || otherBrowsers.wereAway)) return false;
   const { member, ballot } = logViewOf(status);
   return (
     ballot.flat().some(({ id }) => id === member) || status.voting?.formerVoters?.includes(member) === true

@@ -1,0 +1,45 @@
+import { describe, expect, it } from 'vitest';
+import { APP_DEFAULTS } from '../../../../src/shared/config/node-config.ts';
+import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
+
+const APP = { app: 'test', signaling: '/signaling' };
+const SOON_REMOVED = {
+  config: { ...APP_DEFAULTS, timing: { ...APP_DEFAULTS.timing, removeLearnerMs: 20_000 } },
+};
+
+describe('a sign-out after the other member was removed for its absence', () => {
+  async function afterRemoval(tabs: SimTabs) {
+    const [ada, bob] = await tabs.gather('ab');
+    bob.tab.closeWithGoodbye();
+    await ada.cluster.put('seat', 'Ada');
+    await tabs.until(() => ada.cluster.status.members.length === 1);
+    return { ada, bob };
+  }
+
+  it.each(['open', 'closed'])(
+    'keeps a room that is %s, and hands it over once that member is back',
+    (state) =>
+      inTabs(async (tabs) => {
+        const { ada, bob } = await afterRemoval(tabs);
+        if (state === 'closed') await ada.cluster.close();
+        await expect(ada.tab.deleteAllClusters(APP)).rejects.toMatchObject({ code: 'not-handed-over' });
+        expect(await ada.tab.listClusters(APP)).toEqual([]);
+        const returned = await tabs.open(bob.tab);
+        await ada.tab.deleteAllClusters(APP);
+        expect([...ada.tab.browser.storage.members, ...ada.tab.browser.localStorage.keys()]).toEqual([]);
+        expect((await returned.cluster.get('seat'))?.value).toBe('Ada');
+      }, SOON_REMOVED)(),
+  );
+
+  it(
+    'erases the room once that member has returned and left',
+    inTabs(async (tabs) => {
+      const { ada, bob } = await afterRemoval(tabs);
+      const returned = await tabs.open(bob.tab);
+      await returned.cluster.put('seat', 'Bob');
+      await returned.cluster.leave();
+      await ada.tab.deleteAllClusters(APP);
+      expect([...ada.tab.browser.storage.members, ...ada.tab.browser.localStorage.keys()]).toEqual([]);
+    }, SOON_REMOVED),
+  );
+});
