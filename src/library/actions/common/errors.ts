@@ -50,9 +50,9 @@ export function isUnexpected(thrown: unknown): boolean {
   return thrown instanceof Error && RARE_ENGINE_ERRORS.includes(thrown.name);
 }
 
-/** Whether this is an `Error` that only the app can have created. */
+/** Whether this is an `Error` that only the app can have created. A schema library's error lists `issues`. */
 export function isOwnError(thrown: unknown): boolean {
-  return thrown instanceof Error && !isUnexpected(thrown);
+  return thrown instanceof Error && !isUnexpected(thrown) && !('issues' in thrown);
 }
 
 /** Logs the original error, because the copy that the caller receives has neither its stack nor its cause. */

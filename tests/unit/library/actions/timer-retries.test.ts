@@ -54,6 +54,7 @@ const throwingSchema = { '~standard': { version: 1, vendor: 'test', validate: th
 const BAD_DEPLOYS: Record<string, object> = {
   'has no such action': { actions: { add } },
   'throws a TypeError': withAction(throwing(new TypeError('Bug.'))),
+  'parses a value that its schema rejects': withAction(() => void z.number().parse('one')),
   'throws a string': withAction(throwing('Bug.')),
   'throws an AggregateError': withAction(() => Promise.any([])),
   'gets a ClusterError': withAction(throwing(new ClusterError('outdated', 'failed', 'Reload.'))),
