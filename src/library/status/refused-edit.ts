@@ -14,7 +14,7 @@ export function problemOfRefusedEdit(platform: RemedyPlatform, app: string, name
   const advice =
     remedyFor(platform, `property/${app}/${name}`, { highest: 1, isOutdated: true })?.advice ?? 'reload';
   const step = STEPS[advice];
-  const fix = `the site’s owner must add "${name}" to the app’s schema, as an optional property.`;
+  const fix = `the site’s owner must change the app’s schema, so that it keeps "${name}".`;
   const remedy =
     step === undefined ? `A reload has not helped, so ${fix}` : `${step} If that does not help, ${fix}`;
   return {

@@ -72,7 +72,8 @@ it('channels and actions refuse an instance with private state, also if it is in
 
 it('an instance is stored if its public fields or its toJSON hold its state', async () => {
   class Square {
-    side = 2;
+    static #size = 2;
+    side = Square.#size;
     get area(): number {
       return this.side ** 2;
     }

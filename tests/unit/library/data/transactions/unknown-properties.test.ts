@@ -162,6 +162,37 @@ describe('an edit of a value with an unknown property', () => {
     expect(await values()).toEqual({ 'todo/1': { ...TASK, ...TAX } });
   });
 
+  it.each<[string, Schemas[string]]>([
+    [
+      'Zod',
+      Task.extend({
+        due: z
+          .unknown()
+          .transform(() => undefined)
+          .optional(),
+      }),
+    ],
+    [
+      'Valibot',
+      v.object({
+        title: v.string(),
+        due: v.optional(
+          v.pipe(
+            v.unknown(),
+            v.transform(() => undefined),
+          ),
+        ),
+      }),
+    ],
+  ])('drops it, also from a copy, if a schema of %s returns it as undefined', async (_, schema) => {
+    const { older, values } = await setUp({ '': schema });
+    await older.runTransaction(async (tx) => {
+      tx.put('public/1', (await tx.get('todo/1'))?.value ?? TAX);
+      tx.put('todo/1', TAX);
+    });
+    expect(await values()).toEqual({ 'public/1': { title: 'Rent' }, 'todo/1': TAX });
+  });
+
   it('can rename it with a transform that returns the old name as undefined', async () => {
     const optional = z.number().optional();
     const schema = Task.extend({ due: optional, day: optional }).transform((task) => ({
@@ -247,7 +278,9 @@ describe('the status after a refused edit', () => {
     const reloaded = await open();
     await refuse(reloaded);
     await network.until(() => reloaded.status.advice === 'ask-owner');
-    expect(reloaded.status.message).toContain('A reload has not helped, so the site’s owner must add "due"');
+    expect(reloaded.status.message).toContain(
+      'A reload has not helped, so the site’s owner must change the app’s schema, so that it keeps "due".',
+    );
   });
 
   it('is cleared by a hot reload only if the new schema knows the property', async () => {
@@ -300,6 +333,11 @@ describe('the search for an unknown property', () => {
     [{ at: '1970-01-01' }, { at: new Date(0), added: 1 }, null],
   ])('compares %j with the schema’s output', (stored, output, path) => {
     expect(pathIn(stored, output)).toBe(path);
+  });
+
+  it('names the array whose element the schema has dropped', () => {
+    const found = findUnknownProperty('{"tags":[["a","a"]]}', { tags: [['a']] }, JSON_CODEC);
+    expect(found).toEqual({ name: 'tags', path: 'value.tags.0.1' });
   });
 
   it('looks into the maps and sets of a custom codec', () => {
