@@ -10,10 +10,16 @@ export function isTransient(id: string): boolean {
   return id.endsWith(TRANSIENT) || OF_SWIZZLE.test(id);
 }
 
+/** Makes rule ids unique to one action, so that its end does not heal another action that overlaps it. */
+export function actionTag(): string {
+  return Math.random().toString(36).slice(2, 10);
+}
+
 /** Returns transient rules that isolate a member. In contrast, the `isolate` preset's rules last until healed. */
 export function transientIsolation(name: string): FaultRule[] {
+  const id = `isolate:${name}:${actionTag()}`;
   return [
-    { id: `isolate:${name}:out${TRANSIENT}`, kind: 'drop', from: name },
-    { id: `isolate:${name}:in${TRANSIENT}`, kind: 'drop', to: name },
+    { id: `${id}:out${TRANSIENT}`, kind: 'drop', from: name },
+    { id: `${id}:in${TRANSIENT}`, kind: 'drop', to: name },
   ];
 }

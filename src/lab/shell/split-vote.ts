@@ -1,9 +1,8 @@
 import type { PageController } from '../model/page-controller.ts';
-import { TRANSIENT, transientIsolation } from '../model/transient-rules.ts';
+import { actionTag, TRANSIENT, transientIsolation } from '../model/transient-rules.ts';
 import { isAway, stateOf } from '../model/view.ts';
 import * as text from './texts/split-vote.ts';
 
-const RULE = `split-vote${TRANSIENT}`;
 /** The maximum time to isolate the leader, even if too few members remain for another election. */
 const CUT_OFF_MS = 10_000;
 
@@ -18,10 +17,11 @@ export async function splitVote(controller: PageController): Promise<void> {
     .filter(({ kind, name }) => kind === 'voter' && name !== leader && !isAway(stateOf(view.nodes, name)))
     .map(({ name }) => name);
   if (leader === null || rivals.length < 2) throw new Error(text.impossible);
+  const hold = `split-vote:${actionTag()}${TRANSIENT}`;
   const cuts = transientIsolation(leader);
   try {
     await api.faults.set({
-      id: RULE,
+      id: hold,
       kind: 'hold',
       from: rivals,
       to: rivals,
@@ -29,12 +29,12 @@ export async function splitVote(controller: PageController): Promise<void> {
     });
     await Promise.all(cuts.map((rule) => api.faults.set(rule)));
     await Promise.all(rivals.map((name) => api.node.campaign(name)));
-    await api.faults.clear([RULE]);
+    await api.faults.clear([hold]);
     // Vote requests wait for a disk write, so some may not have been sent yet. Keep the leader isolated until the
     // contested term is over.
     await untilTerm(controller, term + 2);
   } finally {
-    await api.faults.clear([RULE, ...cuts.map(({ id }) => id)]);
+    await api.faults.clear([hold, ...cuts.map(({ id }) => id)]);
   }
 }
 

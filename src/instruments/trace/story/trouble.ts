@@ -55,7 +55,7 @@ const GONE_MS = 1500;
  */
 function ruleName(event: TraceEvent): string {
   const [id = ''] = event.kind === 'faults' ? event.own : [];
-  const isolated = /^isolate:(.+):(?:in|out)(?::transient)?$/.exec(id)?.[1];
+  const isolated = /^isolate:([^:]+):/.exec(id)?.[1];
   if (isolated !== undefined) return `“isolate ${isolated}”`;
   if (id.startsWith('test:')) return 'injected by a test';
   return id.startsWith('lesson:') ? 'injected by a lesson' : `“${id}”`;

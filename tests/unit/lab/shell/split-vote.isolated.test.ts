@@ -20,9 +20,9 @@ describe('a user-triggered split vote', () => {
       new Promise((resolve) => setTimeout(resolve, name === 'C' ? 2000 : 0));
     void splitVote(controller);
     await vi.advanceTimersByTimeAsync(1999);
-    expect(controller.view.rules[0]).toMatchObject({ id: 'split-vote:transient', kind: 'hold' });
+    expect(controller.view.rules[0]).toMatchObject({ kind: 'hold' });
     await vi.advanceTimersByTimeAsync(1);
-    expect(rules()).not.toContain('split-vote:transient');
+    expect(controller.view.rules).toMatchObject([{ kind: 'drop' }, { kind: 'drop' }]);
   });
 
   it('keeps the leader isolated until the split vote’s term has ended', async () => {
@@ -30,10 +30,22 @@ describe('a user-triggered split vote', () => {
     await vi.advanceTimersByTimeAsync(0);
     controller.changeStatus({ term: 4 });
     await vi.advanceTimersByTimeAsync(3000);
-    expect(rules()).toEqual(['isolate:A:out:transient', 'isolate:A:in:transient']);
+    expect(controller.view.rules).toMatchObject([
+      { kind: 'drop', from: 'A' },
+      { kind: 'drop', to: 'A' },
+    ]);
     controller.changeStatus({ term: 5 });
     await done;
     expect(rules()).toEqual([]);
+  });
+
+  it('leaves the rules of a second, overlapping split vote in force', async () => {
+    void splitVote(controller);
+    await vi.advanceTimersByTimeAsync(9000);
+    controller.api.node.campaign = () => new Promise(() => undefined);
+    void splitVote(controller);
+    await vi.advanceTimersByTimeAsync(1000);
+    expect(controller.view.rules.map(({ kind }) => kind)).toEqual(['hold', 'drop', 'drop']);
   });
 
   it('sets only rules that other tabs clear if this one closes', async () => {
