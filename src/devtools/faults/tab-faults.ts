@@ -1,6 +1,7 @@
 import { createRandom, type Random } from '../../core/common/random.ts';
+import { Delays } from '../../instruments/proxy/delays.ts';
 import { delayOf, ReliableLane } from '../../instruments/proxy/reliable-lane.ts';
-import { judge } from '../../instruments/proxy/rules.ts';
+import { judge, type Wait } from '../../instruments/proxy/rules.ts';
 import type { Clock } from '../../shared/base/clock.ts';
 import type { Stream, Target } from '../room/target.ts';
 import { HEALTHY, rulesOf, type Conditions } from './conditions.ts';
@@ -17,6 +18,7 @@ export class TabFaults {
   #member: MemberFaults | null = null;
   #isIntercepting = false;
   readonly #random: Random;
+  readonly #wireDelays = new Delays();
 
   constructor(
     private readonly target: Target,
@@ -40,6 +42,7 @@ export class TabFaults {
     const rules = rulesOf(this.#conditions);
     if (rules.length > 0 && !this.#isIntercepting) this.#intercept();
     this.#member?.setRules(rules);
+    this.#wireDelays.keepOnly(rules);
     this.onChange();
   }
 
@@ -58,10 +61,10 @@ export class TabFaults {
   /** A wire between a guest and a member is reliable, so a dropped message is retransmitted. */
   #interceptWire(stream: Stream): void {
     const { wire } = stream;
-    const nextDelayMs = (): number | null =>
+    const nextDelay = (): readonly Wait[] | null =>
       delayOf(judge(rulesOf(this.#conditions), ANY_ROUTE, this.#random));
-    const incoming = new ReliableLane(this.clock, nextDelayMs);
-    const outgoing = new ReliableLane(this.clock, nextDelayMs);
+    const incoming = new ReliableLane(this.clock, this.#wireDelays, nextDelay);
+    const outgoing = new ReliableLane(this.clock, this.#wireDelays, nextDelay);
     const { onText, onClose } = wire;
     const send = wire.send.bind(wire);
     const close = wire.close.bind(wire);

@@ -4,7 +4,8 @@ import { unreachable } from '../../core/common/assert.ts';
 import type { Message } from '../../core/message.ts';
 import { createRandom, type Random } from '../../core/common/random.ts';
 import type { Clock } from '../../shared/base/clock.ts';
-import { judge, type Disturbance } from './rules.ts';
+import { Delays, totalMs } from './delays.ts';
+import { isInForce, judge, type Disturbance, type Wait } from './rules.ts';
 
 export interface ProxyOptions {
   readonly seed: number;
@@ -31,8 +32,13 @@ export interface ProxyDeps<M extends Routed = Message> {
 }
 
 interface Held<M> {
-  readonly rule: string;
+  readonly rule: FaultRule;
   readonly message: M;
+}
+
+interface Queued<M> {
+  readonly message: M;
+  isDue: boolean;
 }
 
 /**
@@ -43,8 +49,9 @@ export class MessageProxy<M extends Routed = Message> {
   readonly #random: Random;
   #rules: readonly FaultRule[] = [];
   #delayedCount = 0;
-  /** For each receiver, the queue of delayed messages and the time at which the last one is due. */
-  readonly #delayed = new Map<MemberId, { readonly queue: M[]; lastDueAt: number }>();
+  readonly #delays = new Delays();
+  /** The queue of delayed messages for each receiver. */
+  readonly #queues = new Map<MemberId, Queued<M>[]>();
   #held: Held<M>[] = [];
 
   constructor(
@@ -55,13 +62,13 @@ export class MessageProxy<M extends Routed = Message> {
   }
 
   /**
-   * Replaces all rules. If this removes a `hold` rule, its buffered messages are sent immediately, in their original
-   * order.
+   * Replaces all rules. A rule that ends or changes no longer keeps any message waiting: those that it held or delayed
+   * are sent immediately and in order, unless another rule has delayed them too.
    */
   setRules(rules: readonly FaultRule[]): void {
     this.#rules = rules;
-    const isKept = ({ rule }: Held<M>): boolean =>
-      rules.some(({ id, kind }) => id === rule && kind === 'hold');
+    this.#delays.keepOnly(rules);
+    const isKept = ({ rule }: Held<M>): boolean => isInForce(rule, rules);
     const released = this.#held.filter((held) => !isKept(held));
     this.#held = this.#held.filter(isKept);
     for (const { message } of released) this.#pass(message);
@@ -77,7 +84,7 @@ export class MessageProxy<M extends Routed = Message> {
     const verdict = judge(this.#rules, route, this.#random, this.deps.onHit);
     switch (verdict.action) {
       case 'pass':
-        this.#inOrder(message, 0);
+        this.#inOrder(message, []);
         return;
       case 'drop':
         this.deps.onFault('dropped', message);
@@ -97,7 +104,7 @@ export class MessageProxy<M extends Routed = Message> {
     if (!this.deps.send(message)) this.deps.onFault('unsent', message);
   }
 
-  #hold(rule: string, message: M): void {
+  #hold(rule: FaultRule, message: M): void {
     if (this.#held.length >= this.options.maxHeld) {
       this.deps.onFault('hold-overflow', message);
       return;
@@ -106,42 +113,42 @@ export class MessageProxy<M extends Routed = Message> {
     this.deps.onFault('held', message);
   }
 
-  #disturb({ delayMs, reorderMs, copyAfterMs }: Disturbance, message: M): void {
-    const comesAfterMs = (delayMs ?? 0) + (reorderMs ?? 0);
-    const isTaken =
-      reorderMs === null ? this.#inOrder(message, comesAfterMs) : this.#later(message, comesAfterMs);
-    if (isTaken && delayMs !== null) this.deps.onFault('delayed', message);
-    if (isTaken && reorderMs !== null) this.deps.onFault('reordered', message);
-    if (copyAfterMs !== null && this.#later(message, comesAfterMs + copyAfterMs))
+  #disturb({ delay, reorder, duplicate }: Disturbance, message: M): void {
+    const waits = [...delay, ...reorder];
+    const isTaken = reorder.length === 0 ? this.#inOrder(message, waits) : this.#later(message, waits);
+    if (isTaken && delay.length > 0) this.deps.onFault('delayed', message);
+    if (isTaken && reorder.length > 0) this.deps.onFault('reordered', message);
+    if (duplicate.length > 0 && this.#later(message, [...waits, ...duplicate]))
       this.deps.onFault('duplicated', message);
   }
 
   /** Delays a message, keeping it behind the link's other delayed messages. Returns false if it is dropped. */
-  #inOrder(message: M, delayMs: number): boolean {
-    const link = this.#delayed.get(message.to) ?? { queue: [], lastDueAt: 0 };
-    if (delayMs === 0 && link.queue.length === 0) {
+  #inOrder(message: M, waits: readonly Wait[]): boolean {
+    const queue = this.#queues.get(message.to) ?? [];
+    const queued: Queued<M> = { message, isDue: totalMs(waits) === 0 };
+    if (queued.isDue && queue.length === 0) {
       this.#pass(message);
       return true;
     }
     if (!this.#mayDelay(message)) return false;
-    const { clock } = this.deps;
-    const now = clock.now();
-    this.#delayed.set(message.to, link);
-    link.lastDueAt = Math.max(now + delayMs, link.lastDueAt);
-    link.queue.push(message);
-    clock.after(link.lastDueAt - now, () => {
-      this.#delayedCount -= 1;
-      // Send the first in the queue, not `message`: timers that are due together may fire in any order.
-      const next = link.queue.shift();
-      if (next !== undefined) this.#pass(next);
+    this.#queues.set(message.to, queue);
+    queue.push(queued);
+    if (queued.isDue) return true;
+    this.#delays.start(this.deps.clock, waits, () => {
+      queued.isDue = true;
+      for (let next = queue[0]; next?.isDue === true; next = queue[0]) {
+        queue.shift();
+        this.#delayedCount -= 1;
+        this.#pass(next.message);
+      }
     });
     return true;
   }
 
-  /** Sends the message after `delayMs`, allowing others to overtake it. Returns false if it is dropped. */
-  #later(message: M, delayMs: number): boolean {
+  /** Delays a message, allowing others to overtake it. Returns false if it is dropped. */
+  #later(message: M, waits: readonly Wait[]): boolean {
     if (!this.#mayDelay(message)) return false;
-    this.deps.clock.after(delayMs, () => {
+    this.#delays.start(this.deps.clock, waits, () => {
       this.#delayedCount -= 1;
       this.#pass(message);
     });

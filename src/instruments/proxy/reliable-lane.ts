@@ -1,5 +1,6 @@
 import type { Clock } from '../../shared/base/clock.ts';
-import type { FaultVerdict } from './rules.ts';
+import { totalMs, type Delays } from './delays.ts';
+import type { FaultVerdict, Wait } from './rules.ts';
 
 /** A dropped or held message is retransmitted after this delay, as on any reliable connection. */
 const RETRY_MS = 200;
@@ -10,9 +11,9 @@ interface Delivery {
 }
 
 /** Returns the delay that a verdict gives a message, or null if it blocks the message. */
-export function delayOf(verdict: FaultVerdict): number | null {
-  if (verdict.action === 'disturb') return verdict.delayMs ?? 0;
-  return verdict.action === 'pass' ? 0 : null;
+export function delayOf(verdict: FaultVerdict): readonly Wait[] | null {
+  if (verdict.action === 'disturb') return verdict.delay;
+  return verdict.action === 'pass' ? [] : null;
 }
 
 /** One direction of a reliable, ordered connection with faults. A lost message holds up all later ones. */
@@ -20,10 +21,14 @@ export class ReliableLane {
   #deliveries: Delivery[] = [];
   #isRetrying = false;
 
-  /** `nextDelayMs` returns the delay of one attempt to transmit a message, or null if that attempt is lost. */
+  /**
+   * `nextDelay` returns the delay of one attempt to transmit a message, or null if that attempt is lost. The caller
+   * must tell `delays` when the rules change.
+   */
   constructor(
     private readonly clock: Clock,
-    private readonly nextDelayMs: () => number | null,
+    private readonly delays: Delays,
+    private readonly nextDelay: () => readonly Wait[] | null,
   ) {}
 
   add(deliver: () => void): void {
@@ -38,8 +43,8 @@ export class ReliableLane {
   }
 
   #try(delivery: Delivery): void {
-    const delayMs = this.nextDelayMs();
-    if (delayMs === null) {
+    const waits = this.nextDelay();
+    if (waits === null) {
       this.#retryLater();
       return;
     }
@@ -48,8 +53,8 @@ export class ReliableLane {
       delivery.state = 'due';
       while (this.#deliveries[0]?.state === 'due') this.#deliveries.shift()?.deliver();
     };
-    if (delayMs === 0) arrive();
-    else this.clock.after(delayMs, arrive);
+    if (totalMs(waits) === 0) arrive();
+    else this.delays.start(this.clock, waits, arrive);
   }
 
   #retryLater(): void {

@@ -7,21 +7,27 @@ import {
 } from '../../shared/config/fault-rule.ts';
 import { nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 
-/** The result of applying the fault rules to one message. `rule` is the id of the rule that dropped or held it. */
+/** The result of applying the fault rules to one message. `rule` is the rule that dropped or held it. */
 export type FaultVerdict =
   | { readonly action: 'pass' }
-  | { readonly action: BlockingKind; readonly rule: string }
+  | { readonly action: BlockingKind; readonly rule: FaultRule }
   | Disturbance;
 
-/** A verdict that delays, reorders or duplicates a message. */
+/** The time that one rule adds to a message's delay. */
+export interface Wait {
+  readonly rule: FaultRule;
+  readonly ms: number;
+}
+
+/** A verdict that delays, reorders or duplicates a message. A list is empty if no rule of its kind applies. */
 export interface Disturbance {
   readonly action: 'disturb';
-  /** A delay that preserves the order of messages on the link, or null for none. */
-  readonly delayMs: number | null;
-  /** An extra delay during which later messages can overtake this one, or null for none. */
-  readonly reorderMs: number | null;
-  /** The delay between the message and its duplicate, or null if it is not duplicated. */
-  readonly copyAfterMs: number | null;
+  /** Delays that preserve the order of messages on the link. */
+  readonly delay: readonly Wait[];
+  /** Extra delays during which later messages can overtake this one. */
+  readonly reorder: readonly Wait[];
+  /** The delays between the message and its duplicate. */
+  readonly duplicate: readonly Wait[];
 }
 
 /** A message's sender, receiver and type. Members are given by display name, or null if they have none yet. */
@@ -50,21 +56,31 @@ export function judge(
   for (const rule of struck) onHit?.(rule);
   for (const action of BLOCKING_KINDS) {
     const rule = struck.find(({ kind }) => kind === action);
-    if (rule !== undefined) return { action, rule: rule.id };
+    if (rule !== undefined) return { action, rule };
   }
-  const drawn = (kind: FaultKind): number | null => {
-    const otherwise = FAULTS[kind].defaultDelayMs ?? ([0, 0] as const);
-    const bounds = struck.filter((rule) => rule.kind === kind).map(({ delayMs }) => delayMs ?? otherwise);
-    if (bounds.length === 0) return null;
-    return bounds.reduce((sum, [min, max]) => sum + nextInteger(random, min, max), 0);
-  };
+  const drawn = (kind: FaultKind): Wait[] =>
+    struck
+      .filter((rule) => rule.kind === kind)
+      .map((rule) => {
+        const [min, max] = rule.delayMs ?? FAULTS[kind].defaultDelayMs ?? [0, 0];
+        return { rule, ms: nextInteger(random, min, max) };
+      });
   // Do not reorder these calls. They consume random numbers, so existing seeds would produce different runs.
-  const ms: Record<Exclude<FaultKind, BlockingKind>, number | null> = {
+  return {
+    action: 'disturb',
     delay: drawn('delay'),
     reorder: drawn('reorder'),
     duplicate: drawn('duplicate'),
   };
-  return { action: 'disturb', delayMs: ms.delay, reorderMs: ms.reorder, copyAfterMs: ms.duplicate };
+}
+
+/** Whether `rules` still has this rule, unchanged. Rules are compared by value, because workers receive copies. */
+export function isInForce(rule: FaultRule, rules: readonly FaultRule[]): boolean {
+  return rules.some((other) => other.id === rule.id && contentOf(other) === contentOf(rule));
+}
+
+function contentOf({ kind, from, to, messages, probability, delayMs }: FaultRule): string {
+  return JSON.stringify([kind, from, to, messages, probability, delayMs]);
 }
 
 function matches(rule: FaultRule, { from, to, type }: FaultRoute): boolean {

@@ -1,7 +1,8 @@
 import type { GuestNetwork, GuestSide, Wire } from '../../library/platform.ts';
 import { createRandom, mixSeed, type Random } from '../../core/common/random.ts';
+import { Delays } from '../../instruments/proxy/delays.ts';
 import { delayOf, ReliableLane } from '../../instruments/proxy/reliable-lane.ts';
-import { judge } from '../../instruments/proxy/rules.ts';
+import { judge, type Wait } from '../../instruments/proxy/rules.ts';
 import { keepsSequence } from '../../shared/config/fault-rule.ts';
 import type { Clock } from '../../shared/base/clock.ts';
 import { NO_FAULTS, WIRE_MESSAGE, type FaultView, type Uplink } from '../contract/contract.ts';
@@ -11,6 +12,7 @@ export class WireFaults {
   #view = NO_FAULTS;
   #introduction: 'due' | 'sent' | 'done' = 'due';
   readonly #random: Random;
+  readonly #delays = new Delays();
 
   /** `page` is an id that is unique among the pages of a test. */
   constructor(
@@ -24,6 +26,7 @@ export class WireFaults {
 
   setView(view: FaultView): void {
     this.#view = view;
+    this.#delays.keepOnly(view.rules);
   }
 
   /** Returns a network whose wires obey the rules. */
@@ -52,7 +55,7 @@ export class WireFaults {
   }
 
   #faulty(wire: Wire, clock: Clock): Wire {
-    return new FaultyWire(wire, this.page, clock, (from) => this.#delayOfText(from));
+    return new FaultyWire(wire, this.page, clock, this.#delays, (from) => this.#delayOfText(from));
   }
 
   #introduce(): void {
@@ -64,15 +67,15 @@ export class WireFaults {
   /**
    * Returns the message's delay, or null to retry later: a rule blocks it, or the applicable rules are not yet known.
    */
-  #delayOfText(sender: string): number | null {
+  #delayOfText(sender: string): readonly Wait[] | null {
     if (this.#introduction !== 'done') return null;
     const { pages } = this.#view;
     const rules = this.#view.rules.filter(({ kind }) => keepsSequence(kind));
-    if (rules.length === 0) return 0;
+    if (rules.length === 0) return [];
     const from = pages[sender];
     const to = pages[this.page];
     if (from === undefined || to === undefined) return null;
-    if (from === to) return 0;
+    if (from === to) return [];
     const verdict = judge(rules, { from, to, type: WIRE_MESSAGE }, this.#random, ({ id }) => this.onHit(id));
     return delayOf(verdict);
   }
@@ -95,9 +98,12 @@ class FaultyWire implements Wire {
     private readonly wire: Wire,
     page: string,
     clock: Clock,
-    delayOfText: (sender: string) => number | null,
+    delays: Delays,
+    delayOfText: (sender: string) => readonly Wait[] | null,
   ) {
-    this.#arrivals = new ReliableLane(clock, () => (this.#peer === null ? 0 : delayOfText(this.#peer)));
+    this.#arrivals = new ReliableLane(clock, delays, () =>
+      this.#peer === null ? [] : delayOfText(this.#peer),
+    );
     wire.onText = (text) => {
       if (this.#peer === null) this.#peer = text;
       else this.#arrivals.add(() => this.onText(text));

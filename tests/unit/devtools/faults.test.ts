@@ -106,3 +106,19 @@ it.each(['guest', 'member'])('faults set on the %s affect the connection between
     await tabs.until(() => guest.status.phase === 'revoked');
   })(),
 );
+
+it.each(['guest', 'member', 'follower'])('lowering a delay on the %s takes effect at once', (side) =>
+  inTabs(async (tabs) => {
+    const [{ cluster }, follower] = await tabs.gather('AB');
+    const { guest } = await visit(tabs, await cluster.invite({ read: [''] }));
+    await guest.ready();
+    const rooms = { guest: [guest], member: [cluster, follower.cluster], follower: [follower.cluster] };
+    const faults = rooms[side as keyof typeof rooms].map(faultsOf);
+    for (const one of faults) one.set({ delayMs: 30_000 });
+    await tabs.until(() => faults.every(({ isConfirmed }) => isConfirmed));
+    const reading = side === 'follower' ? follower.cluster.get('key') : guest.get('key');
+    await tabs.sleep(100);
+    for (const one of faults) one.set({ delayMs: 10 });
+    expect(await virtualMs(tabs, reading)).toBeLessThan(500);
+  })(),
+);

@@ -114,6 +114,17 @@ test('a delay on guest messages applies in both directions, and guest reads surv
   await network.verify();
 });
 
+test('healing a delay delivers a guest’s delayed messages at once', async () => {
+  const { network, guest } = await withGuest(1);
+  await network.delay(30_000, { messages: ['guest'] });
+  const reading = guest.get('open/a');
+  await network.sleep(300);
+  await network.heal();
+  const healedAt = network.now;
+  await reading;
+  expect(network.now - healedAt).toBeLessThan(200);
+});
+
 test('the kit rejects faults that cannot apply to a guest, and does not wait for a revoked guest', async () => {
   const { network, cluster, invitation, tab, guest } = await withGuest(1);
   await expect(network.crashWorker(tab)).rejects.toThrow('crashWorker: guest is a guest, and has no worker.');

@@ -74,6 +74,22 @@ describe('faults', () => {
     expect(await timeOfWrite()).toBe(1);
   });
 
+  test('healing a delay heals the links at once', async () => {
+    const { network, a, b } = await three();
+    const heard: unknown[] = [];
+    b.cluster.channel('chat').subscribe(({ value }) => heard.push(value));
+    const chat = a.cluster.channel('chat');
+    await network.delay(30_000);
+    chat.send('delayed');
+    await network.sleep(300);
+    expect(heard).toEqual([]);
+    await network.heal();
+    const healedAt = network.now;
+    await b.cluster.put('key', 'value');
+    await network.until(() => heard.length > 0);
+    expect(network.now - healedAt).toBeLessThan(1000);
+  });
+
   test('held messages arrive once the fault is healed, and only messages of the named types are held', async () => {
     const { network, a, b } = await three();
     await network.hold({ to: b, messages: ['appendRequest'] });

@@ -22,13 +22,10 @@ export const commitIndexAssigned: Story = [
   },
   {
     words: text.delayed,
-    cues: [
-      network({ kind: 'reorder', from: 'A', to: 'B', messages: ['heartbeat'], delayMs: [900, 900] }),
-      400,
-    ],
+    cues: [network({ kind: 'hold', from: 'A', to: 'B', messages: ['heartbeat'] }), 400],
   },
-  { words: text.written, cues: [network(), write('A', 'x', 1), CALL_MS, localRead('B'), 50] },
-  { words: text.arrives, cues: [600] },
+  { words: text.written, cues: [write('A', 'x', 1), CALL_MS, localRead('B'), 50] },
+  { words: text.arrives, cues: [network(), GLANCE_MS] },
   {
     words: text.restarted,
     cues: [network(cut('AC', 'B')), timeOut('B'), GLANCE_MS, crash('B'), GLANCE_MS, restart('B'), GLANCE_MS],

@@ -187,7 +187,12 @@ describe('rules', () => {
   it('a drop wins over delays, and delays add up', () => {
     const delay = (ms: number): FaultRule => ({ id: `d${ms}`, kind: 'delay', delayMs: [ms, ms] });
     const both = judge([delay(10), delay(20)], route('A', 'B'), createRandom(1));
-    expect(both).toEqual({ action: 'disturb', delayMs: 30, reorderMs: null, copyAfterMs: null });
+    expect(both).toMatchObject({
+      action: 'disturb',
+      delay: [{ ms: 10 }, { ms: 20 }],
+      reorder: [],
+      duplicate: [],
+    });
     expect(verdict([delay(10), { id: 'x', kind: 'drop' }], route('A', 'B'))).toBe('drop');
   });
 
@@ -231,7 +236,10 @@ describe('rules', () => {
       { id: 'never', kind: 'drop', probability: 0 },
       { id: 'slow', kind: 'delay', delayMs: [5, 5] },
     ];
-    expect(judge(rules, route('A', 'B'), createRandom(1))).toMatchObject({ action: 'disturb', delayMs: 5 });
+    expect(judge(rules, route('A', 'B'), createRandom(1))).toMatchObject({
+      action: 'disturb',
+      delay: [{ ms: 5 }],
+    });
   });
 
   it('isolating two members also cuts them off from each other', () => {
@@ -242,10 +250,10 @@ describe('rules', () => {
     const hold: FaultRule = { id: 'h', kind: 'hold' };
     const drop: FaultRule = { id: 'x', kind: 'drop' };
     const slow: FaultRule = { id: 's', kind: 'delay', delayMs: [5, 5] };
-    expect(judge([slow, hold], route('A', 'B'), createRandom(1))).toEqual({ action: 'hold', rule: 'h' });
+    expect(judge([slow, hold], route('A', 'B'), createRandom(1))).toEqual({ action: 'hold', rule: hold });
     expect(judge([slow, hold, drop], route('A', 'B'), createRandom(1))).toEqual({
       action: 'drop',
-      rule: 'x',
+      rule: drop,
     });
   });
 
@@ -255,8 +263,8 @@ describe('rules', () => {
       { id: 'r', kind: 'reorder', delayMs: [7, 7] },
       { id: 'd', kind: 'duplicate', delayMs: [9, 9] },
     ];
-    const expected = { action: 'disturb', delayMs: 5, reorderMs: 7, copyAfterMs: 9 };
-    expect(judge(rules, route('A', 'B'), createRandom(1))).toEqual(expected);
+    const expected = { action: 'disturb', delay: [{ ms: 5 }], reorder: [{ ms: 7 }], duplicate: [{ ms: 9 }] };
+    expect(judge(rules, route('A', 'B'), createRandom(1))).toMatchObject(expected);
   });
 
   it('a delay lies within its bounds', () => {
@@ -264,8 +272,8 @@ describe('rules', () => {
       fc.property(fc.nat(1000), fc.nat(1000), fc.nat(), (low, span, seed) => {
         const rule: FaultRule = { id: 'r', kind: 'delay', delayMs: [low, low + span] };
         const result = judge([rule], route('A', 'B'), createRandom(seed));
-        const delayMs = result.action === 'disturb' ? result.delayMs : null;
-        return delayMs !== null && delayMs >= low && delayMs <= low + span;
+        const delayMs = result.action === 'disturb' ? result.delay[0]?.ms : undefined;
+        return delayMs !== undefined && delayMs >= low && delayMs <= low + span;
       }),
     );
   });
@@ -406,33 +414,87 @@ describe('proxy', () => {
     const { proxy, clock, sent, faults } = rig();
     proxy.setRules([{ id: 'd', kind: 'duplicate', delayMs: [20, 20] }]);
     proxy.send(ping(1));
-    proxy.setRules([]);
-    proxy.send(ping(2));
-    expect(sent).toEqual([1, 2]);
-    clock.advance(20);
-    expect(sent).toEqual([1, 2, 1]);
+    clock.advance(19);
+    expect(sent).toEqual([1]);
+    clock.advance(1);
+    expect(sent).toEqual([1, 1]);
     expect(faults).toEqual(['duplicated']);
   });
 
-  it('messages queue behind delayed messages on the same link, even after the rule is removed', () => {
+  it('a message that no rule delays queues behind the delayed messages of its link', () => {
     const { proxy, clock, sent } = rig();
-    proxy.setRules([{ id: 'slow', kind: 'delay', delayMs: [100, 100] }]);
-    proxy.send(ping(1));
-    proxy.setRules([]);
+    proxy.setRules([{ id: 'slow', kind: 'delay', messages: ['pong'], delayMs: [100, 100] }]);
+    proxy.send({ type: 'pong', from: id('A'), to: id('B'), nonce: 1 });
     proxy.send(ping(2));
     proxy.send(ping(3, id('C')));
     expect(sent).toEqual([3]);
     clock.advance(100);
-    expect(sent).toEqual([3, 1, 2]);
+    expect(sent).toEqual([3, -1, 2]);
   });
 
-  it('a delayed message is sent at its scheduled time, even if the rules change', () => {
+  describe.each([
+    ['delay', [1, 2]],
+    ['reorder', [1, 2]],
+    ['hold', [1, 2]],
+    ['duplicate', [1, 2, 1, 2]],
+  ] as const)('the messages that wait for a %s rule', (kind, all) => {
+    const rule: FaultRule = { id: 'r', kind, delayMs: [30_000, 30_000] };
+
+    it.each<[string, FaultRule[]]>([
+      ['ends', []],
+      ['is replaced', [{ ...rule, id: 'other' }]],
+      ['gets another delay', [{ ...rule, delayMs: [10, 10] }]],
+      ['gets another sender', [{ ...rule, from: 'C' }]],
+      ['gets another receiver', [{ ...rule, to: 'C' }]],
+      ['gets other message types', [{ ...rule, messages: ['pong'] }]],
+      ['gets another probability', [{ ...rule, probability: 0 }]],
+      ['gets another kind', [{ ...rule, kind: 'drop' }]],
+    ])('are sent at once, and only once, when it %s', (_, rules) => {
+      const { proxy, clock, sent } = rig();
+      proxy.setRules([rule]);
+      proxy.send(ping(1));
+      proxy.send(ping(2));
+      proxy.setRules(rules);
+      expect(sent).toEqual(all);
+      expect(clock.pendingTimers).toBe(0);
+    });
+
+    it('keep waiting when only other rules change', () => {
+      const { proxy, sent } = rig();
+      proxy.setRules([rule]);
+      proxy.send(ping(1));
+      const before = [...sent];
+      proxy.setRules([{ id: 'cut', kind: 'drop' }, structuredClone(rule)]);
+      expect(sent).toEqual(before);
+    });
+  });
+
+  it('a message that two rules delay keeps the delay of the one that remains', () => {
     const { proxy, clock, sent } = rig();
-    proxy.setRules([{ id: 'slow', kind: 'delay', delayMs: [100, 100] }]);
+    const short: FaultRule = { id: 'short', kind: 'delay', delayMs: [100, 100] };
+    proxy.setRules([short, { id: 'long', kind: 'delay', delayMs: [30_000, 30_000] }]);
     proxy.send(ping(1));
-    proxy.setRules([{ id: 'cut', kind: 'drop' }]);
+    clock.advance(60);
     proxy.send(ping(2));
-    clock.advance(100);
+    clock.advance(40);
+    proxy.setRules([short]);
     expect(sent).toEqual([1]);
+    clock.advance(59);
+    expect(sent).toEqual([1]);
+    clock.advance(1);
+    expect(sent).toEqual([1, 2]);
+  });
+
+  it('healing frees the room that delayed messages took', () => {
+    const { proxy, sent, faults } = rig(1);
+    for (const nonce of [1, 2]) {
+      proxy.setRules([{ id: 'slow', kind: 'delay', delayMs: [100, 100] }]);
+      proxy.send(ping(nonce));
+      proxy.setRules([]);
+    }
+    expect([sent, faults]).toEqual([
+      [1, 2],
+      ['delayed', 'delayed'],
+    ]);
   });
 });
