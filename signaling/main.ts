@@ -2,6 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import { basename } from 'node:path';
 import { OWN_NAMES, type Reach, reachOf, urlOf } from './site/addresses.ts';
 import { type Certificate, certificateFor } from './site/certificate.ts';
+import { unreadConfigNotice } from './site/unread-config.ts';
 import { AUTHORITY_PATH, type RunningServer, startServer, StartProblem } from './http.ts';
 import { MissingClient } from './redis/redis.ts';
 import { SIGNALING_PATH } from './protocol/messages.ts';
@@ -56,6 +57,8 @@ export async function serve(options: ServeOptions): Promise<void> {
 async function start(options: ServeOptions, log: ServerLog): Promise<void> {
   const { https, host, port, origins, config, turnSecret, redis, distDir, certificatesDir } = options;
   const { appDir, relay, stun, trustProxy } = options;
+  const unread = unreadConfigNotice(config);
+  if (unread !== null) log.warn(unread);
   const reach = reachOf(host);
   const certificate = https ? await findCertificate(reach, certificatesDir) : null;
   const server = await startServer({

@@ -12,6 +12,11 @@ import { shellOption } from '../../shared/text/shell.mjs';
 import { DRIVEN_ACTIONS, DrivenCluster } from '../drive/driven-cluster.ts';
 import { startServer, type RunningServer } from '../../../signaling/http.ts';
 import { readConfig } from '../../../signaling/site/services.ts';
+import { unreadConfigNotice } from '../../../signaling/site/unread-config.ts';
+import { NODE_DEFAULTS, type NodeConfig } from '../../shared/config/node-config.ts';
+import { parseConfig } from '../../shared/config/schema.ts';
+import { decodeText } from '../../shared/text/decode.ts';
+import { jsonError } from '../../shared/text/json.ts';
 import { plural } from '../../shared/text/plural.ts';
 import { HOME } from './home/checkout.ts';
 import type { ToolAssets } from './home/home.ts';
@@ -30,7 +35,7 @@ that they form. Without --url, it also serves the page. It needs Playwright and 
 CHROMIUM_PATH, Playwright's browser and the system's, in that order.
 
   --url URL          the address of a running server (${HOME.serverCommand})
-  --tabs N           the number of tabs, from 1 to 9 (default: 3)
+  --tabs N           the number of tabs, from 1 to 9 (default: one per configured server)
   --algorithm NAME   raft, abd or both (default: both)
   --test NAME        run only this test; may be repeated (default: all tests that N tabs can run, until one
                      finds a safety violation):
@@ -87,6 +92,8 @@ export async function runClient(assets: ToolAssets): Promise<void> {
 interface Options {
   readonly url: string | undefined;
   readonly tabs: number;
+  /** The names of the configured servers. The cluster has no more voters than these. */
+  readonly servers: readonly string[];
   readonly algorithms: readonly Algorithm[];
   /** The tests to run, or null for all tests that are possible with this number of tabs. */
   readonly tests: readonly string[] | null;
@@ -108,7 +115,7 @@ async function main(assets: ToolAssets): Promise<number> {
   const { values } = parseArgs({
     options: {
       url: { type: 'string' },
-      tabs: { type: 'string', default: '3' },
+      tabs: { type: 'string' },
       algorithm: { type: 'string', default: 'both' },
       test: { type: 'string', multiple: true },
       seed: { type: 'string', default: String(Math.floor(Math.random() * 1_000_000)) },
@@ -129,29 +136,59 @@ async function main(assets: ToolAssets): Promise<number> {
     throw new UsageError(`--url: expected http:// or https://, without a fragment, received "${url}"`);
   if (url !== undefined && config !== undefined)
     throw new UsageError('--config cannot be combined with --url');
-  if (config !== undefined) expectConfig(config);
   const unknown = values.fault.find((kind) => !FAULTS.includes(kind));
   if (unknown !== undefined)
     throw new UsageError(`--fault: expected one of ${FAULTS.join(', ')}, received "${unknown}"`);
   const algorithms = algorithmsOf(values.algorithm);
+  const tabs = values.tabs === undefined ? null : integerOf('--tabs', values.tabs, 1, 9);
+  const seed = integerOf('--seed', values.seed, 0, Number.MAX_SAFE_INTEGER);
+  const durationMs = durationOf('--duration', values.duration, 1000, 3_600_000);
+  for (const name of values.test ?? []) expectTest(name, algorithms);
+  const configured = url === undefined ? serversIn(config ?? assets.configFile) : await serversAt(url);
+  const servers = configured.map(({ name }) => name);
   return run(assets, {
     url,
     json,
     algorithms,
     tests: values.test ?? null,
-    tabs: integerOf('--tabs', values.tabs, 1, 9),
-    seed: integerOf('--seed', values.seed, 0, Number.MAX_SAFE_INTEGER),
-    durationMs: durationOf('--duration', values.duration, 1000, 3_600_000),
+    tabs: tabs ?? servers.length,
+    servers,
+    seed,
+    durationMs,
     faults: values.fault,
     config,
     logDir: values['log-dir'],
   });
 }
 
-/** Checks the configuration before the page is built. */
-function expectConfig(file: string): void {
+/** Reads the configured servers. This also checks the configuration before the page is built. */
+function serversIn(file: string | null): NodeConfig['servers'] {
+  const unread = unreadConfigNotice(file);
+  if (unread !== null) console.error(unread);
   const checked = readConfig(file);
   if (!checked.ok) throw new UsageError(`--config: ${checked.problems.join('; ')}`);
+  return checked.config.servers;
+}
+
+/** Reads the servers that the page at `url` is configured with. */
+async function serversAt(url: string): Promise<NodeConfig['servers']> {
+  await expectServer(url);
+  const response = await fetch(new URL('config.json', url), {
+    signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS),
+  });
+  const text = decodeText(new Uint8Array(await response.arrayBuffer()));
+  // A static host may have no such file, and may answer with a page instead. The page reports an invalid file itself.
+  const checked = response.ok && jsonError(text) === null ? parseConfig(JSON.parse(text)) : null;
+  return checked?.ok === true ? checked.config.servers : NODE_DEFAULTS.servers;
+}
+
+/** Says how the tabs differ from the configured servers, if they do. */
+function mismatchOf({ tabs, servers }: Options): string | null {
+  const configured = `The configuration has ${plural(servers.length, 'server')}`;
+  if (tabs > servers.length) return `${configured}, so the other tabs are learners, which do not vote.`;
+  return tabs < servers.length
+    ? `${configured}, but --tabs ${tabs} leaves out ${servers.slice(tabs).join(', ')}.`
+    : null;
 }
 
 function algorithmsOf(text: string): Algorithm[] {
@@ -161,17 +198,26 @@ function algorithmsOf(text: string): Algorithm[] {
 }
 
 /** The chosen tests, each with every algorithm that it supports. */
-function planOf({ tests, algorithms, tabs }: Options): Planned[] {
-  if (tests === null)
-    return TESTS.filter(({ voters }) => voters <= tabs).flatMap(({ name }) => plansOf(name, algorithms));
+function planOf({ tests, algorithms, tabs, servers }: Options): Planned[] {
+  if (tests === null) {
+    const possible = TESTS.filter(({ voters }) => voters <= Math.min(tabs, servers.length));
+    return possible.flatMap(({ name }) => plansOf(name, algorithms));
+  }
   return tests.flatMap((name) => {
     const plans = plansOf(name, algorithms);
     const needs = plans[0]?.test.voters ?? 0;
+    if (needs > servers.length)
+      throw new UsageError(
+        `--test: ${name} needs ${needs} voters, but the configuration has ${plural(servers.length, 'server')}`,
+      );
     if (needs > tabs) throw new UsageError(`--tabs: ${name} needs at least ${needs}`);
-    if (plans.length > 0) return plans;
-    const rejection = findTest(name, algorithms[0] ?? '');
-    throw new UsageError(typeof rejection === 'string' ? rejection : `--test: ${name} cannot be run`);
+    return plans;
   });
+}
+
+function expectTest(name: string, algorithms: readonly Algorithm[]): void {
+  const found = algorithms.map((algorithm) => findTest(name, algorithm));
+  if (found.every((test) => typeof test === 'string')) throw new UsageError(found[0]);
 }
 
 function plansOf(name: string, algorithms: readonly Algorithm[]): Planned[] {
@@ -183,13 +229,14 @@ function plansOf(name: string, algorithms: readonly Algorithm[]): Planned[] {
 
 async function run(assets: ToolAssets, options: Options): Promise<number> {
   const plan = planOf(options);
+  const mismatch = mismatchOf(options);
+  if (mismatch !== null) console.error(mismatch);
   const executablePath = await assets.browser();
   const log = new NodeLogs(options.logDir);
   let server: RunningServer | null = null;
   let cluster: DrivenCluster | null = null;
   try {
     if (options.url === undefined) server = await serve(assets, options.config);
-    else await expectServer(options.url);
     const url = options.url ?? `http://localhost:${server?.port ?? 0}/`;
     log.clear();
     console.error(`Opening ${plural(options.tabs, 'tab')} at ${url} …`);
@@ -266,13 +313,14 @@ async function runOne(
   planned: Planned,
   place: string,
 ): Promise<TestReport> {
-  const { seed, durationMs, faults, json, logDir } = options;
+  const { tabs, servers, seed, durationMs, faults, json, logDir } = options;
   const { test, algorithm } = planned;
   const tell = json ? console.error : console.log;
   const progress = new ProgressLine();
   tell(`\n${test.name} (${algorithm}, seed ${seed})`);
   const { report, history } = await runTest(
-    test,
+    // Wait for all configured voters, because a test needs fewer, and would start while the rest are still learners.
+    { name: test.name, voters: tabs < servers.length ? test.voters : servers.length },
     { algorithm, seed, durationMs, faults },
     {
       port: cluster,
