@@ -1,6 +1,6 @@
 import { Server } from 'node:net';
 import { checkNames } from '../../src/shared/config/option-names.ts';
-import { originOf } from '../../src/shared/config/page-origin.ts';
+import { hasWildcardHost, originOf, WILDCARD_ADVICE } from '../../src/shared/config/page-origin.ts';
 import { isRedisUrl } from '../../src/shared/config/redis-url.ts';
 import { RELAY_RATES } from '../../src/shared/config/relay-rates.ts';
 import { parseIceServers } from '../../src/shared/config/schema.ts';
@@ -306,6 +306,7 @@ function checkOrigins(origins: unknown): readonly string[] {
     if (address === '*') return address;
     const origin = typeof address === 'string' ? originOf(address) : null;
     if (origin === null) throw problem('origins', `${expected}, or "*", received ${shown(address)}`);
+    if (hasWildcardHost(origin)) throw problem('origins', `${WILDCARD_ADVICE}, received ${shown(address)}`);
     return origin;
   });
 }

@@ -1,8 +1,10 @@
 import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { basename } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { NODE_DEFAULTS } from '../../src/shared/config/node-config.ts';
 import { originOf } from '../../src/shared/config/page-origin.ts';
+import { unlistedMembers } from '../../src/shared/config/rule-members.ts';
 import { type Checked, type Config, parseConfig } from '../../src/shared/config/schema.ts';
 import { decodeText } from '../../src/shared/text/decode.ts';
 import { parseJson, repeatedKeys } from '../../src/shared/text/json.ts';
@@ -59,7 +61,7 @@ export function startServices(services: ServiceOptions): Services {
   let lastWarnings: readonly string[] = [];
   /** The file is read on every request, so log only the warnings that are new since the previous read. */
   const readAndWarn = (): Checked<Config> => {
-    const { warnings, ...checked } = readConfig(configFile, turnSecret);
+    const { warnings, ...checked } = readConfig(configFile, turnSecret, isApp);
     for (const warning of warnings) if (!lastWarnings.includes(warning)) log.warn(warning);
     lastWarnings = warnings;
     return checked;
@@ -176,7 +178,7 @@ function iceOf(config: Config | null): IceSettings {
 type ConfigFile = Checked<Config> & { readonly warnings: readonly string[] };
 
 /** Reads and checks a configuration file. Null: the defaults. `turnSecret` takes precedence over the file's. */
-export function readConfig(file: string | null, turnSecret: string | null = null): ConfigFile {
+export function readConfig(file: string | null, turnSecret: string | null = null, isApp = false): ConfigFile {
   if (file === null) return { ...parseConfig({}, turnSecret), warnings: [] };
   try {
     const text = decodeText(readFileSync(file));
@@ -184,12 +186,29 @@ export function readConfig(file: string | null, turnSecret: string | null = null
     const repeated = repeatedKeys(text);
     // Report duplicate keys too, because the overridden value may explain a problem.
     if (!checked.ok) return { ok: false, problems: [...checked.problems, ...repeated], warnings: [] };
-    return { ...checked, warnings: repeated.map((key) => `${basename(file)}: ${key}`) };
+    const idle = isApp ? labSettingsIn(checked.config) : waitingRulesIn(checked.config);
+    return { ...checked, warnings: [...repeated, ...idle].map((warning) => `${basename(file)}: ${warning}`) };
   } catch (error) {
     const reason = error instanceof TextError ? 'not JSON' : 'cannot be read';
     const message = messageOf(error);
     return { ok: false, problems: [`${basename(file)}: ${reason}: ${message}`], warnings: [] };
   }
+}
+
+/** Describes the rules for members that are not in `servers`. They are valid, because a later tab gets that name. */
+function waitingRulesIn(config: Config): string[] {
+  return unlistedMembers(config).map(
+    ({ path, name, joins }) =>
+      `${path}: "${name}" is not in servers, so the rule applies to it only once ${joins} members have joined`,
+  );
+}
+
+/** Describes the changed settings that only the lab reads. They are valid, because one file may serve both uses. */
+function labSettingsIn(config: Config): string[] {
+  const defaults = parseConfig({});
+  return (['servers', 'timing', 'storage', 'proxy', 'trace', 'limits'] as const)
+    .filter((key) => defaults.ok && !isDeepStrictEqual(config[key], defaults.config[key]))
+    .map((key) => `${key}: only the lab reads this key, so it has no effect with --serve`);
 }
 
 export function wrongConfig(configFile: string | null, problems: string): string {

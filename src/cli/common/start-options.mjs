@@ -229,6 +229,8 @@ function isProxyRange(text) {
 function readOrigin(text) {
   if (text === '*') return text;
   const { protocol, host } = URL.canParse(text) ? new URL(text) : { protocol: '', host: '' };
+  if (host.includes('*'))
+    throw new UsageError(`--origin is "${text}": origins are compared exactly, so list each one`);
   const isOfPage = host === '' ? protocol === 'file:' : !/^wss?:$/.test(protocol);
   if (isOfPage) return `${protocol}//${host}`.toLowerCase();
   throw new UsageError(

@@ -10,3 +10,10 @@ export function originOf(address: string): string | null {
   // Avoid `url.origin`, which is "null" for custom schemes such as `app:`.
   return url.host === '' && url.protocol !== 'file:' ? null : `${url.protocol}//${url.host}`.toLowerCase();
 }
+
+export const WILDCARD_ADVICE = 'origins are compared exactly, so list each one';
+
+/** Whether `address` is a pattern such as `https://*.example.org`, which is no page's origin. */
+export function hasWildcardHost(address: string): boolean {
+  return originOf(address)?.includes('*') === true;
+}

@@ -2,10 +2,11 @@ import * as v from 'valibot';
 import { BLOCKING_KINDS, FAULT_KINDS, FAULTS, isBlocking, type FaultRule } from './fault-rule.ts';
 import { MESSAGE_TYPES } from '../../core/message.ts';
 import { NODE_DEFAULTS, SIGNALING_RECONNECT_MS } from './node-config.ts';
-import { originOf } from './page-origin.ts';
+import { hasWildcardHost, originOf, WILDCARD_ADVICE } from './page-origin.ts';
 import { parseUrl } from './parse-url.ts';
 import { isRedisUrl } from './redis-url.ts';
 import { RELAY_RATES } from './relay-rates.ts';
+import { unlistedMembers } from './rule-members.ts';
 import { TEXT_RATES } from './text-rates.ts';
 import { ticksOf } from './ticks.ts';
 
@@ -85,7 +86,10 @@ const Switch = v.boolean('expected true or false');
 const ByteRate = Integer(1, 2 ** 31 - 1);
 const Seed = Integer(0, MAX_SEED);
 const StorageKind = OneOf(['indexeddb', 'opfs', 'memory']);
-const PageOrigin = Text('the address of a page, such as https://example.org, or *', isPageOrigin);
+const PageOrigin = v.pipe(
+  Text('the address of a page, such as https://example.org, or *', isPageOrigin),
+  v.check((text) => !hasWildcardHost(text), `expected no * in a host name: ${WILDCARD_ADVICE}`),
+);
 const SocketUrl = Text('a ws:// or wss:// address without a fragment', isSocketUrl);
 
 const FaultRuleSchema = v.pipe(
@@ -126,6 +130,10 @@ const IceUrl = v.pipe(
   v.check(
     (url) => /^[^?]*(\?transport=(udp|tcp))?$/.test(url),
     'expected only ?transport=udp or ?transport=tcp after a turn address: browsers refuse it',
+  ),
+  v.check(
+    hasHostAndPort,
+    'expected only a host and an optional port from 1 to 65535, as in stun:example.org:3478: browsers refuse anything else',
   ),
 );
 const IceServerSchema = Keys({
@@ -238,8 +246,22 @@ export function parseConfig(json: unknown, turnSecret: string | null = null): Ch
   // The error message suggests `turnSecret` only for tabraft's own server. A static host would publish the secret with
   // the file, so the page rejects it there.
   const secretOption = 'signaling.turnSecret if tabraft’s server reads this file';
-  const problems = config.signaling.turnSecret === null ? missingCredentials(config, secretOption) : [];
-  return problems.length === 0 ? withTimingChecked(config) : { ok: false, problems };
+  return checked(config, [
+    ...missingCredentials(config, config.signaling.turnSecret !== null, secretOption),
+    ...impossibleMembers(config),
+    ...timingProblems(config.timing),
+  ]);
+}
+
+function checked<T>(config: T, problems: string[]): Checked<T> {
+  return problems.length === 0 ? { ok: true, config } : { ok: false, problems };
+}
+
+function impossibleMembers(config: Config): string[] {
+  const names = config.servers.map(({ name }) => name).join(', ');
+  return unlistedMembers(config)
+    .filter(({ joins }) => joins === null)
+    .map(({ path, name }) => `${path}: expected the name of a member, such as ${names}, received "${name}"`);
 }
 
 export function isTurnServer({ urls }: Pick<Config['iceServers'][number], 'urls'>): boolean {
@@ -250,17 +272,23 @@ export function isTurnServer({ urls }: Pick<Config['iceServers'][number], 'urls'
 export function parseIceServers(iceServers: unknown, hasTurnSecret: boolean): Checked<Config['iceServers']> {
   const result = v.safeParse(v.object({ iceServers: IceServers }), { iceServers });
   if (!result.success) return { ok: false, problems: result.issues.map((i) => describe(i, 'iceServers')) };
-  const problems = hasTurnSecret ? [] : missingCredentials(result.output, 'turnSecret');
-  return problems.length === 0 ? { ok: true, config: result.output.iceServers } : { ok: false, problems };
+  return checked(result.output.iceServers, missingCredentials(result.output, hasTurnSecret, 'turnSecret'));
 }
 
-function missingCredentials({ iceServers }: Pick<Config, 'iceServers'>, secretOption: string): string[] {
+function missingCredentials(
+  { iceServers }: Pick<Config, 'iceServers'>,
+  hasSecret: boolean,
+  secretOption: string,
+): string[] {
   const expected = `expected username and credential with a turn address, or ${secretOption}`;
-  return iceServers.flatMap((server, index) =>
-    isTurnServer(server) && (server.username === undefined || server.credential === undefined)
-      ? [`iceServers.${index}: ${expected}`]
-      : [],
-  );
+  return iceServers.flatMap((server, index) => {
+    if (!isTurnServer(server)) return [];
+    const given = [server.username, server.credential];
+    if (given.includes(undefined)) return hasSecret ? [] : [`iceServers.${index}: ${expected}`];
+    return given.includes('')
+      ? [`iceServers.${index}: expected no empty username or credential: browsers refuse it`]
+      : [];
+  });
 }
 
 /** Parses one fault rule, from the configuration, the page's user, or another tab. */
@@ -272,14 +300,19 @@ export function parseFaultRule(
   return { ok: false, problems: result.issues.map((i) => describe(i, 'rule')) };
 }
 
-/** Applies the options set in the page's query string (docs/configuration.md). Unknown parameters are ignored. */
+/**
+ * Applies the options set in the page's query string (docs/configuration.md). Parameters that are not named like an
+ * option are ignored.
+ */
 export function applyUrlOverrides(config: Config, search: URLSearchParams): Checked<PageConfig> {
   const problems: string[] = [];
+  const supported: string[] = [];
   const override = <Schema extends v.GenericSchema>(
     name: string,
     schema: Schema,
     read: (text: string) => unknown = (text) => text,
   ): v.InferOutput<Schema> | undefined => {
+    supported.push(name);
     const text = search.get(name);
     if (text === null) return undefined;
     const result = v.safeParse(schema, read(text));
@@ -296,11 +329,12 @@ export function applyUrlOverrides(config: Config, search: URLSearchParams): Chec
   const url = override('signaling', SocketUrl);
   const seed = override('seed', Seed, readNumber);
   const trace = override('trace', OneOf(['on', 'off']));
+  problems.push(...ineffectiveParameters(search, supported, config));
   if (problems.length > 0) return { ok: false, problems };
 
   const { servers, timing, signaling, proxy } = config;
   const isTraced = trace === undefined ? config.trace.enabled : trace === 'on';
-  return withTimingChecked({
+  const overridden: PageConfig = {
     ...config,
     servers: servers.map((server) => ({ ...server, logLevel: logLevel ?? server.logLevel })),
     timing: {
@@ -313,21 +347,37 @@ export function applyUrlOverrides(config: Config, search: URLSearchParams): Chec
     proxy: { ...proxy, seed: seed ?? proxy.seed },
     trace: { ...config.trace, enabled: isTraced },
     channel: channel === 'relay' ? 'relay' : 'auto',
-  });
+  };
+  return checked(overridden, timingProblems(overridden.timing));
+}
+
+/** Describes the parameters that are named like an option, but would set nothing. */
+function ineffectiveParameters(
+  search: URLSearchParams,
+  supported: string[],
+  { timing, limits }: Config,
+): string[] {
+  const options = [...supported, ...Object.keys({ ...timing, ...limits })].map((name) => name.toLowerCase());
+  return [...search.keys()]
+    .filter((name) => !supported.includes(name) && options.includes(name.toLowerCase()))
+    .map(
+      (name) =>
+        `?${name}: the address can set only ${supported.join(', ')}; use config.json for other options`,
+    );
 }
 
 /**
  * Checks that the timing options are consistent. In particular, the heartbeat period must be shorter than the shortest
  * election timeout after both have been rounded to ticks.
  */
-function withTimingChecked<C extends Config>(config: C): Checked<C> {
-  const { tickMs, heartbeatMs, electionTimeoutMs } = config.timing;
+function timingProblems(timing: Config['timing']): string[] {
+  const { tickMs, heartbeatMs, electionTimeoutMs } = timing;
   const problems: string[] = [];
   if (tickMs > heartbeatMs) {
     problems.push(`timing.tickMs: expected at most heartbeatMs (${heartbeatMs}), received ${tickMs}`);
   }
   for (const key of ['replaceVoterMs', 'removeLearnerMs'] as const) {
-    const awayMs = config.timing[key];
+    const awayMs = timing[key];
     if (awayMs !== null && awayMs < electionTimeoutMs[1])
       problems.push(
         `timing.${key}: expected at least the longest electionTimeoutMs (${electionTimeoutMs[1]}), received ${awayMs}`,
@@ -338,7 +388,7 @@ function withTimingChecked<C extends Config>(config: C): Checked<C> {
       `timing.heartbeatMs: expected less than the shortest electionTimeoutMs (${electionTimeoutMs[0]}), in ticks of ${tickMs} ms, received ${heartbeatMs}`,
     );
   }
-  return problems.length === 0 ? { ok: true, config } : { ok: false, problems };
+  return problems;
 }
 
 function describe(issue: v.BaseIssue<unknown>, root: string): string {
@@ -383,6 +433,13 @@ function noneTwice(names: string[]): boolean {
 
 function isPageOrigin(text: string): boolean {
   return text === '*' || originOf(text) !== null;
+}
+
+/** STUN and TURN addresses have no `//`, user or path (RFC 7064 and RFC 7065). */
+function hasHostAndPort(url: string): boolean {
+  const match = /^\w+:(?:\[[\da-f:.]+\]|[\p{L}\w.-]+)(?::(\d+))?(?:\?|$)/iu.exec(url);
+  const port = Number(match?.[1] ?? 1);
+  return match !== null && port >= 1 && port <= 65_535;
 }
 
 function isSocketUrl(text: string): boolean {

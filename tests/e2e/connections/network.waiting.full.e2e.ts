@@ -1,5 +1,3 @@
-import { writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { WriteResult } from '../../../src/lab/model/api.ts';
 import {
   agreedLeader,
@@ -9,7 +7,6 @@ import {
   openCluster,
   Tab,
   test,
-  TestServer,
   goTo,
   openMembers,
 } from '../support/fixtures.ts';
@@ -128,34 +125,34 @@ test('a tab finds the other tabs of its browser even if the signaling server nev
 
 test('an ICE server URL that the browser rejects is reported, and tabs still connect', async ({
   context,
-  profile,
+  server,
 }) => {
-  const configFile = join(profile, 'config.json');
-  await writeFile(configFile, JSON.stringify({ iceServers: [{ urls: 'stun:127.0.0.1:99999' }] }));
-  const server = new TestServer(configFile);
-  await server.start();
-  try {
-    const tabs = await openCluster(context, server.url, 3);
-    const rejections: number[] = [];
-    for (const tab of tabs) {
-      // A circuit may open before a page has announced itself within the browser.
-      await expect
-        .poll(async () => (await tab.status()).peers.map(({ channel }) => channel))
-        .toEqual(['local', 'local']);
-      const { counters } = await tab.status();
-      const rejected = counters['refused-connection'] ?? 0;
-      rejections.push(rejected);
-      const notice = tab.page.getByText(/Refused \(connection\): the browser cannot create it/).first();
-      await tab.show();
-      await goTo(tab.page, 'Inspect', 'Events');
-      if (rejected > 0) await expect(notice).toBeVisible();
-    }
-    // Of two tabs one dials.
-    expect(rejections.filter((rejected) => rejected > 0)).toHaveLength(2);
-    expect(await tabs[2]?.put('key', 'value')).toMatchObject({ outcome: 'ok' });
-  } finally {
-    await server.stop();
+  // The configuration rejects this URL, so add it where the page creates its connections.
+  await context.addInitScript(() => {
+    window.RTCPeerConnection = class extends RTCPeerConnection {
+      constructor(configuration?: RTCConfiguration) {
+        super({ ...configuration, iceServers: [{ urls: 'stun:127.0.0.1:99999' }] });
+      }
+    };
+  });
+  const tabs = await openCluster(context, server.url, 3);
+  const rejections: number[] = [];
+  for (const tab of tabs) {
+    // A circuit may open before a page has announced itself within the browser.
+    await expect
+      .poll(async () => (await tab.status()).peers.map(({ channel }) => channel))
+      .toEqual(['local', 'local']);
+    const { counters } = await tab.status();
+    const rejected = counters['refused-connection'] ?? 0;
+    rejections.push(rejected);
+    const notice = tab.page.getByText(/Refused \(connection\): the browser cannot create it/).first();
+    await tab.show();
+    await goTo(tab.page, 'Inspect', 'Events');
+    if (rejected > 0) await expect(notice).toBeVisible();
   }
+  // Of two tabs one dials.
+  expect(rejections.filter((rejected) => rejected > 0)).toHaveLength(2);
+  expect(await tabs[2]?.put('key', 'value')).toMatchObject({ outcome: 'ok' });
 });
 
 test('without any network interface three tabs form a cluster within their browser', async ({

@@ -111,6 +111,7 @@ describe('the options of npm start', () => {
     [['--redis', '10.0.0.5'], {}, '--redis: expected an address such as redis://10.0.0.5:6379'],
     [['--log', 'xml'], {}, '--log is "xml": expected text or json'],
     [['--turn-secret='], {}, '--turn-secret is "": expected the secret of the TURN servers'],
+    [['--origin', 'https://*.example'], {}, 'origins are compared exactly, so list each one'],
     [['--origin', 'a.example'], {}, '--origin is "a.example": expected the address of a site'],
     [['--serve='], {}, '--serve is "": expected a folder'],
     [['--stun', 'yes'], {}, '--stun is "yes": expected a port such as 3478'],

@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { type IncomingMessage, request } from 'node:http';
 import { request as secureRequest } from 'node:https';
 import { connect } from 'node:net';
@@ -448,6 +448,33 @@ describe('config.json', () => {
     expect(warn.mock.calls).toEqual([
       [warning],
       [expect.stringContaining('timing.tickMs: the key appears twice')],
+    ]);
+  });
+
+  test('with a rule for a later tab works, and the server says when the rule applies', async () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+    await writeFile(
+      options.configFile,
+      '{"proxy": {"rules": [{"id": "x", "kind": "drop", "from": "A", "to": "E"}]}}',
+    );
+    await start();
+    expect(warn.mock.calls).toEqual([
+      [
+        'config.json: proxy.rules.0.to: "E" is not in servers, so the rule applies to it only once 5 members have joined',
+      ],
+    ]);
+  });
+
+  test('of an app’s server gets a warning for each changed section that only the lab reads', async () => {
+    const warn = vi.spyOn(console, 'warn').mockImplementation(() => undefined);
+    const config = { timing: { tickMs: 20 }, storage: { kind: 'indexeddb' }, signaling: { relay: false } };
+    await writeFile(options.configFile, JSON.stringify(config));
+    const appDir = join(options.distDir, 'app');
+    await mkdir(appDir);
+    await writeFile(join(appDir, 'index.html'), '<!doctype html>');
+    await start({ appDir });
+    expect(warn.mock.calls).toEqual([
+      ['config.json: timing: only the lab reads this key, so it has no effect with --serve'],
     ]);
   });
 

@@ -18,6 +18,11 @@ function problemsOf(json: unknown): string[] {
   return parsed.ok ? [] : parsed.problems;
 }
 
+function problemsOfRule(from: string): string[] {
+  const servers = ['n1', 'n2', 'C'].map((name) => ({ name }));
+  return problemsOf({ servers, proxy: { rules: [{ id: 'x', kind: 'drop', from }] } });
+}
+
 describe('config.json', () => {
   test('in the repository root lists every option with its default', async () => {
     const json: unknown = JSON.parse(await readFile('config.json', 'utf8'));
@@ -66,7 +71,7 @@ describe('config.json', () => {
       proxy: {
         seed: 0,
         rules: [
-          { id: 'slow', kind: 'delay', from: 'A', to: ['B', 'C'], delayMs: [0, 100] },
+          { id: 'slow', kind: 'delay', from: 'Solo', to: ['B', 'C'], delayMs: [0, 100] },
           { id: 'lossy', kind: 'drop', messages: ['heartbeat'], probability: 0.5 },
         ],
       },
@@ -149,6 +154,18 @@ describe('config.json', () => {
       { iceServers: [{ urls: 'http://x' }] },
       'iceServers.0.urls: expected a stun:, stuns:, turn: or turns: address, or a list of them, received "http://x"',
     ],
+    [
+      { signaling: { origins: ['https://*.example.org'] } },
+      'signaling.origins.0: expected no * in a host name: origins are compared exactly, so list each one, received "https://*.example.org"',
+    ],
+    [
+      { iceServers: [{ urls: 'turn:x', username: 'u', credential: '' }], signaling: { turnSecret: 's' } },
+      'iceServers.0: expected no empty username or credential: browsers refuse it',
+    ],
+    [
+      { proxy: { rules: [{ id: 'x', kind: 'drop', from: 'A', to: ['B', 'c'] }] } },
+      'proxy.rules.0.to: expected the name of a member, such as A, B, C, received "c"',
+    ],
     [{ proxy: { seed: -1 } }, 'proxy.seed: expected an integer from 0 to 4294967295, received -1'],
     [
       { proxy: { rules: [{ id: 'x', kind: 'explode' }] } },
@@ -160,6 +177,43 @@ describe('config.json', () => {
   ])('%j', (json, problem) => {
     expect(problemsOf(json)).toEqual([problem]);
   });
+
+  test.each(['a', 'AA', 'n4', 'N0', 'N4', 'N28', 'N029', 'Ada'])(
+    'may not have a rule for %s, a name that no member gets',
+    (from) => {
+      expect(problemsOfRule(from)).toEqual([
+        `proxy.rules.0.from: expected the name of a member, such as n1, n2, C, received "${from}"`,
+      ]);
+    },
+  );
+
+  test.each(['n1', 'C', 'A', 'N', 'Z', 'N29', 'N100'])('may have a rule for the member %s', (from) => {
+    expect(problemsOfRule(from)).toEqual([]);
+  });
+
+  test.each([
+    'stun://x',
+    'stun:x/',
+    'stun:x:',
+    'stun:x:0',
+    'stun:x:65536',
+    'stun:x:port',
+    'stun:u@x',
+    'stun:<host>',
+    'stun::1',
+    'stun:fd00::1',
+  ])('may not have the address %s, which browsers refuse', (urls) => {
+    expect(problemsOf({ iceServers: [{ urls }] })).toEqual([
+      expect.stringMatching(/^iceServers\.0\.urls: expected only a host/),
+    ]);
+  });
+
+  test.each(['stun:x:1', 'stun:a-b.example:65535', 'stun:[FD00::1]', 'stun:[fd00::1]:3478'])(
+    'may have the address %s',
+    (urls) => {
+      expect(problemsOf({ iceServers: [{ urls, username: '', credential: '' }] })).toEqual([]);
+    },
+  );
 
   test('must have unique names and rule ids', () => {
     const [names] = problemsOf({ servers: [{ name: 'A' }, { name: 'A' }] });
@@ -319,6 +373,10 @@ describe('the page’s query string', () => {
       'signaling=localhost',
       '?signaling: expected a ws:// or wss:// address without a fragment, received "localhost"',
     ],
+    ...['heartbeatms', 'tickMs', 'snapshotEntries'].map((name) => [
+      `${name}=20`,
+      `?${name}: the address can set only channel, logLevel, heartbeatMs, electionTimeoutMs, storage, signaling, seed, trace; use config.json for other options`,
+    ]),
     ['trace=maybe', '?trace: expected one of on, off, received "maybe"'],
     ['seed=1.5', '?seed: expected an integer from 0 to 4294967295, received "1.5"'],
     [

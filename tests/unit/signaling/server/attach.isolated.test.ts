@@ -160,6 +160,7 @@ test.each<[string, unknown, string]>([
     { origins: 'https://x' },
     'origins: expected a list of addresses such as',
   ],
+  ['a pattern of origins', { origins: ['https://*.x.org'] }, 'origins are compared exactly'],
   ['an origin without a scheme', { origins: ['x.org'] }, 'or "*", received "x.org"'],
   [
     'a Redis URL without a scheme',
