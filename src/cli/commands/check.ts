@@ -23,7 +23,7 @@ import { durationOf, exitStatusOf, UsageError, usageOf } from './usage.ts';
 const HELP = `${usageOf('check', '[--model kv|register|cas-register] [--initial VALUE] [--time-limit 30s]\n[--html FILE] [--json] HISTORY...')}
 
 Checks whether client histories are linearizable. A history is a file of events: JSON lines, one
-JSON array, or the EDN of Jepsen, Knossos and Porcupine. "-" is standard input.
+JSON array, or the EDN of Jepsen, Knossos and Porcupine, also saved as JSON. "-" is standard input.
 See ${HOME.doc('testing/checker.md')}.
 
   --model NAME       kv (all operations), register (get, put) or cas-register (get, put, cas);

@@ -1,5 +1,6 @@
 import { parseEDNString } from 'edn-data';
 import { EventError } from '../history/event-error.ts';
+import { compareDecimals, partsOf, type Decimal } from './decimal.ts';
 
 /** Parses EDN maps and values. Values are converted to strings in such a way that distinct values stay distinct. */
 
@@ -79,11 +80,18 @@ function floatTokenOf(value: unknown): string | null {
   return isRecord(value) && value['tag'] === FLOAT_TAG ? String(value['val']) : null;
 }
 
-/** Returns the nearest double, or null if the value is not a number. */
-export function numberOf(value: unknown): number | null {
-  if (typeof value === 'number' || typeof value === 'bigint') return Number(value);
-  const token = floatTokenOf(value);
-  return token === null ? null : Number.parseFloat(token);
+/** Returns the exact number, or null if the value is not a number. */
+export function numberOf(value: unknown): Decimal | null {
+  if (typeof value === 'number') return value;
+  return typeof value === 'bigint' ? String(value) : (floatTokenOf(value)?.replace(/M$/, '') ?? null);
+}
+
+/** Converts a JSON number to the parser's form of the EDN number with exactly its value. */
+export function ednNumber(token: string): unknown {
+  const nearest = Number(token);
+  if (INTEGER.test(token)) return Number.isSafeInteger(nearest) ? nearest : BigInt(token);
+  const isDouble = Number.isFinite(nearest) && compareDecimals(token, nearest) === 0;
+  return { tag: FLOAT_TAG, val: isDouble ? token : `${token}M` };
 }
 
 /** The value of a field as EDN text. Strings are quoted only if they look like another value. Nil becomes null. */
@@ -128,16 +136,13 @@ export function asJson(value: unknown): unknown {
 function doubleText(field: string, token: string): string {
   const number = Number(token);
   if (!Number.isFinite(number)) throw new EventError(`${field}: ${token} is too large`);
+  if (number === 0 && compareDecimals(token, 0) !== 0)
+    throw new EventError(`${field}: ${token} is too small`);
   return INTEGER.test(String(number)) ? `${number}.0` : String(number);
 }
 
 /** Normalizes an exact decimal, so that equal values such as 1.5M and 1.50M give the same string. */
 function decimalText(token: string): string {
-  const [mantissa = '', power = '0'] = token.slice(0, -1).split(/e/i);
-  const [whole = '', fraction = ''] = mantissa.split('.');
-  const digits = String(BigInt(whole + fraction));
-  if (digits === '0') return '0M';
-  const significant = digits.replace(/0+$/, '');
-  const exponent = BigInt(power) + BigInt(digits.length - significant.length - fraction.length);
-  return exponent === 0n ? `${significant}M` : `${significant}E${exponent}M`;
+  const { sign, digits, exponent } = partsOf(token.slice(0, -1));
+  return `${sign < 0 ? '-' : ''}${digits}${exponent === 0n ? '' : `E${exponent}`}M`;
 }

@@ -1,3 +1,4 @@
+import type { TextPlace } from '../../../shared/text/place.ts';
 import {
   EVENT_TYPES,
   STORE_FUNCTIONS,
@@ -6,9 +7,11 @@ import {
   type RegisterEvent,
 } from '../history/history.ts';
 import { EventError } from '../history/event-error.ts';
+import type { Decimal } from './decimal.ts';
 import { asJson, fieldsOf, keywordOf, numberOf, textOf } from './edn.ts';
 import { JsonEvents } from './json-event.ts';
 import { eventOf, isOneOf } from './parse-event.ts';
+import type { StampedEvent } from './stamps.ts';
 import type { UnusedFields } from './unused-fields.ts';
 
 type Fields = ReadonlyMap<string, unknown>;
@@ -31,7 +34,7 @@ const FUNCTIONS = new Map<string | null, RegisterEvent['f']>([
 ]);
 const PORCUPINE_FUNCTIONS = ['get', 'put', 'append'];
 const FIELDS = new Set([':process', ':type', ':f', ':key', ':value', ':applied']);
-/** The fields that order events. They are ignored unless their values are numbers. */
+/** The optional fields that order events. */
 const STAMPS = [':time', ':index'];
 /** The key of a history that has only one register. */
 const ONLY_KEY = 'register';
@@ -50,26 +53,31 @@ export class JepsenEvents {
    */
   #hasKeys: boolean | null = null;
   readonly #calls = new Map<string, Call>();
-  #time = 0;
-  #index = 0;
+  #time: Decimal = 0;
+  #index: Decimal = 0;
 
-  constructor(private readonly unused: UnusedFields) {}
+  constructor(private readonly unused: Pick<UnusedFields, 'add'>) {}
 
   /**
    * Parses one EDN map. Returns null for a nemesis event or a commented-out map. Throws an `EventError` if it is
    * invalid.
    */
-  parse(text: string): HistoryEvent | null {
+  parse(text: string, _place: TextPlace): StampedEvent | null {
     const fields = fieldsOf(text);
-    if (fields === null || this.#isOfNemesis(fields)) return null;
+    return fields && this.convert(fields);
+  }
+
+  protected convert(fields: Fields): StampedEvent | null {
+    if (this.#isOfNemesis(fields)) return null;
     const process = processOf(fields);
-    this.#time = numberOf(fields.get(':time')) ?? this.#time;
-    this.#index = numberOf(fields.get(':index')) ?? this.#index;
+    this.#time = stampOf(fields, ':time') ?? this.#time;
+    this.#index = stampOf(fields, ':index') ?? this.#index;
     const name = keywordOf(fields.get(':f'));
     this.isPorcupine &&= isOneOf(PORCUPINE_FUNCTIONS, name);
-    return isOneOf(STORE_FUNCTIONS, name)
+    const event = isOneOf(STORE_FUNCTIONS, name)
       ? this.#storeEvent(fields, process, name)
       : this.#registerEvent(fields, process);
+    return { event, time: this.#time, index: this.#index };
   }
 
   /**
@@ -84,14 +92,14 @@ export class JepsenEvents {
     const json = {
       key: type === 'invoke' ? undefined : this.#calls.get(process)?.key,
       ...Object.fromEntries([...fields].map(([name, value]) => [name.replace(/^:/, ''), value])),
-      index: this.#index,
-      time: this.#time,
+      index: Number(this.#index),
+      time: Number(this.#time),
       process,
       type,
       f,
       ...(fields.has(':value') && { value: isError ? null : asJson(given) }),
     };
-    const event = eventOf(json, this.#index);
+    const event = eventOf(json, json.index);
     new JsonEvents(this.unused).checkOtherFields(json, event);
     if (type === 'invoke') this.#calls.set(process, { key: event.key, given });
     else this.#calls.delete(process);
@@ -116,7 +124,16 @@ export class JepsenEvents {
     else this.#calls.delete(process);
 
     const applied = appliedOf(fields, kind);
-    return { index: this.#index, time: this.#time, process, type, f, key, value: inValue.value, applied };
+    return {
+      index: Number(this.#index),
+      time: Number(this.#time),
+      process,
+      type,
+      f,
+      key,
+      value: inValue.value,
+      applied,
+    };
   }
 
   /** Whether the event comes from a nemesis: a process with a keyword as its id that is not operating on a register. */
@@ -132,10 +149,8 @@ export class JepsenEvents {
     if (this.#hasPairs === false) optional.push(':key');
     if (type === 'ok' && f === 'cas') optional.push(':applied');
     const missing = optional.filter((name) => !fields.has(name));
-    for (const [name, value] of fields) {
-      const isUsed = FIELDS.has(name) || (STAMPS.includes(name) && numberOf(value) !== null);
-      if (!isUsed) this.unused.add(name, value, missing);
-    }
+    for (const [name, value] of fields)
+      if (!FIELDS.has(name) && !STAMPS.includes(name)) this.unused.add(name, value, missing);
   }
 
   /** Separates the key from the value. The key is null if the history has no pairs. */
@@ -156,6 +171,14 @@ export class JepsenEvents {
     if (this.#hasKeys !== (key !== null)) throw new EventError(':key: expected it in all calls, or in none');
     return key ?? ONLY_KEY;
   }
+}
+
+/** Reads a time or an index, or returns null if the event has none. Ignoring an unreadable one could hide its order. */
+function stampOf(fields: Fields, name: string): Decimal | null {
+  const given = fields.get(name) ?? null;
+  const stamp = numberOf(given);
+  if (given === null || (stamp !== null && Number.isFinite(Number(stamp)))) return stamp;
+  throw new EventError(`${name}: expected a number; remove the field to use the order of the file`);
 }
 
 function processOf(fields: Fields): string {

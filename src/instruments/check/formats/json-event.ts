@@ -1,9 +1,11 @@
-import { visit } from 'jsonc-parser';
+import { visit, type JSONVisitor } from 'jsonc-parser';
 import { parseJson } from '../../../shared/text/json.ts';
 import { placeIn, TextError, type TextPlace } from '../../../shared/text/place.ts';
 import { EventError } from '../history/event-error.ts';
 import type { HistoryEvent } from '../history/history.ts';
+import { compareDecimals, type Decimal } from './decimal.ts';
 import { eventOf, optionalFieldsOf } from './parse-event.ts';
+import type { StampedEvent } from './stamps.ts';
 import type { UnusedFields } from './unused-fields.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -30,14 +32,17 @@ const PARTS_OF_VALUE: Readonly<Record<string, readonly string[]>> = {
   'ok get': ['result', 'output'],
 };
 
+/** Matches every number that a double might not hold exactly: one with 16 digits, or with a very small exponent. */
+const MAY_ROUND = /\d[\d.]{15}|\d[eE]-\d{3}/;
+
 /** Converts JSON objects to events. */
 export class JsonEvents {
   #index = 0;
 
-  constructor(private readonly unused: UnusedFields) {}
+  constructor(private readonly unused: Pick<UnusedFields, 'add'>) {}
 
   /** Parses one event. Throws a `TextError` for malformed JSON, and an `EventError` for an invalid field. */
-  parse(text: string, place: TextPlace): HistoryEvent {
+  parse(text: string, place: TextPlace): StampedEvent {
     const parsed = jsonAt(text, place);
     const event = eventOf(parsed, this.#index);
     this.#index = event.index;
@@ -45,7 +50,8 @@ export class JsonEvents {
     const fields = parsed as Fields;
     if (mostFieldsIn(text) > fieldsOf(fields)) rejectDuplicates(text, place);
     this.checkOtherFields(fields, event);
-    return event;
+    const time = MAY_ROUND.test(text) ? exactTimeIn(text, place) : event.time;
+    return { event, time, index: event.index };
   }
 
   /** Collects the fields that `eventOf` has not used. Throws an `EventError` if one could change the event's meaning. */
@@ -74,7 +80,23 @@ function isMisplaced(name: string, fields: Fields, { type, f }: HistoryEvent): b
   return typeof value === 'object' && !(name in value);
 }
 
-function jsonAt(text: string, place: TextPlace): unknown {
+/** Returns the event's time as it is written. Throws if an index, process, revision or token was rounded to an integer. */
+function exactTimeIn(text: string, place: TextPlace): Decimal {
+  let time: Decimal = 0;
+  visitAt(text, place, {
+    onLiteralValue: (value: unknown, offset, length, _line, _column, pathOf) => {
+      if (typeof value !== 'number') return;
+      const field = String(pathOf()[0]);
+      const token = text.slice(offset, offset + length);
+      if (field === 'time') time = token;
+      else if (EVENT_FIELDS.has(field) && Number.isSafeInteger(value) && compareDecimals(token, value) !== 0)
+        throw new EventError(`${field}: expected an integer, received ${token}`);
+    },
+  });
+  return time;
+}
+
+export function jsonAt(text: string, place: TextPlace): unknown {
   try {
     return parseJson(text, place);
   } catch (error) {
@@ -104,19 +126,23 @@ function fieldsOf(root: object): number {
 }
 
 /** Throws if an object has two fields with the same name. `JSON.parse` would silently keep the last one. */
-function rejectDuplicates(text: string, place: TextPlace): void {
+export function rejectDuplicates(text: string, place: TextPlace): void {
   const objects: Set<string>[] = [];
+  visitAt(text, place, {
+    onObjectBegin: () => void objects.push(new Set()),
+    onObjectEnd: () => void objects.pop(),
+    onObjectProperty: (name, offset) => {
+      const names = objects.at(-1);
+      if (names?.has(name) === true)
+        throw new TextError(placeIn(text, offset, place), `${name}: this field appears twice`);
+      names?.add(name);
+    },
+  });
+}
+
+function visitAt(text: string, place: TextPlace, visitor: JSONVisitor): void {
   try {
-    visit(text, {
-      onObjectBegin: () => void objects.push(new Set()),
-      onObjectEnd: () => void objects.pop(),
-      onObjectProperty: (name, offset) => {
-        const names = objects.at(-1);
-        if (names?.has(name) === true)
-          throw new TextError(placeIn(text, offset, place), `${name}: this field appears twice`);
-        names?.add(name);
-      },
-    });
+    visit(text, visitor);
   } catch (error) {
     throw error instanceof RangeError ? new TextError(place, 'it is nested too deeply') : error;
   }

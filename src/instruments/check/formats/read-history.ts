@@ -2,10 +2,16 @@ import { LineSplitter } from '../../../shared/text/lines.ts';
 import { TextError, type TextPlace } from '../../../shared/text/place.ts';
 import { needsStrings, withPlainStrings } from './edn-strings.ts';
 import { FormSplitter } from './forms.ts';
-import { OperationsBuilder, type ParsedHistory, type ValidHistory } from '../history/history.ts';
+import {
+  EARLIER_TIME,
+  OperationsBuilder,
+  type ParsedHistory,
+  type ValidHistory,
+} from '../history/history.ts';
 import { JepsenEvents } from './jepsen.ts';
 import { EventError } from '../history/event-error.ts';
-import { JsonEvents } from './json-event.ts';
+import { isJepsenJson, JepsenJsonEvents } from './jepsen-json.ts';
+import { jsonAt, JsonEvents } from './json-event.ts';
 import { Stamps } from './stamps.ts';
 import { UnusedFields } from './unused-fields.ts';
 
@@ -32,8 +38,8 @@ export class HistoryReader {
   readonly #unused = new UnusedFields();
   readonly #stamps = new Stamps();
   #format: Format | null = null;
-  /** The EDN event parser, or null if the input has another format. */
-  #edn: JepsenEvents | null = null;
+  /** The parser of the events, which the first one selects. */
+  #events: JepsenEvents | JsonEvents | null = null;
   #latestTime = 0;
   /** The input that is buffered until the format has been detected. */
   #begin = '';
@@ -72,7 +78,7 @@ export class HistoryReader {
 
   /** Assembles the parsed history. Throws a `TextError` if an EDN key or value must be a string and is not. */
   #history(): ValidHistory {
-    const edn = this.#edn;
+    const edn = this.#events instanceof JepsenEvents ? this.#events : null;
     const parsed = this.#builder.operations;
     const notation = edn === null || edn.isPorcupine || parsed.some(needsStrings) ? 'strings' : 'edn';
     const operations = edn !== null && notation === 'strings' ? withPlainStrings(parsed) : parsed;
@@ -90,19 +96,27 @@ export class HistoryReader {
 
   #start(name: FormatName): void {
     const isEdn = name === 'edn';
-    if (isEdn) this.#edn = new JepsenEvents(this.#unused);
-    const events = this.#edn ?? new JsonEvents(this.#unused);
-    const onEvent: OnEvent = (text, place) => {
-      const event = eventAt(place, () => events.parse(text, place));
-      if (event === null) return;
-      this.#stamps.add(event, place);
-      // Clamp EDN timestamps, which may decrease, because the visualization needs them to follow the file's order.
-      this.#latestTime = Math.max(this.#latestTime, event.time);
-      this.#builder.add(isEdn ? { ...event, time: this.#latestTime } : event, place);
-    };
+    if (isEdn) this.#events = new JepsenEvents(this.#unused);
+    const onEvent: OnEvent = (text, place) => this.#addEvent(text, place);
     this.#format = name === 'json-lines' ? new JsonLines(onEvent) : new FormSplitter(isEdn, onEvent);
     this.#format.add(this.#begin);
     this.#begin = '';
+  }
+
+  #addEvent(text: string, place: TextPlace): void {
+    this.#events ??= isJepsenJson(jsonAt(text, place))
+      ? new JepsenJsonEvents(this.#unused)
+      : new JsonEvents(this.#unused);
+    const events = this.#events;
+    const stamped = eventAt(place, () => events.parse(text, place));
+    if (stamped === null) return;
+    const { event } = stamped;
+    const isJepsen = events instanceof JepsenEvents;
+    if (!isJepsen && this.#stamps.isBackwards(stamped.time)) throw new TextError(place, EARLIER_TIME);
+    this.#stamps.add(stamped, place);
+    // Clamp Jepsen's timestamps, which may decrease, because the visualization needs them to follow the file's order.
+    this.#latestTime = Math.max(this.#latestTime, event.time);
+    this.#builder.add(isJepsen ? { ...event, time: this.#latestTime } : event, place);
   }
 
   #try(read: () => void): void {

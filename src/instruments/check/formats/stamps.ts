@@ -1,21 +1,34 @@
 import type { TextPlace } from '../../../shared/text/place.ts';
 import type { HistoryEvent, HistoryOperation, Reordered } from '../history/history.ts';
+import { compareDecimals, type Decimal } from './decimal.ts';
+
+/** An event with its exact time and index. The event's own fields are doubles, which only the visualization may use. */
+export interface StampedEvent {
+  readonly event: HistoryEvent;
+  readonly time: Decimal;
+  readonly index: Decimal;
+}
 
 /**
  * Tracks the order given by the events' `time` and `index` fields. It may differ from the file order, because one
  * recording thread can overtake another between reading the clock and writing the event.
  */
 export class Stamps {
-  readonly #times: number[] = [];
-  readonly #indexes: number[] = [];
+  readonly #times: Decimal[] = [];
+  readonly #indexes: Decimal[] = [];
   #firstBackwards: Omit<Reordered, 'operations'> | null = null;
 
-  add({ time, index }: HistoryEvent, place: TextPlace): void {
+  /** Whether `time` is earlier than the time of the last event. */
+  isBackwards(time: Decimal): boolean {
+    return compareDecimals(time, this.#times.at(-1) ?? time) < 0;
+  }
+
+  add({ time, index }: StampedEvent, place: TextPlace): void {
     const position = this.#times.length;
+    const field = this.isBackwards(time) ? 'time' : 'index';
     this.#times.push(time);
     this.#indexes.push(index);
-    if (position > 0 && this.#compare(position - 1, position) > 0)
-      this.#firstBackwards ??= { field: time === this.#times[position - 1] ? 'index' : 'time', place };
+    if (position > 0 && this.#compare(position - 1, position) > 0) this.#firstBackwards ??= { field, place };
   }
 
   /** Returns the operations sorted by time and index, or null if the file is already in that order. */
@@ -38,6 +51,6 @@ export class Stamps {
   }
 }
 
-function differenceIn(numbers: readonly number[], one: number, other: number): number {
-  return (numbers[one] ?? 0) - (numbers[other] ?? 0);
+function differenceIn(numbers: readonly Decimal[], one: number, other: number): number {
+  return compareDecimals(numbers[one] ?? 0, numbers[other] ?? 0);
 }

@@ -156,6 +156,8 @@ type Writable<T> = { -readonly [K in keyof T]: T[K] };
 /** The operations whose response carries a result in `value`, instead of repeating the invocation's argument. */
 const ANSWERED: readonly HistoryEvent['f'][] = ['get', 'entries', 'acquire'];
 
+export const EARLIER_TIME = 'time: earlier than the previous event';
+
 /** Joins every completion to its call. Throws a `TextError` if the events contradict each other. */
 export class OperationsBuilder {
   readonly #operations: Open[] = [];
@@ -169,7 +171,7 @@ export class OperationsBuilder {
   }
 
   add(event: HistoryEvent, place: TextPlace): void {
-    if (event.time < this.#lastTime) throw new TextError(place, 'time: earlier than the previous event');
+    if (event.time < this.#lastTime) throw new TextError(place, EARLIER_TIME);
     this.#lastTime = event.time;
     if (event.type === 'invoke') this.#invoke(event, place);
     else this.#complete(event, place);

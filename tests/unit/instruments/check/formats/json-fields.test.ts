@@ -31,7 +31,7 @@ describe('an invalid event is rejected with the cause', () => {
     ['time: expected nanoseconds', [{ time: '1' }, { time: undefined }]],
     ['process: expected a name', [{ process: 1.5 }, { process: undefined }]],
     ['type: expected one of invoke, ok, fail, info', [{ type: 'done' }]],
-    ['f: expected one of get, put, cas, append, transact, entries, acquire, release, lose', [{ f: 'read' }]],
+    ['f: expected one of get, put, cas, append, transact, entries, acquire, release, lose', [{ f: 'fetch' }]],
     ['key: expected a string', [{ key: 1 }, { key: undefined }, { f: 'acquire', key: undefined }]],
     ['key: a transact names its keys in its value', [{ f: 'transact', value: {} }]],
     ['applied: expected true or false', [ok('cas', { applied: 'false' }), ok('cas', { applied: null })]],

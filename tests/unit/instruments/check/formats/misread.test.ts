@@ -97,6 +97,36 @@ function asEdn(steps: readonly Step[], seed: number, keyIn: 'field' | 'call' | '
   return maps.join('\n{:process :nemesis :type :info :f :start}\n');
 }
 
+/** Pairs of distinct JSON values that a careless reader confuses. */
+const JSON_TWINS = [
+  ['1', '"1"'],
+  ['1', '1.0'],
+  ['"null"', 'false'],
+  ['9007199254740992', '9007199254740993'],
+  ['0.1', '0.10000000000000000001'],
+  ['-1e400', '1e400'],
+  ['0.0', '1e-400'],
+];
+
+function asJepsenJson(steps: readonly Step[], seed: number, keyIn: 'field' | 'pair'): string[] {
+  const spell = (number: number): string => JSON_TWINS[seed % JSON_TWINS.length]?.[number - 1] ?? 'null';
+  const events = steps.map(({ process, type, f, key, expected, value, applied }) => {
+    const single = spell(f === 'read' && type !== 'ok' ? 0 : value);
+    const plain = f === 'cas' ? `[${spell(expected)},${single}]` : single;
+    const fields = [
+      `"process":${process},"type":"${type}","f":"${f}","node":{"key":"n1"}`,
+      keyIn === 'pair' ? `"value":[${spell(key)},${plain}]` : `"key":${spell(key)},"value":${plain}`,
+    ];
+    if (f === 'cas' && type === 'ok') fields.push(`"applied":${applied}`);
+    return `{${fields.join(',')}}`;
+  });
+  return events.toSpliced(
+    seed % 3,
+    0,
+    '{"process":"nemesis","type":"info","f":"start","value":{"n1":["n2"]}}',
+  );
+}
+
 function asObject({ process, type, f, key, expected, value, applied, time }: Step): object {
   const spell = (number: number): string | null => ['null', ''][number - 1] ?? null;
   const single = spell(f === 'read' && type !== 'ok' ? 0 : value);
@@ -124,6 +154,8 @@ describe('a random history', () => {
         steps.map((step) => JSON.stringify(asObject(step))).join('\n'),
         JSON.stringify(steps.map(asObject), null, 2),
         ...(['field', 'call', 'pair', 'both'] as const).map((keyIn) => asEdn(steps, seed, keyIn)),
+        asJepsenJson(steps, seed, 'field').join('\n'),
+        `[${asJepsenJson(steps, seed, 'pair').join(',')}]`,
       ];
       for (const text of texts) expect(outcomeOf(text), `seed ${seed}\n${text}`).toBe(oracle(operations));
       if (hasOrder(operations)) valid += 1;

@@ -275,13 +275,8 @@ describe('an EDN history', () => {
     expect(read(text).operations.map(({ key }) => key)).toEqual(['7', '"7"']);
   });
 
-  it('lists its unused fields, including a time that is not a number', () => {
-    expect(read(write('1 :index 1 :time "noon" :n 1 node 1 [12N] 1')).ignored).toEqual([
-      ':time',
-      ':n',
-      'node',
-      '["12"]',
-    ]);
+  it('lists its unused fields', () => {
+    expect(read(write('1 :index 1 :time nil :n 1 node 1 [12N] 1')).ignored).toEqual([':n', 'node', '["12"]']);
     expect(read(write('[1 1] :register 1 :success false')).ignored).toEqual([':register', ':success']);
     expect(read(pair('write', '1', 'ok', ':success false')).ignored).toEqual([':success']);
     expect(read(edn('invoke', 'cas', ':value [1 2] :success false')).ignored).toEqual([':success']);
