@@ -48,6 +48,7 @@ export async function expectConsistency(
     }
     const machine = await run(runner, 'state-machine', { seed: voters });
     expect(machine.error ?? 'it passed').toBe('it passed');
+    expect(machine.verdict).toBe('linearizable');
     for (const tab of tabs) expect(await rules(tab)).toEqual([]);
   } finally {
     await server.stop();

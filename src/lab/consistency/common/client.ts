@@ -114,6 +114,19 @@ export class TestClient {
     );
   }
 
+  /** Like `cas`, but puts several keys in one transaction if `key` has the value `expected`. */
+  async putIf(
+    key: string,
+    expected: string | null,
+    puts: readonly { put: string; value: string }[],
+  ): Promise<WriteResult> {
+    const value = { if: [{ key, value: expected }], then: puts, else: [] };
+    const sets = puts.map((one): LabInstruction => ({ op: 'SET', key: one.put, val: one.value }));
+    return this.#write({ f: 'transact', key: '', value }, async (attempts) =>
+      this.#transact([{ op: 'ASSERT', key, val: expected }, ...sets], attempts),
+    );
+  }
+
   /** Records the write in the history. If its outcome is unknown, also records its attempts. */
   async #write(
     asked: RecordedRequest,
@@ -133,7 +146,7 @@ export class TestClient {
     return this.#ended(result);
   }
 
-  /** Runs a transaction, for Raft only. It is not recorded, because this client's history covers only single keys. */
+  /** Runs a transaction, for Raft only. It is not recorded. */
   async transact(instructions: readonly LabInstruction[]): Promise<WriteResult> {
     return this.#ended(await this.#transact(instructions));
   }

@@ -14,7 +14,7 @@ const MAX_TRIES = 2000;
  */
 export async function stateMachine(run: TestRun): Promise<void> {
   const alone = new Sequence(run, 'alone');
-  const client = run.client('appender', { isRecorded: false });
+  const client = run.client('appender');
   for (let count = 0; count < ALONE; count += 1) {
     run.expect(
       await alone.append(client, count),
@@ -56,10 +56,9 @@ class Sequence {
 
   /** Appends the next number if the sequence has length `count`. Otherwise changes nothing and returns false. */
   async append(client: TestClient, count: number): Promise<boolean> {
-    const result = await client.transact([
-      { op: 'ASSERT', key: this.#version, val: count === 0 ? null : String(count) },
-      { op: 'SET', key: this.#item(count), val: fibonacci(count) },
-      { op: 'SET', key: this.#version, val: String(count + 1) },
+    const result = await client.putIf(this.#version, count === 0 ? null : String(count), [
+      { put: this.#item(count), value: fibonacci(count) },
+      { put: this.#version, value: String(count + 1) },
     ]);
     if (result.outcome === 'ok') return true;
     this.run.need(
@@ -71,7 +70,7 @@ class Sequence {
 
   /** Appends `wanted` numbers while competing with other clients. Returns their positions. */
   async race(racer: string, wanted: number): Promise<number[]> {
-    const client = this.run.client(racer, { isRecorded: false });
+    const client = this.run.client(racer);
     const places: number[] = [];
     for (let tries = 0; places.length < wanted; tries += 1) {
       this.run.need(tries < MAX_TRIES, `${racer} lost ${MAX_TRIES} times in a row`);
@@ -86,7 +85,7 @@ class Sequence {
   /** Checks that every node has exactly these numbers. */
   async verify(count: number): Promise<void> {
     for (const member of this.run.members) {
-      const client = this.run.client(`reader at ${member}`, { at: [member], isRecorded: false });
+      const client = this.run.client(`reader at ${member}`, { at: [member] });
       const version = await client.get(this.#version);
       this.run.need(version.outcome === 'ok', `${member} could not read: ${reasonOf(version)}`);
       this.run.expect(version.value === String(count), `${member} has a count other than ${count}`);

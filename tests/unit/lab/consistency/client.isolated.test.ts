@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Failure, LabInstruction } from '../../../../src/lab/model/api.ts';
-import type { HistoryEvent } from '../../../../src/instruments/check/history/history.ts';
+import { parseHistory } from '../../../../src/instruments/check/formats/read-history.ts';
+import { formatHistory, type HistoryEvent } from '../../../../src/instruments/check/history/history.ts';
 import { TestClient } from '../../../../src/lab/consistency/common/client.ts';
 import type { OpenWrite } from '../../../../src/lab/model/open-write.ts';
 import { ClusterUnderTest, type ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
@@ -208,7 +209,19 @@ describe('the consistency test', () => {
   ])('%s passes on a healthy cluster, and removes its fault rules', async (name) => {
     const { report, rules } = await run(name);
     expect([report.error, rules]).toEqual([undefined, 0]);
-    expect(report).toMatchObject({ name, passed: true });
+    expect(report).toMatchObject({ name, passed: true, verdict: 'linearizable' });
+  });
+
+  it('state-machine records every append in a history that the checker reads', async () => {
+    const { report, history } = await run('state-machine');
+    const parsed = parseHistory(formatHistory(history));
+    const operations = parsed.ok ? parsed.operations : [];
+    expect(operations).toHaveLength(report.operations);
+    expect(operations.filter(({ f, applied }) => f === 'transact' && applied)).toHaveLength(20 + 5 * 8);
+  });
+
+  it('state-machine reports a cluster that loses writes as not linearizable', async () => {
+    expect((await run('state-machine', lostWrites())).report.verdict).toBe('not linearizable');
   });
 
   it.each<[TestName, Bug, RegExp]>([
