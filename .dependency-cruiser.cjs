@@ -130,7 +130,7 @@ module.exports = {
     },
     only('shared/base', [CORE], 'Small parts that the page and the worker share.'),
     only('shared/config', [CORE], 'The schema names message types.'),
-    only('shared/text', [], 'Reads text files, for the page, the server and the commands.'),
+    only('shared/text', [], 'Reads and prints text, for the page, the server and the commands.'),
     only(
       'node',
       [CORE, BASE, CONFIG],
@@ -153,7 +153,7 @@ module.exports = {
     ),
     only(
       'instruments/trace',
-      [CORE, BASE, '^src/node/storage/common/private-files\\.ts$', '^src/node/transport/stamps\\.ts$'],
+      [CORE, BASE, TEXT, '^src/node/storage/common/private-files\\.ts$', '^src/node/transport/stamps\\.ts$'],
       'Records what the core does.',
     ),
     only('instruments/check', [CORE, TEXT, '^src/instruments/trace/'], 'Checks histories and traces.'),

@@ -1,3 +1,5 @@
+import { printable } from '../../src/shared/text/printable.mjs';
+
 /** The log for the server's operator. */
 export interface ServerLog {
   info(message: string, facts?: object): void;
@@ -7,9 +9,9 @@ export interface ServerLog {
 
 /** Human-readable output, with only the messages. */
 export const textLog: ServerLog = {
-  info: (message) => console.log(message),
-  warn: (message) => console.warn(message),
-  error: (message) => console.error(message),
+  info: (message) => console.log(printable(message)),
+  warn: (message) => console.warn(printable(message)),
+  error: (message) => console.error(printable(message)),
 };
 
 /** Machine-readable output, with one JSON object per line. It uses the same streams as `textLog`. */
@@ -20,7 +22,7 @@ export const jsonLog: ServerLog = {
 };
 
 function lineOf(level: string, message: string, facts: object = {}): string {
-  return JSON.stringify({ time: new Date().toISOString(), level, message, ...facts });
+  return printable(JSON.stringify({ time: new Date().toISOString(), level, message, ...facts }));
 }
 
 export function messageOf(error: unknown): string {

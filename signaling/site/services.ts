@@ -9,6 +9,7 @@ import { type Checked, type Config, parseConfig } from '../../src/shared/config/
 import { decodeText } from '../../src/shared/text/decode.ts';
 import { parseJson, repeatedKeys } from '../../src/shared/text/json.ts';
 import { TextError } from '../../src/shared/text/place.ts';
+import { oneLine } from '../../src/shared/text/printable.mjs';
 import { shellOption } from '../../src/shared/text/shell.mjs';
 import { Admission } from '../requests/admission.ts';
 import { type IceSettings, withCredentials } from '../options/ice.ts';
@@ -185,9 +186,13 @@ export function readConfig(file: string | null, turnSecret: string | null = null
     const checked = parseConfig(parseJson(text), turnSecret);
     const repeated = repeatedKeys(text);
     // Report duplicate keys too, because the overridden value may explain a problem.
-    if (!checked.ok) return { ok: false, problems: [...checked.problems, ...repeated], warnings: [] };
+    if (!checked.ok)
+      return { ok: false, problems: [...checked.problems, ...repeated].map(oneLine), warnings: [] };
     const idle = isApp ? labSettingsIn(checked.config) : waitingRulesIn(checked.config);
-    return { ...checked, warnings: [...repeated, ...idle].map((warning) => `${basename(file)}: ${warning}`) };
+    return {
+      ...checked,
+      warnings: [...repeated, ...idle].map((warning) => oneLine(`${basename(file)}: ${warning}`)),
+    };
   } catch (error) {
     const reason = error instanceof TextError ? 'not JSON' : 'cannot be read';
     const message = messageOf(error);

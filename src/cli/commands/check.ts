@@ -15,6 +15,8 @@ import { HistoryReader } from '../../instruments/check/formats/read-history.ts';
 import { renderHtml } from '../../instruments/check/visualize.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { plural } from '../../shared/text/plural.ts';
+import { oneLine } from '../../shared/text/printable.mjs';
+import { print, printError } from '../common/print.mjs';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { readChunks } from './read-text.ts';
@@ -73,7 +75,7 @@ async function main(): Promise<number> {
     },
   });
   if (values.help) {
-    console.log(HELP);
+    print(HELP);
     return 0;
   }
   if (!isModelName(values.model))
@@ -89,7 +91,7 @@ async function main(): Promise<number> {
     if (one === null) isUnreadable = true;
     else {
       judged.push(one);
-      console.log(values.json ? asJson(one) : asText(one));
+      print(values.json ? asJson(one) : asText(one));
     }
   }
   if (values.html !== undefined && !(await writeHtml(values.html, judged))) isUnreadable = true;
@@ -106,28 +108,26 @@ async function judge(file: string, options: Options): Promise<Judged | null> {
   try {
     history = await read(file, reader);
   } catch (error) {
-    console.error(`${file}: cannot be read: ${messageOf(error)}`);
+    printError(`${file}: cannot be read: ${messageOf(error)}`);
     return null;
   }
   if (!history.ok) {
     report(file, history);
-    if (!reader.hasEvents) console.error(SUPPORTED_FORMATS);
+    if (!reader.hasEvents) printError(SUPPORTED_FORMATS);
     return null;
   }
   if (history.operations.length === 0) {
-    console.error(`${file}: the history contains no operations`);
+    printError(`${file}: the history contains no operations`);
     return null;
   }
   const foreign = foreignOperation(MODELS[model], history.operations);
   if (foreign !== null) {
-    console.error(`${file}:${foreign.line}: the model ${model} has no ${foreign.f}`);
+    printError(`${file}:${foreign.line}: the model ${model} has no ${foreign.f}`);
     return null;
   }
   const isTrivial = !history.operations.some(({ outcome }) => outcome === 'ok');
   if (isTrivial)
-    console.error(
-      `${file}: no operation succeeded, so the history is trivially linearizable and tests nothing`,
-    );
+    printError(`${file}: no operation succeeded, so the history is trivially linearizable and tests nothing`);
   const began = performance.now();
   const checked = check(file, history, options);
   if (!checked.ok) {
@@ -138,7 +138,7 @@ async function judge(file: string, options: Options): Promise<Judged | null> {
 }
 
 function report(file: string, { line, column, reason }: HistoryProblem): void {
-  console.error(`${file}:${line}:${column}: ${reason}`);
+  printError(oneLine(`${file}:${line}:${column}: ${reason}`));
 }
 
 async function read(file: string, reader: HistoryReader): Promise<ParsedHistory> {
@@ -184,7 +184,7 @@ function asText({ file, result, ms, chosen, hint, ignored }: Judged): string {
   if (chosen !== undefined) lines.push(`  ${chosen}`);
   if (hint !== undefined) lines.push(`  ${hint}`);
   if (ignored !== undefined) lines.push(`  ignored fields: ${ignored.join(', ')}`);
-  return [...lines, ...explanationOf(result)].join('\n');
+  return [...lines, ...explanationOf(result)].map(oneLine).join('\n');
 }
 
 function asJson({ file, result, ms, chosen, hint, ignored }: Judged): string {
@@ -224,7 +224,7 @@ async function writeHtml(file: string, judged: readonly Judged[]): Promise<boole
     await writeFile(file, renderHtml(judged));
     return true;
   } catch (error) {
-    console.error(`${file}: cannot be written: ${messageOf(error)}`);
+    printError(`${file}: cannot be written: ${messageOf(error)}`);
     return false;
   }
 }

@@ -18,6 +18,7 @@ import { parseConfig } from '../../shared/config/schema.ts';
 import { decodeText } from '../../shared/text/decode.ts';
 import { jsonError } from '../../shared/text/json.ts';
 import { plural } from '../../shared/text/plural.ts';
+import { print, printError } from '../common/print.mjs';
 import { HOME } from './home/checkout.ts';
 import type { ToolAssets } from './home/home.ts';
 import { NodeLogs, ProgressLine } from './output.ts';
@@ -81,7 +82,7 @@ export async function runClient(assets: ToolAssets): Promise<void> {
     process.on(signal, () => {
       // A second signal ends the process without healing the faults.
       if (interrupt.signal.aborted) process.exit(130);
-      console.error('Interrupted: healing the faults …');
+      printError('Interrupted: healing the faults …');
       interrupt.abort();
     });
   // SIGHUP means that the terminal has closed. Exit explicitly, so that the exit handler kills the browser.
@@ -128,7 +129,7 @@ async function main(assets: ToolAssets): Promise<number> {
     },
   });
   if (values.help) {
-    console.log(helpOf(assets));
+    print(helpOf(assets));
     return 0;
   }
   const { url, config, json } = values;
@@ -164,7 +165,7 @@ async function main(assets: ToolAssets): Promise<number> {
 /** Reads the configured servers. This also checks the configuration before the page is built. */
 function serversIn(file: string | null): NodeConfig['servers'] {
   const unread = unreadConfigNotice(file);
-  if (unread !== null) console.error(unread);
+  if (unread !== null) printError(unread);
   const checked = readConfig(file);
   if (!checked.ok) throw new UsageError(`--config: ${checked.problems.join('; ')}`);
   return checked.config.servers;
@@ -230,7 +231,7 @@ function plansOf(name: string, algorithms: readonly Algorithm[]): Planned[] {
 async function run(assets: ToolAssets, options: Options): Promise<number> {
   const plan = planOf(options);
   const mismatch = mismatchOf(options);
-  if (mismatch !== null) console.error(mismatch);
+  if (mismatch !== null) printError(mismatch);
   const executablePath = await assets.browser();
   const log = new NodeLogs(options.logDir);
   let server: RunningServer | null = null;
@@ -239,12 +240,12 @@ async function run(assets: ToolAssets, options: Options): Promise<number> {
     if (options.url === undefined) server = await serve(assets, options.config);
     const url = options.url ?? `http://localhost:${server?.port ?? 0}/`;
     log.clear();
-    console.error(`Opening ${plural(options.tabs, 'tab')} at ${url} …`);
+    printError(`Opening ${plural(options.tabs, 'tab')} at ${url} …`);
     cluster = await DrivenCluster.open({
       executablePath,
       url,
       tabs: options.tabs,
-      onNotice: (text) => console.error(text),
+      onNotice: (text) => printError(text),
       onLine: (name, line) => log.write(name, line),
       onTrace: (name, lines) => log.writeTrace(name, lines),
     });
@@ -294,13 +295,13 @@ async function runAll(
       cluster.traces.eventCount === 0 &&
       SCENARIOS.some((scenario) => scenario.name === name)
     ) {
-      console.error(`Skipping ${name}, because tracing is off.`);
+      printError(`Skipping ${name}, because tracing is off.`);
       continue;
     }
     const report = await runOne(options, cluster, planned, `test ${at + 1} of ${plan.length}`);
     reports.push(report);
     if (isDefault && report.violations !== undefined && at + 1 < plan.length) {
-      console.error('Skipping the remaining tests, because the violation may have corrupted the cluster.');
+      printError('Skipping the remaining tests, because the violation may have corrupted the cluster.');
       break;
     }
   }
@@ -315,7 +316,7 @@ async function runOne(
 ): Promise<TestReport> {
   const { tabs, servers, seed, durationMs, faults, json, logDir } = options;
   const { test, algorithm } = planned;
-  const tell = json ? console.error : console.log;
+  const tell = json ? printError : print;
   const progress = new ProgressLine();
   tell(`\n${test.name} (${algorithm}, seed ${seed})`);
   const { report, history } = await runTest(
@@ -341,8 +342,10 @@ async function runOne(
     const file = join(logDir, `history-${algorithm}-${test.name}-${seed}.jsonl`);
     writeFileSync(file, formatHistory(history));
     tell(`  history: ${file}`);
+  } else {
+    tell('  history: none, because the test recorded no operations');
   }
-  if (json) console.log(JSON.stringify(report));
+  if (json) print(JSON.stringify(report));
   if (report.passed) tell(`  passed in ${(report.durationMs / 1000).toFixed(1)} s`);
   else tell(`  ${ENDS[endOf(report)]}: ${report.error}\n  again: ${repeating(options, planned)}`);
   return report;
@@ -365,7 +368,7 @@ function repeating(
 }
 
 function summarize(reports: readonly TestReport[]): void {
-  console.log('');
+  print('');
   const ends = reports.map(endOf);
   const width = Math.max(...ends.map((end) => end.length));
   for (const report of reports) {
@@ -380,8 +383,8 @@ function summarize(reports: readonly TestReport[]): void {
         ? (verdict ?? '')
         : `violates ${violations.map(({ property }) => property).join(', ')}`,
     ];
-    console.log(columns.join('  ').trimEnd());
+    print(columns.join('  ').trimEnd());
   }
   const named = [...new Set(['passed', 'failed', ...ends])];
-  console.log(named.map((end) => `${ends.filter((other) => other === end).length} ${end}`).join(', '));
+  print(named.map((end) => `${ends.filter((other) => other === end).length} ${end}`).join(', '));
 }

@@ -5,6 +5,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { endWithNpmShell } from '../common/npm-shell.mjs';
 import { systemClock } from '../../shared/base/clock.ts';
 import { decodeText } from '../../shared/text/decode.ts';
+import { print, printError } from '../common/print.mjs';
 import { RoomBackups } from '../keeper/backups.ts';
 import { findInstallation, NO_INIT } from '../keeper/browser/installation.ts';
 import { diskSpaceAt } from '../keeper/disk-space.ts';
@@ -41,7 +42,7 @@ let browser: KeptBrowser | null = null;
 
 const status = await exitStatusOf('keep', async () => {
   const command = parseKeepCommand(process.argv.slice(2));
-  if (command === null) console.log(KEEP_HELP);
+  if (command === null) print(KEEP_HELP);
   else if (command.task.kind === 'health') return checkHealth(command, command.task.room);
   else if (command.task.kind === 'keep') await keep(command);
   else
@@ -61,8 +62,8 @@ async function checkHealth({ profile, json }: KeepCommand, room: string | null):
   if (!Array.isArray(all)) throw new Error('No keeper is running on this profile.');
   const reports = all.filter((report) => room === null || report.room === room);
   if (room !== null && reports.length === 0) throw new Error(`The keeper has no room ${room}.`);
-  if (reports.length === 0 && !json) console.log('The keeper is running and has no rooms.');
-  for (const report of reports) print(report, json);
+  if (reports.length === 0 && !json) print('The keeper is running and has no rooms.');
+  for (const report of reports) printReport(report, json);
   return isHealthy(reports) ? 0 : 1;
 }
 
@@ -75,7 +76,7 @@ async function keep(command: KeepCommand): Promise<void> {
   await enter(profile);
   const tell = (room: string, state: string, message: string): void => {
     const time = new Date().toISOString();
-    console.log(json ? JSON.stringify({ time, room, line: null, state, message }) : `${time} ${message}`);
+    print(json ? JSON.stringify({ time, room, line: null, state, message }) : `${time} ${message}`);
   };
   const onResult = ({ room, state, message }: TaskResult): void => tell(room, state, message);
   await holding(
@@ -95,7 +96,7 @@ async function keep(command: KeepCommand): Promise<void> {
 /** Forwards the task to a running keeper. If there is none, locks the profile and runs the task here. */
 async function change(command: KeepCommand, task: RoomTask): Promise<void> {
   const { profile, json, links } = command;
-  const tell = (result: TaskResult): void => console.log(json ? JSON.stringify(result) : result.message);
+  const tell = (result: TaskResult): void => print(json ? JSON.stringify(result) : result.message);
   const former = await loadSettings(profile);
   const settings = command.settingsAfter(former);
   await enter(profile);
@@ -118,7 +119,7 @@ async function change(command: KeepCommand, task: RoomTask): Promise<void> {
   }
   const keeper = createKeeper(command, settings);
   for (const line of await keeper.deps.file.lines().catch(failOf('--links')))
-    if ('problem' in line) print(reportOf(line, { state: 'bad-link', message: line.problem }), json);
+    if ('problem' in line) printReport(reportOf(line, { state: 'bad-link', message: line.problem }), json);
   await holding(
     keeper,
     () => Promise.resolve(BUSY),
@@ -165,7 +166,7 @@ async function enter(profile: string): Promise<void> {
 }
 
 async function readInput(): Promise<string> {
-  if (process.stdin.isTTY) console.error('Paste the member’s link, then press Enter and Ctrl-D.');
+  if (process.stdin.isTTY) printError('Paste the member’s link, then press Enter and Ctrl-D.');
   return decodeText(await buffer(process.stdin));
 }
 
@@ -176,14 +177,15 @@ async function checkLinks(file: LinkFile, json: boolean): Promise<void> {
   const lines = await file.lines();
   const problems = lines.filter((line) => 'problem' in line);
   if (problems.length > 0 && problems.length === lines.length) {
-    for (const line of problems) print(reportOf(line, { state: 'bad-link', message: line.problem }), json);
+    for (const line of problems)
+      printReport(reportOf(line, { state: 'bad-link', message: line.problem }), json);
     throw new Error(`${path} has no member’s link.`);
   }
-  if (lines.length === 0) console.error(`${path} has no member’s link yet. Add one to it, or use --add.`);
+  if (lines.length === 0) printError(`${path} has no member’s link yet. Add one to it, or use --add.`);
   if (process.platform !== 'win32' && ((await stat(path)).mode & 0o077) !== 0)
     await chmod(path, 0o600).then(
-      () => console.error(`Other users could read ${path}. It is private now.`),
-      () => console.error(`Other users may be able to read ${path}. Its links are passwords.`),
+      () => printError(`Other users could read ${path}. It is private now.`),
+      () => printError(`Other users may be able to read ${path}. Its links are passwords.`),
     );
 }
 
@@ -194,7 +196,7 @@ function createKeeper(command: KeepCommand, settings: KeeperSettings): Keeper {
     journal: new TaskJournal(command.profile),
     backupsOf: (id) => new RoomBackups(settings.backups, id),
     depsOf: (link) => depsOf(link, command, settings),
-    print: (report) => print(report, command.json),
+    print: (report) => printReport(report, command.json),
   });
 }
 
@@ -220,8 +222,8 @@ function findBrowser(profile: string, { timeoutMs }: KeeperSettings): KeptBrowse
   delete process.env['PWDEBUG'];
   const { chromium, executablePath } = findInstallation();
   const hasSandbox = process.getuid?.() !== 0;
-  if (!hasSandbox) console.error('Chromium is running without its sandbox because the user is root.');
-  if (process.pid === 1) console.error(NO_INIT);
+  if (!hasSandbox) printError('Chromium is running without its sandbox because the user is root.');
+  if (process.pid === 1) printError(NO_INIT);
   return new KeptBrowser({ chromium, executablePath, profile, hasSandbox, timeoutMs });
 }
 
@@ -232,8 +234,8 @@ function untilSignal(): Promise<void> {
   });
 }
 
-function print(report: KeptReport, json: boolean): void {
-  console.log(json ? JSON.stringify(report) : formatReport(report));
+function printReport(report: KeptReport, json: boolean): void {
+  print(json ? JSON.stringify(report) : formatReport(report));
 }
 
 /** Returns a handler that rethrows an error with the name of the responsible option as a prefix. */

@@ -6,6 +6,7 @@ import {
 import { countOf, runOf } from '../../instruments/trace/events/event.ts';
 import { textTime } from '../../instruments/trace/merging/formats.ts';
 import { plural } from '../../shared/text/plural.ts';
+import { oneLine } from '../../shared/text/printable.mjs';
 import type { MonitorReport } from './merge-files.ts';
 
 const SHOWN = 10;
@@ -29,10 +30,11 @@ export function describeReport(report: MonitorReport, notes: readonly string[] =
     `${plural(events, 'event')} from ${plural(nodes.length, 'node')}, ` +
       `${plural(messages, 'log message')}, in ${plural(files.length, 'file')}`,
     ...nodes.map(
-      ({ name, events: own, runs }) => `  ${name}: ${plural(own, 'event')} in ${plural(runs, 'run')}`,
+      ({ name, events: own, runs }) =>
+        `  ${oneLine(name)}: ${plural(own, 'event')} in ${plural(runs, 'run')}`,
     ),
-    ...offsetLines(report),
-    ...problemLines(report),
+    ...offsetLines(report).map(oneLine),
+    ...problemLines(report).map(oneLine),
     '',
     ...report.verdicts.flatMap(verdictLines),
     '',
@@ -135,7 +137,7 @@ function verdictLines({ invariant, verdict, checked, violations }: TraceVerdict)
   return [
     head,
     ...shortened(
-      violations.map(({ text, events }) => `  ${text}\n${events.map(eventLine).join('\n')}`),
+      violations.map(({ text, events }) => [`  ${text}`, ...events.map(eventLine)].map(oneLine).join('\n')),
       violations.length,
     ),
   ];

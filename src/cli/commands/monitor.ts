@@ -2,6 +2,8 @@ import { statSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import { messageOf } from '../../core/common/error-text.ts';
 import { TRACE_FORMATS, traceFormat } from '../../instruments/trace/merging/formats.ts';
+import { oneLine, printable } from '../../shared/text/printable.mjs';
+import { print, printError } from '../common/print.mjs';
 import { HOME } from './home/checkout.ts';
 import type { ToolAssets } from './home/home.ts';
 import { mergeFiles, type MergeOutput, type MonitorReport } from './merge-files.ts';
@@ -69,7 +71,7 @@ async function main(assets: ToolAssets): Promise<number> {
     },
   });
   if (values.help) {
-    console.log(HELP);
+    print(HELP);
     return 0;
   }
   const format = FORMATS.find((name) => name === (values.format ?? 'text'));
@@ -87,7 +89,7 @@ async function monitor(options: Options, assets: ToolAssets): Promise<number> {
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
     throw new UsageError(`--log-dir: there is no directory ${directory}`);
   const files = findTraceFiles(directory, output);
-  for (const line of files.skipped) console.error(line);
+  for (const line of files.skipped) printError(oneLine(line));
   if (files.traces.length === 0)
     throw new UsageError(
       `--log-dir: ${directory} has no NAME.trace.jsonl or exported trace; create traces with ${HOME.command('client')}, or export them from the page as jsonl`,
@@ -102,7 +104,7 @@ async function monitor(options: Options, assets: ToolAssets): Promise<number> {
   const progress = new ProgressLine();
   const report = await mergeFiles(files, outputOf(format), {
     write: (text) => {
-      if (page === null) write(text);
+      if (page === null) write(printable(text));
       else page.add(text);
     },
     onProgress: (text) => progress.show(text),
@@ -136,7 +138,7 @@ function outputOf(format: Format): MergeOutput {
 }
 
 function tell(report: MonitorReport, { output, json, isReportOnly }: Options): void {
-  if (json) console.log(JSON.stringify(report));
-  else if (output !== null) console.log(describeReport(report, [`Merged trace: ${output}`]));
-  else console.error(describeReport(report, isReportOnly ? [HOW_TO_SEE_EVENTS] : []));
+  if (json) print(JSON.stringify(report));
+  else if (output !== null) print(describeReport(report, [`Merged trace: ${output}`]));
+  else printError(describeReport(report, isReportOnly ? [HOW_TO_SEE_EVENTS] : []));
 }

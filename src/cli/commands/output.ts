@@ -9,6 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { oneLine } from '../../shared/text/printable.mjs';
 import { isNodeLog } from './trace-files.ts';
 
 /** Writes the logs, events and inputs of each node to files with the node's name. */
@@ -93,8 +94,9 @@ export class ProgressLine {
     const { isTTY, columns } = process.stderr;
     if (now - this.#shownAt < (isTTY ? 100 : 5000)) return;
     this.#shownAt = now;
-    if (isTTY) process.stderr.write(`\r\x1b[K${text.slice(0, columns - 1)}`);
-    else process.stderr.write(`${text}\n`);
+    const line = oneLine(text);
+    if (isTTY) process.stderr.write(`\r\x1b[K${line.slice(0, columns - 1)}`);
+    else process.stderr.write(`${line}\n`);
   }
 
   clear(): void {

@@ -14,6 +14,7 @@ import {
 import { describeState, describeStep } from '../../instruments/trace/recording/replay-text.ts';
 import { plural } from '../../shared/text/plural.ts';
 import { shellWord } from '../../shared/text/shell.mjs';
+import { print } from '../common/print.mjs';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { readWhole } from './read-text.ts';
@@ -70,7 +71,7 @@ function main(): Promise<number> {
     },
   });
   if (values.help) {
-    console.log(HELP);
+    print(HELP);
     return Promise.resolve(0);
   }
   if (positionals.length === 0) throw new UsageError('expected a recording');
@@ -154,7 +155,7 @@ async function replayAll(
     counts.inputs += step.recorded.inputs.length;
     counts.effects += step.effects.length;
     if (!step.isSame) others.push(step.number);
-    if (isTold) console.log(`${headOf(step)}\n${describeStep(step, replay.nameOf)}`);
+    if (isTold) print(`${headOf(step)}\n${describeStep(step, replay.nameOf)}`);
     if (isReached(step, until)) {
       stoppedAt = step.number;
       break;
@@ -185,24 +186,24 @@ function headOf({ number, recorded, isSame }: ReplayedStep): string {
 function report(outcome: Outcome, replay: Replay, json: boolean): void {
   const { file, node, steps, inputs, effects, others, stoppedAt, rests } = outcome;
   if (json) {
-    console.log(toJson(stoppedAt === null ? outcome : { ...outcome, state: replay.state() }));
+    print(toJson(stoppedAt === null ? outcome : { ...outcome, state: replay.state() }));
     return;
   }
   const what = `${plural(steps, 'step')}, ${plural(inputs, 'input')}, ${plural(effects, 'effect')}`;
-  if (others.length === 0) console.log(`${file} (${node}): ${what}: the same as recorded`);
+  if (others.length === 0) print(`${file} (${node}): ${what}: the same as recorded`);
   else {
     const first = others.slice(0, 10).join(', ');
-    console.log(
+    print(
       `${file} (${node}): ${what}: DIFFERENT from the recording in ${plural(others.length, 'step')} (${first} …)`,
     );
-    console.log(`  to see the first: ${HOME.command('replay', `${shellWord(file)} --until ${others[0]}`)}`);
+    print(`  to see the first: ${HOME.command('replay', `${shellWord(file)} --until ${others[0]}`)}`);
   }
   if (stoppedAt !== null) {
-    console.log(describeState(replay.state(), replay.nameOf));
+    print(describeState(replay.state(), replay.nameOf));
     return;
   }
   for (const { core, since } of rests)
-    console.log(
+    print(
       `  ${core} recording paused at ${new Date(since).toISOString()}: the buffer could not hold ten seconds of input`,
     );
 }

@@ -24,6 +24,7 @@ import {
 import { SimTraces } from '../../sim/common/traces.ts';
 import { nameOf } from '../../sim/world/world.ts';
 import { plural } from '../../shared/text/plural.ts';
+import { print, printError } from '../common/print.mjs';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { exitStatusOf, integerOf, UsageError, usageOf } from './usage.ts';
@@ -122,10 +123,10 @@ async function main(): Promise<number> {
       help: { ...flag, short: 'h' },
     },
   });
-  if (values.help) return print(HELP);
-  if (values.invariants) return print(describeInvariants());
+  if (values.help) return printResult(HELP);
+  if (values.invariants) return printResult(describeInvariants());
   if (values.mutant === 'list')
-    return print(MUTANTS.map(({ name, bug }) => `${name.padEnd(25)} ${bug}`).join('\n'));
+    return printResult(MUTANTS.map(({ name, bug }) => `${name.padEnd(25)} ${bug}`).join('\n'));
   if (!values.mutants && (values.sweeps !== undefined || values['max-seeds'] !== undefined))
     throw new UsageError('--sweeps and --max-seeds need --mutants');
   if (
@@ -215,8 +216,8 @@ async function mayGoOn(): Promise<boolean> {
   return !isInterrupted;
 }
 
-function print(text: string): number {
-  console.log(text);
+function printResult(text: string): number {
+  print(text);
   return 0;
 }
 
@@ -260,19 +261,19 @@ function explain(
 function printSweep(result: SweepResult, realMs: number, failure: FailureReport | null): void {
   const virtualS = result.virtualMs / 1000;
   const ratio = Math.round(virtualS / (realMs / 1000));
-  console.log(`${plural(result.seeds, 'seed')}, ${plural(result.steps, 'step')}`);
-  console.log(
+  print(`${plural(result.seeds, 'seed')}, ${plural(result.steps, 'step')}`);
+  print(
     `${Math.round(virtualS)} s of virtual time in ${(realMs / 1000).toFixed(1)} s (${ratio} times real time)`,
   );
-  console.log(
+  print(
     `${plural(result.operations, 'operation')}, ${result.acknowledged} acknowledged, ${plural(result.committed, 'entry', 'entries')} committed, ${plural(result.elections, 'election')}`,
   );
-  if (result.lost > 0) console.log(`${plural(result.lost, 'cluster')} permanently lost quorum`);
-  console.log(`faults: ${counts(result.faults)}`);
-  console.log(`coverage: ${counts(result.coverage)}`);
+  if (result.lost > 0) print(`${plural(result.lost, 'cluster')} permanently lost quorum`);
+  print(`faults: ${counts(result.faults)}`);
+  print(`coverage: ${counts(result.coverage)}`);
   const label = coveredTooLittle(result) ? 'INSUFFICIENT COVERAGE' : 'warning (short sweep)';
-  for (const shortcoming of result.shortcomings) console.log(`${label}: ${shortcoming}`);
-  if (failure !== null) console.log(`\n${describeFailure(failure)}`);
+  for (const shortcoming of result.shortcomings) print(`${label}: ${shortcoming}`);
+  if (failure !== null) print(`\n${describeFailure(failure)}`);
 }
 
 function counts(counters: Readonly<Record<string, number>>): string {
@@ -285,7 +286,7 @@ function counts(counters: Readonly<Record<string, number>>): string {
 
 function printJson(result: SweepResult, realMs: number, failure: FailureReport | null): void {
   const ratio = result.virtualMs / realMs;
-  console.log(JSON.stringify({ ...result, failure: undefined, realMs, ratio, violation: failure }));
+  print(JSON.stringify({ ...result, failure: undefined, realMs, ratio, violation: failure }));
 }
 
 /** Runs one seed and prints or records it, whether it fails or not. */
@@ -297,13 +298,11 @@ async function watchSeed(
   const traces = directory === null ? null : new SimTraces(nameOf);
   const { violation, hash } = await run({
     ...seedOptionsOf(settings.from, settings),
-    ...(isTold && { narrate: (line) => console.log(line) }),
+    ...(isTold && { narrate: (line) => print(line) }),
     ...(traces !== null && { traces }),
   });
   if (traces !== null && directory !== null) writeFiles(directory, traces.files());
-  console.log(
-    violation === null ? `no violations, trace ${hash}` : `${violation.invariant}: ${violation.detail}`,
-  );
+  print(violation === null ? `no violations, trace ${hash}` : `${violation.invariant}: ${violation.detail}`);
   return violation === null ? 0 : 1;
 }
 
@@ -313,7 +312,7 @@ function writeFiles(
 ): void {
   mkdirSync(directory, { recursive: true });
   for (const { name, text } of files) writeFileSync(join(directory, name), text);
-  console.log(`${files.length} files written to ${directory}`);
+  print(`${files.length} files written to ${directory}`);
 }
 
 // ── Mutants ─────────────────────────────────────────────────────────────────────────────────────
@@ -336,12 +335,12 @@ async function runMutants(
       const outcome =
         seeds === null ? `survived ${plural(maxSeeds, 'seed')}` : `caught after ${plural(seeds, 'seed')}`;
       progress.clear();
-      console.error(`${placeOf(mutant, count)}: ${outcome}`);
+      printError(`${placeOf(mutant, count)}: ${outcome}`);
     },
   });
   progress.clear();
-  if (json) console.log(JSON.stringify(results));
-  else for (const result of results) console.log(row(result, sweeps));
+  if (json) print(JSON.stringify(results));
+  else for (const result of results) print(row(result, sweeps));
   if (isInterrupted) return 130;
   return results.every(({ median }) => median !== null) ? 0 : 1;
 }

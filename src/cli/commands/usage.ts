@@ -1,5 +1,7 @@
+import { stripVTControlCharacters } from 'node:util';
 import { reportUsageError, USAGE_STATUS, UsageError } from '../common/usage-error.mjs';
 import { messageOf } from '../../core/common/error-text.ts';
+import { printError } from '../common/print.mjs';
 import { HOME } from './home/checkout.ts';
 
 export { UsageError };
@@ -46,7 +48,8 @@ export async function exitStatusOf(command: string, main: () => Promise<number>)
     return await main();
   } catch (error) {
     if (reportUsageError(error, HOME.command(command, '--help'))) return USAGE_STATUS;
-    console.error(messageOf(error));
+    // Playwright colors its errors.
+    printError(stripVTControlCharacters(messageOf(error)));
     return 1;
   }
 }

@@ -1,5 +1,7 @@
 // How commands report invalid arguments. `npm start` runs this file before any package is installed.
 
+import { printError } from './print.mjs';
+
 /** The arguments are invalid. The message says why. */
 export class UsageError extends Error {}
 
@@ -11,6 +13,6 @@ export function reportUsageError(error, helpCommand) {
   if (!isFromParseArgs && !(error instanceof UsageError)) return false;
   // Keep only the first sentence of a `parseArgs` error. The rest explains how to pass values that look like options.
   const message = isFromParseArgs ? error.message.split('. ')[0] : error.message;
-  console.error(`${message}\nSee ${helpCommand}`);
+  printError(`${message}\nSee ${helpCommand}`);
   return true;
 }

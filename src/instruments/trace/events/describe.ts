@@ -1,4 +1,5 @@
 import type { MemberId } from '../../../core/common/ids.ts';
+import { oneLine } from '../../../shared/text/printable.mjs';
 import type { MessageFacts, TraceEvent } from './event.ts';
 
 /** A node's name, or its id if it has no name. */
@@ -64,7 +65,7 @@ export function describeTraceEvent(event: TraceEvent, nameOf: NameOf): string {
     case 'faults':
       return event.rules.length === 0
         ? 'has no fault rules'
-        : `has the fault rules ${event.rules.join(', ')}`;
+        : `has the fault rules ${oneLine(event.rules.join(', '))}`;
     case 'paused':
       return 'is paused';
     case 'resumed':
@@ -92,7 +93,7 @@ function factsText(facts: MessageFacts, nameOf: NameOf): string {
   const said = Object.entries(facts).map(
     ([what, value]) => `${what} ${what === 'joiner' ? nameOf(value as MemberId) : String(value)}`,
   );
-  return said.length === 0 ? '' : ` (${said.join(', ')})`;
+  return said.length === 0 ? '' : ` (${oneLine(said.join(', '))})`;
 }
 
 /**

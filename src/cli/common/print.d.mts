@@ -1,0 +1,2 @@
+export declare function print(text: string): void;
+export declare function printError(text: string): void;
