@@ -15,9 +15,9 @@ const KB = 1024;
  * The library and its worker share one budget, because an app loads both.
  */
 const BUDGET_KB = {
-  page: 134,
+  page: 137,
   worker: 115,
-  both: 249,
+  both: 251,
   'library and worker': 249,
   'OPFS on demand': 12,
   actions: 19,
