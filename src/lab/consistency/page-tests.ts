@@ -16,8 +16,11 @@ import type { TestListener, TestWorkerApi } from './test-contract.ts';
 const ACTIONS: readonly MemberAction[] = ['pause', 'resume', 'crash', 'restart', 'campaign'];
 const DEFAULT_DURATION_MS = 30_000;
 const MAX_DURATION_MS = 3_600_000;
-/** How long a cancelled test has to heal its faults before the page terminates it. */
-const CANCEL_TIMEOUT_MS = 15_000;
+/**
+ * How long a cancelled test has before the page terminates it. It must wait for its requests in flight, which could
+ * otherwise write a key again, and then heal its faults and delete its keys. Each of these steps can time out.
+ */
+const CANCEL_TIMEOUT_MS = 40_000;
 const RELOADED = 'The test could not finish, because its tab was reloaded.';
 
 export interface TestsDeps {
@@ -161,7 +164,8 @@ export class Tests {
 
   /** Stops a test that does not end by itself. */
   async #end(): Promise<void> {
-    const left = 'Its fault rules were cleared, but nodes that it paused or crashed were not restored.';
+    const left =
+      'Its fault rules were cleared, but its keys remain, and nodes that it paused or crashed were not restored.';
     this.#abandon?.(new Error(`The test did not respond to cancellation, and was terminated. ${left}`));
     await this.#running?.catch(() => undefined);
     await this.heal();

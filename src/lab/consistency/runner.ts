@@ -78,10 +78,13 @@ export async function runTest(
   ending.abort();
   const unwatched = await watching;
   const { obstacles, chart } = port;
-  const unread = isCancelled ? [] : await run.readTraces();
+  run.progress(0, 'reading the last events of the traces');
+  const unread = isCancelled ? [] : await run.readTraces(deps.signal);
+  run.progress(0, 'healing the faults, and deleting the test’s keys');
   const uncleaned = await failureOf(() => run.cleanUp());
   // Skip the check if the cluster was replaced during the run, because the history then mixes two clusters.
   const isMixed = obstacles.some(({ kind }) => kind === 'replaced');
+  run.progress(0, 'checking the history');
   const check = isCancelled || isMixed || run.history.length === 0 ? null : judge(run.history);
   if (check !== null) run.step(`history: ${plural(check.operations, 'operation')}, ${check.verdict}`);
   const traceEvents = (deps.traces?.eventCount ?? 0) - eventsBefore;

@@ -75,6 +75,8 @@ export interface TestRunDeps {
 
 const SETTLE_TIMEOUT_MS = 120_000;
 const POLL_MS = 100;
+/** The deadline of one read of the traces. An overloaded machine may record events faster than it can read them. */
+const TRACE_READ_MS = 30_000;
 /** The timeout for deleting each key during cleanup. */
 const CLEAN_UP_MS = 10_000;
 
@@ -260,9 +262,18 @@ export class TestRun {
     return (await this.deps.port.status()).leader;
   }
 
-  /** Checks the new trace events. Returns the members whose traces were unavailable. */
-  async readTraces(): Promise<readonly string[]> {
-    return (await this.deps.traces?.read(this.members)) ?? this.members;
+  /** Checks the new trace events. Returns the members whose traces were unavailable, or were not read in time. */
+  async readTraces(signal = this.signal): Promise<readonly string[]> {
+    const limit = new AbortController();
+    const timer = setTimeout(() => limit.abort(), TRACE_READ_MS);
+    signal.addEventListener('abort', () => limit.abort(), { signal: limit.signal });
+    if (signal.aborted) limit.abort();
+    try {
+      return (await this.deps.traces?.read(this.members, limit.signal)) ?? this.members;
+    } finally {
+      clearTimeout(timer);
+      limit.abort();
+    }
   }
 
   /** Calls the listener for each event that is read, until the run ends. */

@@ -56,28 +56,39 @@ export class TraceMonitor {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Checks the events that the members have recorded until now. Returns the members whose traces were unavailable. */
-  read(members: readonly string[]): Promise<string[]> {
-    const reading = this.#reading.then(async () => {
+  /**
+   * Checks the events that the members have recorded until now. Returns the members whose traces it could not read to
+   * the end. If `signal` is aborted, it returns at once, and the next read continues where this one stopped.
+   */
+  read(members: readonly string[], signal = new AbortController().signal): Promise<string[]> {
+    const aborted = new Promise<null>((resolve) => signal.addEventListener('abort', () => resolve(null)));
+    const pageOf: TraceMonitorOptions['page'] = async (member, after) =>
+      signal.aborted ? null : Promise.race([this.options.page(member, after), aborted]);
+    const earlier = this.#reading;
+    const reading = Promise.race([earlier, signal.aborted ? null : aborted]).then(async () => {
       const streams = new Map<MemberId, TraceEvent[]>();
-      const isRead = await Promise.all(members.map((member) => this.#readMember(member, streams)));
+      const isRead = await Promise.all(members.map((member) => this.#readMember(member, pageOf, streams)));
       this.#checkAll(streams);
       return members.filter((_, at) => isRead[at] === false);
     });
-    this.#reading = reading;
+    this.#reading = earlier.then(() => reading);
     return reading;
   }
 
-  async #readMember(member: string, streams: Map<MemberId, TraceEvent[]>): Promise<boolean> {
+  async #readMember(
+    member: string,
+    pageOf: TraceMonitorOptions['page'],
+    streams: Map<MemberId, TraceEvent[]>,
+  ): Promise<boolean> {
     if (this.options.from === 'now' && !this.#cursors.has(member)) {
-      const page = await this.options.page(member, Number.MAX_SAFE_INTEGER);
+      const page = await pageOf(member, Number.MAX_SAFE_INTEGER);
       if (page !== null) this.#cursors.set(member, page.newest ?? 0);
       return page !== null;
     }
     // A busy node may record faster than it is read, so stop at the event that was newest when reading began.
     let end = Infinity;
     for (let after = this.#cursors.get(member) ?? 0; after < end;) {
-      const page = await this.options.page(member, after);
+      const page = await pageOf(member, after);
       if (page === null) return false;
       if (page.next === null) break;
       end = Math.min(end, page.newest ?? end);

@@ -112,6 +112,21 @@ it('without traces, a scenario is inconclusive, and a regular test reports its s
     expect(report.steps).toContain('traces: unavailable, so no invariant was checked');
   }));
 
+it('figure-8 can be cancelled while its traces do not arrive, and then deletes its keys', () =>
+  inLab(1, configOf(3), async (run, tab, lab) => {
+    const keys = async (): Promise<string[]> =>
+      Object.keys((await tab.use(({ api }) => api.raft.states())).states);
+    const running = run('figure-8');
+    while ((await keys()).length === 0) await lab.time.sleep(20);
+    await tab.use(({ api }) => Promise.resolve((api.trace.page = () => new Promise(() => undefined))));
+    await lab.time.sleep(5000);
+    const cancelledAt = lab.time.now;
+    await tab.use(({ api }) => api.tests.cancel());
+    expect(await running).toMatchObject({ cancelled: true });
+    expect(lab.time.now - cancelledAt).toBeLessThan(5000);
+    expect(await keys()).toEqual([]);
+  }));
+
 it('a scenario is inconclusive if its messages do not arrive', () =>
   inLab(1, configOf(3), async (run, tab) => {
     await tab.use(({ api }) => api.faults.set({ id: 'votes', kind: 'drop', messages: ['voteRequest'] }));

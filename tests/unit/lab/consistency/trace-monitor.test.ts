@@ -93,3 +93,28 @@ it('concurrent trace reads run one at a time, and finish even if the node keeps 
   expect(seen).toEqual([1, 2, 3, 4]);
   expect(A).toHaveLength(8);
 });
+
+it('an aborted read checks what it has, and the next read continues there', async () => {
+  const reading = new AbortController();
+  const monitor = monitorOf({ A: [OTHER, OTHER, OTHER] }, { onLines: () => reading.abort() });
+  expect([await monitor.read(['A'], reading.signal), monitor.eventCount]).toEqual([['A'], 1]);
+  expect([await monitor.read(['A']), monitor.eventCount]).toEqual([[], 3]);
+});
+
+it('a read can be aborted while its own page, or an earlier read, does not come', async () => {
+  let pages = 0;
+  const monitor = monitorOf({}, { page: () => new Promise(() => (pages += 1)) });
+  const first = new AbortController();
+  const second = new AbortController();
+  const stuck = monitor.read(['A'], first.signal);
+  const queued = monitor.read(['A'], second.signal);
+  await new Promise(setImmediate);
+  second.abort();
+  expect(await queued).toEqual(['A']);
+  expect(await monitor.read(['A'], second.signal)).toEqual(['A']);
+  void monitor.read(['A']);
+  await new Promise(setImmediate);
+  expect(pages).toBe(1);
+  first.abort();
+  expect(await stuck).toEqual(['A']);
+});
