@@ -23,6 +23,8 @@ const MIN_LIMIT_PER_KIND_MS = 10_000;
 const MIN_COMPLETED_PER_SECOND = 100 / 3;
 /** The lower rate for a custom selection of faults, which may prevent almost all progress. */
 const MIN_UNDER_CHOSEN_FAULTS = 1;
+/** The part of the progress bar that the faults fill. The recovery and the checks take the rest. */
+const FAULTS_SHARE = 0.9;
 const RETURN_TIMEOUT_VOTERS = 3;
 /** Short timeouts, so that clients move on from an unresponsive tab. A write that times out there is `unknown`. */
 const RETRY_POLICY = { attemptMs: 1000, totalMs: 6000 };
@@ -38,6 +40,7 @@ export async function nemesis(run: TestRun): Promise<void> {
     run.history.concat(library?.history ?? []).filter(({ type }) => type === 'invoke').length;
   try {
     await strikeAll(run, kinds, seen, count);
+    run.progress(FAULTS_SHARE, 'waiting for the clients’ last operations');
   } finally {
     await workload.stop().finally(() => run.checkInBackground(() => library?.stop()));
   }
@@ -45,6 +48,7 @@ export async function nemesis(run: TestRun): Promise<void> {
   await run.clearRules();
   await run.settle(RETURN_TIMEOUT_VOTERS);
   run.step('all faults have ended, and all members are back');
+  run.progress(FAULTS_SHARE, 'reading the final state at every member');
   await workload.readAll();
   run.step(`faults: ${seen.describe()}`);
   if (run.sideFailure === null) await run.checkInBackground(() => library?.finish());
@@ -88,7 +92,13 @@ async function strikeAll(
     onInjected: ({ name }, what, victim) => {
       seen.add(name);
       run.onFault(name, victim);
-      run.progress(elapsed() / durationMs, `${plural(count(), 'operation')}; now ${what}`);
+      const missing = seen.missing(kinds).map((kind) => kind.name);
+      const fraction = Math.min(elapsed() / durationMs, 1 - missing.length / kinds.length);
+      const isOvertime = elapsed() >= durationMs && missing.length > 0;
+      const awaited = isOvertime
+        ? `; past the duration, until these faults have had an effect: ${missing.join(', ')}`
+        : '';
+      run.progress(FAULTS_SHARE * fraction, `${plural(count(), 'operation')}; now ${what}${awaited}`);
     },
     beforeRepair: () => seen.lookAtLinks(),
     recover: () => run.settle(RETURN_TIMEOUT_VOTERS),

@@ -5,7 +5,7 @@ export const seconds = 'Seconds';
 export const steps = 'Steps';
 export const options = 'Seed and duration';
 export const aboutOptions =
-  'The seed determines the random choices, but not the timing. The duration applies only to the random faults test.';
+  'The seed determines the random choices, but not the timing. The duration applies only to the random faults test, which then continues until every kind of fault has had an effect.';
 export const elsewhere = 'Run from a terminal or Playwright';
 export const command = 'Command';
 export const playwright = 'Playwright test';

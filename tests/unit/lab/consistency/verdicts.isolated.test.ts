@@ -5,7 +5,12 @@ import type { ClusterCondition, ClusterPort } from '../../../../src/lab/model/cl
 import { ObstacleFinder } from '../../../../src/lab/consistency/obstacles.ts';
 import { countOf, endOf } from '../../../../src/lab/consistency/report.ts';
 import { errorOf, runTest, type TestResult } from '../../../../src/lab/consistency/runner.ts';
-import { Inconclusive, PropertyViolated } from '../../../../src/lab/consistency/common/test-run.ts';
+import { TraceMonitor } from '../../../../src/lab/consistency/common/trace-monitor.ts';
+import {
+  Inconclusive,
+  PropertyViolated,
+  type TestProgress,
+} from '../../../../src/lab/consistency/common/test-run.ts';
 import { SCENARIOS, TESTS, type TestName } from '../../../../src/lab/consistency/common/catalog.ts';
 import { sleep } from '../../../../src/lab/consistency/common/time.ts';
 import { failed, FakeCluster, MEMBERS, staleReads, type Bug } from '../../../support/map-cluster.ts';
@@ -23,6 +28,7 @@ class UsedCluster {
   own: Pick<Status, 'name' | 'role'> = { name: 'A', role: 'leader' };
   isTakenOver = false;
   readonly cancel = new AbortController();
+  readonly progress: TestProgress[] = [];
 
   constructor(bug?: Bug) {
     this.fake = new FakeCluster(bug);
@@ -59,7 +65,7 @@ class UsedCluster {
   }
 
   /** The fake has none of the library's calls, which the nemesis makes with Raft. */
-  async run(name: TestName, faults = ['isolate']): Promise<TestResult> {
+  async run(name: TestName, faults = ['isolate'], traces?: TraceMonitor): Promise<TestResult> {
     const running = runTest(
       { name, voters: 3 },
       { algorithm: name === 'nemesis' ? 'abd' : 'raft', seed: 1, durationMs: 3000, faults },
@@ -68,7 +74,8 @@ class UsedCluster {
         actions: ['pause', 'resume', 'crash', 'restart'],
         signal: this.cancel.signal,
         onStep: () => undefined,
-        onProgress: () => undefined,
+        onProgress: (progress) => this.progress.push(progress),
+        ...(traces && { traces }),
         condition: async () => ({
           status: await this.port.status(),
           isTakenOver: this.isTakenOver,
@@ -282,4 +289,26 @@ it('a test does not blame other members when its own node restarts slowly', asyn
   finder.find({ status: { ...status, name: null, members: [] }, rules: [], nodes: [] }, 400);
   expect([find('gone', 4000), find('running', 5000)]).toEqual([[], []]);
   expect(find('gone', 8000)).toEqual([{ kind: 'closed', member: 'B' }]);
+});
+
+it('random faults that overrun their duration name the kinds that they wait for, and do not fill the bar', async () => {
+  const cluster = new UsedCluster();
+  const kinds = ['isolate', 'pause', 'crash', 'restart', 'split'];
+  await cluster.run('nemesis', kinds);
+  const faults = cluster.progress.filter(({ text }) => text.includes('; now '));
+  const overtime = faults.filter(({ text }) => text.includes('past the duration'));
+  expect(faults[0]).not.toBe(overtime[0]);
+  expect(overtime).not.toEqual([]);
+  for (const { text, fraction } of overtime) {
+    const awaited = text.split(': ').at(-1)?.split(', ') ?? [];
+    expect(kinds).toEqual(expect.arrayContaining(awaited));
+    expect(fraction).toBeCloseTo(0.9 * (1 - awaited.length / kinds.length));
+  }
+});
+
+it('a test ends although its traces never arrive, and says that it has not checked them', async () => {
+  const traces = new TraceMonitor({ from: 'now', page: () => new Promise(() => undefined) });
+  const { report } = await new UsedCluster().run('read-after-write', [], traces);
+  expect(report.steps).toContain('traces: unavailable, so no invariant was checked');
+  expect(report.durationMs).toBeLessThan(90_000);
 });
