@@ -1,6 +1,6 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { repeat } from 'lit/directives/repeat.js';
+import { repeat } from '../../lab/common/look/repeat.ts';
 import type { ItemView } from '../../library/addon.ts';
 import { KeyEditor } from '../keys/key-editor.ts';
 import { KeyList } from '../keys/key-list.ts';

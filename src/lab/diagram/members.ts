@@ -1,6 +1,6 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import { repeat } from 'lit/directives/repeat.js';
+import { repeat } from '../common/look/repeat.ts';
 import { MAX_MEMBERS } from '../../core/raft/log-entry.ts';
 import type { PeerStatus } from '../model/api.ts';
 import { hasEnded, stateOf, type PageView } from '../model/view.ts';

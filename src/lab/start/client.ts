@@ -1,7 +1,7 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query } from 'lit/decorators.js';
+import { repeat } from '../common/look/repeat.ts';
 import type { Algorithm } from '../model/api.ts';
-import { repeat } from 'lit/directives/repeat.js';
 import { ActionEvent } from '../common/action.ts';
 import { endOf } from '../common/entry-label.ts';
 import { controls } from '../common/look/controls.ts';

@@ -1,6 +1,6 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import { repeat } from 'lit/directives/repeat.js';
+import { repeat } from '../common/look/repeat.ts';
 import { controls } from '../common/look/controls.ts';
 import { timeOfDay } from '../common/time-labels.ts';
 import type { OperationRecord } from '../model/operation.ts';

@@ -1,7 +1,7 @@
 import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import { repeat } from 'lit/directives/repeat.js';
+import { repeat } from '../common/look/repeat.ts';
 import type { StatesExcerpt } from '../node/contract.ts';
 import { controls } from '../common/look/controls.ts';
 import { formatValue } from '../model/texts/format.ts';

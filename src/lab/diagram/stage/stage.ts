@@ -1,7 +1,7 @@
 import { LitElement, adoptStyles, html, nothing, svg } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
+import { repeat } from '../../common/look/repeat.ts';
 import type { Algorithm } from '../../model/api.ts';
-import { repeat } from 'lit/directives/repeat.js';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';
 import { icon } from '../../common/look/icons.ts';

@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import { repeat } from 'lit/directives/repeat.js';
+import { repeat } from '../../common/look/repeat.ts';
 import { ActionEvent, type PageCommand } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';
 import { label } from '../../common/look/label.ts';

@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import { repeat } from 'lit/directives/repeat.js';
+import { repeat } from '../../common/look/repeat.ts';
 import type { FaultRule } from '../../model/api.ts';
 import { PRESETS, type Preset } from '../../../instruments/proxy/presets.ts';
 import { ActionEvent } from '../../common/action.ts';

@@ -1,7 +1,7 @@
 import { LitElement, html, nothing, type TemplateResult } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import { guard } from 'lit/directives/guard.js';
-import { repeat } from 'lit/directives/repeat.js';
+import { repeat } from '../../common/look/repeat.ts';
 import type { LogEntryView } from '../../model/api.ts';
 import { fitLabel, labelsOf } from '../../common/entry-label.ts';
 import { controls } from '../../common/look/controls.ts';

@@ -1,7 +1,7 @@
 import { VirtualizerController, type VirtualItem } from '@tanstack/lit-virtual';
 import { LitElement, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
-import { repeat } from 'lit/directives/repeat.js';
+import { repeat } from '../../common/look/repeat.ts';
 import { describeTraceEvent, Names } from '../../../instruments/trace/events/describe.ts';
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { controls } from '../../common/look/controls.ts';

@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import { repeat } from 'lit/directives/repeat.js';
+import { repeat } from '../../common/look/repeat.ts';
 import { controls } from '../../common/look/controls.ts';
 import { icon } from '../../common/look/icons.ts';
 import type { PageView } from '../../model/view.ts';

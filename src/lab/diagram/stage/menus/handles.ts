@@ -1,6 +1,6 @@
 import { html, nothing, svg } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { repeat } from 'lit/directives/repeat.js';
+import { repeat } from '../../../common/look/repeat.ts';
 import type { FaultRule } from '../../../model/api.ts';
 import { linkState } from '../../../../instruments/proxy/rules.ts';
 import { isolationRules } from '../../../common/action.ts';

@@ -1,6 +1,6 @@
 import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { repeat } from 'lit/directives/repeat.js';
+import { repeat } from '../../../common/look/repeat.ts';
 import { fitLabel, isAmong, type EntryLabel } from '../../../common/entry-label.ts';
 import { internal } from '../../../common/texts/entry-label.ts';
 import type { LogSummary, ProgressView } from '../../../node/contract.ts';

@@ -1,5 +1,5 @@
 import { html, nothing, render, type ReactiveController } from 'lit';
-import { repeat } from 'lit/directives/repeat.js';
+import { repeat } from '../../../common/look/repeat.ts';
 import { VisibilityObserver } from '../../../common/visibility-observer.ts';
 import { isCalm } from '../../../common/look/reduced-motion.ts';
 import { FLIGHT_MS, algorithmOf, flightKind, isSameMessage, type Flight } from '../../../playback/flights.ts';
