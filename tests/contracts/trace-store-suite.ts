@@ -5,7 +5,7 @@ import type { TraceChunk } from '../../src/instruments/trace/log/store.ts';
 export interface StoreUnderTest {
   run(): number | Promise<number>;
   append(chunk: TraceChunk): void | Promise<void>;
-  next(after: number): TraceChunk | null | Promise<TraceChunk | null>;
+  next(after: number, skipsIdle?: boolean): TraceChunk | null | Promise<TraceChunk | null>;
   close(): void | Promise<void>;
 }
 
@@ -56,6 +56,20 @@ export function traceStoreContract(name: string, make: () => Reopen): void {
       expect(await store.next(8)).toEqual(chunk(9, 9));
       expect(await store.next(2 ** 32 + 5)).toBeNull();
       await store.close();
+    });
+
+    it('skips idle chunks on request, except the newest, also after a restart', async () => {
+      const open = make();
+      const before = await open(100_000);
+      for (const last of range(1, 5)) await before.append({ ...chunk(last), isIdle: last !== 3 });
+      const skipping = async (store: StoreUnderTest): Promise<unknown[]> =>
+        Promise.all([0, 3, 5].map(async (after) => (await store.next(after, true))?.last));
+      expect(await skipping(before)).toEqual([3, 5, undefined]);
+      await before.close();
+      const after = await open(100_000);
+      expect(await skipping(after)).toEqual([3, 5, undefined]);
+      expect(await chunksIn(after)).toEqual(range(1, 5));
+      await after.close();
     });
 
     it('keeps its chunks across a restart, and appends after them', async () => {

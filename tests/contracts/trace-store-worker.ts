@@ -25,7 +25,7 @@ const api = {
   },
   run: (): number => opened().run,
   append: (chunk: TraceChunk): void => opened().append(chunk),
-  next: (after: number): TraceChunk | null => opened().next(after),
+  next: (after: number, skipsIdle?: boolean): TraceChunk | null => opened().next(after, skipsIdle),
   close: (): void => opened().close(),
   wipe: (node: MemberId): Promise<void> => deleteStoredTrace(CLUSTER, node),
   /** From now on files take one byte of what they are given, as on a disk that is full. */
@@ -48,6 +48,12 @@ const api = {
     const head = await fileOf(node, 'head');
     head.write(new Uint8Array(8).fill(0xff), { at: 0 });
     head.close();
+  },
+  /** Writes a chunk with the bytes 1, 2, 3 and the last event 1, as releases up to 1.0.0 stored it. */
+  async storeAsReleased(node: MemberId): Promise<void> {
+    const file = await fileOf(node, '0');
+    file.write(Uint8Array.of(0, 0, 0, 3, 0x3f, 0xf0, 0, 0, 0, 0, 0, 0, 1, 2, 3), { at: 0 });
+    file.close();
   },
   /** As a process leaves it that is killed in the middle of a chunk. */
   async tear(node: MemberId): Promise<void> {

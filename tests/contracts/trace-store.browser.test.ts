@@ -1,6 +1,7 @@
 import * as Comlink from 'comlink';
 import { afterEach, expect, it } from 'vitest';
 import type { MemberId } from '../../src/core/common/ids.ts';
+import { readStoredTrace } from '../../src/instruments/trace/log/opfs-store.ts';
 import { traceStoreContract, type StoreUnderTest } from './trace-store-suite.ts';
 import type { TraceStoreWorker } from './trace-store-worker.ts';
 
@@ -45,6 +46,35 @@ it('a trace survives if its worker is killed without closing the files', async (
   expect([await again.run(), await again.next(0)]).toEqual([2, FIRST]);
 });
 
+it('a chunk that 1.0.0 stored is read, and is not taken for idle', async () => {
+  const node = freshNode();
+  const { store } = spawn();
+  await store.open(node, 100_000);
+  await store.close();
+  await store.storeAsReleased(node);
+  await store.open(node, 100_000);
+  await store.append(SECOND);
+  expect(await store.next(0, true)).toEqual(FIRST);
+});
+
+it('a trace of several megabytes is found again, by its next run and by the page', async () => {
+  const node = freshNode();
+  const { store } = spawn();
+  await store.open(node, 3_000_000);
+  // The 16th chunk's head straddles the end of the first megabyte, and the files have turned twice at the end.
+  const length = 69_893;
+  for (let last = 1; last <= 60; last += 1)
+    await store.append({ last, bytes: new Uint8Array(length).fill(last), isIdle: last !== 59 });
+  await store.close();
+  const chunks = await readStoredTrace('cluster-of-tests', node);
+  expect(chunks.map(({ last, bytes, isIdle }) => [last, bytes[0], bytes.length, isIdle])).toEqual(
+    Array.from({ length: 39 }, (_, at) => [at + 22, at + 22, length, at + 22 !== 59]),
+  );
+  await store.open(node, 3_000_000);
+  expect([(await store.next(0))?.last, (await store.next(0, true))?.last]).toEqual([22, 59]);
+  await expect(readStoredTrace('cluster-of-tests', freshNode())).rejects.toThrow('only in memory');
+});
+
 it('an incomplete chunk at the end of a trace is discarded', async () => {
   const node = freshNode();
   const { store } = spawn();
@@ -78,7 +108,7 @@ it('a chunk that the browser does not read is not returned as zeros', async () =
 
 it.each([
   ['the run number', 9],
-  ['the head of a chunk', 12],
+  ['the chunks', 15],
 ])(
   'a trace store does not open if the browser does not read %s, and keeps its content',
   async (_, length) => {

@@ -9,7 +9,7 @@ traceStoreContract('memory', () => {
     return Promise.resolve({
       run: () => store.run,
       append: (chunk) => store.append(chunk),
-      next: (after) => store.next(after),
+      next: (after, skipsIdle) => store.next(after, skipsIdle),
       close: () => store.close(),
     });
   };

@@ -6,7 +6,7 @@ import type { FaultCounters, FaultRule } from '../../shared/config/fault-rule.ts
 import type { Role } from '../../node/contract/contract.ts';
 import type { Consistency, ReadResult, SessionResult, WriteResult } from '../../shared/base/results.ts';
 import type { Span } from '../../instruments/trace/merging/export.ts';
-import type { TracePage } from '../../instruments/trace/log/log.ts';
+import type { TracePage } from '../../instruments/trace/log/pages.ts';
 import type { LogEntryView, PingResult, RegisterStatus } from '../node/contract.ts';
 
 export type { FaultKind, FaultRule } from '../../shared/config/fault-rule.ts';
@@ -19,7 +19,7 @@ export type {
   WriteResult,
 } from '../../shared/base/results.ts';
 export type { Span } from '../../instruments/trace/merging/export.ts';
-export type { TracePage } from '../../instruments/trace/log/log.ts';
+export type { TracePage } from '../../instruments/trace/log/pages.ts';
 export type { LinkTraffic, LogEntryView, PingResult, RegisterStatus } from '../node/contract.ts';
 
 declare global {

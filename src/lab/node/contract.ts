@@ -3,7 +3,7 @@ import type { FaultCounters, FaultRule } from '../../shared/config/fault-rule.ts
 import type { NodeApi, NodeStatus } from '../../node/contract/contract.ts';
 import type { Consistency, Failure, SessionResult, WriteResult } from '../../shared/base/results.ts';
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
-import type { TracePage } from '../../instruments/trace/log/log.ts';
+import type { TraceChunk } from '../../instruments/trace/log/store.ts';
 import type { ScriptRun } from '../../shared/base/script-keys.ts';
 import type { LiveRole } from './live-role.ts';
 
@@ -225,6 +225,12 @@ export interface StatesCapture {
   readonly lastIndex: number;
 }
 
+/** A part of a node's stored trace. `newest` is the sequence number of the node's latest event. */
+export interface StoredChunks {
+  readonly chunks: readonly TraceChunk[];
+  readonly newest: number;
+}
+
 export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
   /** Tells the worker whether the page is visible. The worker does not report log growth to a hidden page. */
   setSeen(isPageVisible: boolean): void;
@@ -245,10 +251,8 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
    * started. If `known` is null, the response omits `content` and `detail.copy`.
    */
   watchEvents(after: number, limit: number, known: KnownContent | null): WatchedByPages | null;
-  /** Returns a page of stored events, or null if tracing is off. Pass 0 first, and then each page's `next`. */
-  tracePage(after: number): TracePage | null;
-  /** Like `tracePage`, but omits the events that the invariants do not depend on. */
-  evidencePage(after: number): TracePage | null;
+  /** Returns the stored chunks for one page of the events after `after`, or null if tracing is off. */
+  traceChunks(after: number, skipsIdle: boolean): StoredChunks | null;
   /** The recorded inputs to the node's cores as JSON lines, for replay. Null if recording is off. */
   recording(): string | null;
 

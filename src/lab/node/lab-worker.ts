@@ -5,14 +5,19 @@ import { statusKeyOf, WorkerMain, type HostedParts, type NodeKind } from '../../
 import type { StoredIdentity } from '../../node/platform/stores.ts';
 import { after, wallClock } from '../../shared/base/clock.ts';
 import { whyNoPrivateFiles } from '../../node/storage/common/private-files.ts';
-import { isEvidence } from '../../instruments/check/traces/evidence.ts';
-import type { TracePage } from '../../instruments/trace/log/log.ts';
 import { deleteStoredTrace, openOpfsTrace } from '../../instruments/trace/log/opfs-store.ts';
 import { countRun, deleteRunCount } from '../../instruments/trace/log/run-counter.ts';
 import { sample } from '../../instruments/trace/events/sample.ts';
 import { MemoryTrace, type TraceStore } from '../../instruments/trace/log/store.ts';
 import { Tracer } from '../../instruments/trace/log/tracer.ts';
-import type { KnownContent, LabNodeApi, LabStatus, WatchedByPages, WatchedEvents } from './contract.ts';
+import type {
+  KnownContent,
+  LabNodeApi,
+  LabStatus,
+  StoredChunks,
+  WatchedByPages,
+  WatchedEvents,
+} from './contract.ts';
 import { activityOf } from './idle.ts';
 import { LabNode } from './lab-node.ts';
 import { liveRole } from './live-role.ts';
@@ -61,11 +66,11 @@ class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
     return { ...sample(events, limit), after: Math.max(after, covered), last, now: this.#tracer.now() };
   }
 
-  tracePage(after: number, isWanted?: typeof isEvidence): TracePage | null {
+  traceChunks(after: number, skipsIdle: boolean): StoredChunks | null {
     if (this.#tracer === null) return null;
     const { log, seq: newest } = this.#tracer;
     log.flush();
-    return { ...log.page(after, isWanted), newest };
+    return { chunks: log.chunks(after, skipsIdle), newest };
   }
 
   /** Returns null if tracing is off or the trace storage cannot be opened. The node runs either way. */
@@ -134,8 +139,7 @@ export function createLabWorker(platform: WorkerPlatform): LabNodeApi {
     ping: (name, timeoutMs) => host.node.ping(name, timeoutMs),
     watchEvents,
     recording: () => host.node.recording(),
-    tracePage: (from) => kind.tracePage(from),
-    evidencePage: (from) => kind.tracePage(from, isEvidence),
+    traceChunks: (from, skipsIdle) => kind.traceChunks(from, skipsIdle),
     pause: () => host.node.pause(),
     resume: () => host.node.resume(),
     campaign: () => host.node.campaign(),

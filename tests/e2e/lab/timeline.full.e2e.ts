@@ -207,3 +207,22 @@ test('the charts show how fast the cluster commits', async () => {
   await viewer.page.getByRole('button', { name: 'Live' }).click();
   await expect(curves.getByText(/ at [\d:]+/)).toHaveCount(0);
 });
+
+test('the tab of a crashed leader exports its own stored trace, and the election that replaced it', async () => {
+  const tabs = await cluster.tabs();
+  const leader = await agreedLeader(tabs);
+  const { name, term } = await leader.status();
+  await leader.page.evaluate(() => window.tabraft.node.crash());
+  try {
+    const other = tabs.find((tab) => tab !== leader);
+    await other?.page.evaluate(() => window.tabraft.raft.put('after', 'crash', { timeoutMs: 60_000 }));
+    const { events } = parseTrace(
+      await leader.page.evaluate(() => window.tabraft.trace.export('jsonl', 'cluster')),
+    );
+    const led = events.flatMap((event) => (event.kind === 'role' && event.role === 'leader' ? [event] : []));
+    expect(led.find((event) => event.term === term)?.name).toBe(name);
+    expect(led.at(-1)?.term).toBeGreaterThan(term);
+  } finally {
+    await leader.page.evaluate(() => window.tabraft.node.restart());
+  }
+});

@@ -8,6 +8,7 @@ import {
   type TraceDetail,
   type TraceEvent,
 } from '../events/event.ts';
+import { isEvidence } from '../events/evidence.ts';
 import { FIELDS, type FieldType } from '../events/fields.ts';
 
 /** The format version, which is stored in the first byte of each block. */
@@ -41,6 +42,7 @@ export class BlockWriter {
   readonly #counts: number[];
   #timeUs: number;
   count = 0;
+  hasEvidence = false;
 
   /** `time` and `clock` are those of the first event. */
   constructor(
@@ -94,6 +96,7 @@ export class BlockWriter {
     // Use `forEach` here and below, because in unoptimized code an iterator allocates an object per element.
     kind.fields.forEach(({ name, type }) => this.#write(type, values[name]));
     this.count += 1;
+    this.hasEvidence ||= isEvidence(detail);
   }
 
   finish(): Uint8Array<ArrayBuffer> {

@@ -1,10 +1,10 @@
 import type { MemberId } from '../../../core/common/ids.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
-import { BlockWriter, isReadable, readBlock } from './block.ts';
+import { BlockWriter, readBlock } from './block.ts';
 import { countsOf, type ClockReading } from '../events/clock.ts';
-import { formatEvent, type TraceDetail, type TraceEvent } from '../events/event.ts';
+import type { TraceDetail, TraceEvent } from '../events/event.ts';
 import { millis } from '../events/fields.ts';
-import type { TraceChunk, TraceStore } from './store.ts';
+import { chunksAfter, type TraceChunk, type TraceStore } from './store.ts';
 
 /** The longest time that an event is buffered before it is stored. Buffered events are lost in a crash. */
 const FLUSH_PERIOD_MS = 250;
@@ -21,21 +21,6 @@ const MAX_RECENT_BLOCKS = 8;
 /** Limits on the number and age of the events buffered for a live view, which normally polls much sooner. */
 const MAX_WATCHED = 20_000;
 const MAX_WATCHED_MS = 5000;
-/** The maximum number of characters in a `TracePage`, chosen so that it fits into a data channel message. */
-const MAX_PAGE_LENGTH = 24_000;
-/** The maximum number of events that are examined for one page, so that a filtered page does not stall the node. */
-const MAX_PAGE_EVENTS = 4000;
-
-/** A page of JSON lines. `next` is the `seq` to continue after, or null if no later events are stored yet. */
-export interface TracePage {
-  lines: string;
-  next: number | null;
-  /**
-   * The `seq` of the node's latest event. A reader should stop at the value in its first page, because a running node
-   * may record events faster than they are read. Absent if the tab runs release 0.4.0 or older.
-   */
-  newest?: number;
-}
 
 export interface TraceLogDeps {
   after(delayMs: number, callback: () => void): () => void;
@@ -68,8 +53,6 @@ export class TraceLog {
   #time = 0;
   #cancelFlush: (() => void) | null = null;
   #hasFailed = false;
-  /** Caches the last decoded block, because consecutive pages usually come from the same block. */
-  #opened: { readonly chunk: TraceChunk; readonly events: readonly TraceEvent[] } | null = null;
 
   constructor(
     private readonly node: MemberId,
@@ -160,32 +143,9 @@ export class TraceLog {
     }
   }
 
-  /**
-   * Returns a page of stored events whose `seq` is greater than `after`, oldest first. A page can span several blocks.
-   * Even a quiet node stores four small blocks a second, so a reader on a slow link could never catch up at one block
-   * per request.
-   *
-   * `isWanted` filters all events but the first, from which a reader can tell whether earlier events were dropped.
-   */
-  page(after: number, isWanted: (event: TraceEvent) => boolean = () => true): TracePage {
-    let examined = 0;
-    let next: number | null = null;
-    let lines = '';
-    for (let chunk = this.store.next(after); chunk !== null; chunk = this.store.next(chunk.last)) {
-      // Skip a block in another release's format, so that the later ones can still be read.
-      if (!isReadable(chunk.bytes)) return { lines, next: next ?? chunk.last };
-      if (this.#opened?.chunk.last !== chunk.last) this.#opened = { chunk, events: readBlock(chunk.bytes) };
-      for (const event of this.#opened.events) {
-        if (event.seq <= after) continue;
-        if (examined === MAX_PAGE_EVENTS) return { lines, next };
-        const line = examined === 0 || isWanted(event) ? `${formatEvent(event)}\n` : '';
-        examined += 1;
-        if (lines.length > 0 && lines.length + line.length > MAX_PAGE_LENGTH) return { lines, next };
-        lines += line;
-        next = event.seq;
-      }
-    }
-    return { lines, next };
+  /** Returns the stored chunks for the page of events after `after`. See `chunksAfter`. */
+  chunks(after: number, skipsIdle = false): TraceChunk[] {
+    return chunksAfter(this.store, after, skipsIdle);
   }
 
   close(): void {
@@ -195,6 +155,6 @@ export class TraceLog {
 
   #current(): TraceChunk[] {
     if (this.#block === null || this.#block.count === 0) return [];
-    return [{ last: this.#block.lastSeq, bytes: this.#block.finish() }];
+    return [{ last: this.#block.lastSeq, bytes: this.#block.finish(), isIdle: !this.#block.hasEvidence }];
   }
 }

@@ -1,12 +1,13 @@
 import type { MemberId } from '../../../core/common/ids.ts';
 import {
+  existingDirectory,
   openPrivateFiles,
   privateDirectory,
   removePrivateEntry,
   whyNoPrivateFiles,
   writeAll,
 } from '../../../node/storage/common/private-files.ts';
-import type { TraceChunk, TraceStore } from './store.ts';
+import { findNext, type TraceChunk, type TraceStore } from './store.ts';
 
 /** The position of a chunk's bytes. */
 interface Place {
@@ -14,6 +15,7 @@ interface Place {
   readonly offset: number;
   readonly length: number;
   readonly last: number;
+  readonly isIdle: boolean;
 }
 
 interface Handles {
@@ -27,6 +29,10 @@ const ROOT = 'tabraft-trace';
 const HEAD_BYTES = 9;
 /** The header of each chunk: its length (4 bytes) and the number of its last event (8 bytes). */
 const CHUNK_HEAD_BYTES = 12;
+/** Added to the stored length of an idle chunk. */
+const IDLE_FLAG = 2 ** 31;
+/** Files are scanned in reads of this size, because an idle hour has thousands of chunks, and the node waits. */
+const SCAN_BYTES = 1024 * 1024;
 
 export async function deleteStoredTrace(clusterId: string, memberId: MemberId): Promise<void> {
   if ((await whyNoPrivateFiles()) === null) await removePrivateEntry([ROOT, clusterId], memberId);
@@ -52,6 +58,21 @@ export async function openOpfsTrace(
   }
 }
 
+/** Reads the chunks of a node that no longer runs, oldest first. It works in a page, and changes nothing. */
+export async function readStoredTrace(clusterId: string, memberId: string): Promise<TraceChunk[]> {
+  const directory = await existingDirectory([ROOT, clusterId, memberId]).catch(() => null);
+  if (directory === null) throw new Error('Its node has stopped, and kept its trace only in memory.');
+  const chunks: TraceChunk[] = [];
+  for (const file of [0, 1] as const) {
+    const handle = await directory.getFileHandle(String(file));
+    const bytes = new Uint8Array(await (await handle.getFile()).arrayBuffer());
+    const read = (at: number, length: number): Uint8Array<ArrayBuffer> => bytes.subarray(at, at + length);
+    for (const { offset, length, last, isIdle } of scan(read, bytes.length, file))
+      chunks.push({ last, isIdle, bytes: read(offset, length) });
+  }
+  return chunks.sort((one, other) => one.last - other.last);
+}
+
 class OpfsTrace implements TraceStore {
   readonly run: number;
   #current: 0 | 1;
@@ -75,22 +96,22 @@ class OpfsTrace implements TraceStore {
     handles.files[file].truncate(this.#size);
   }
 
-  append({ last, bytes }: TraceChunk): void {
+  append({ last, bytes, isIdle = false }: TraceChunk): void {
     const needed = CHUNK_HEAD_BYTES + bytes.length;
     if (this.#size > 0 && this.#size + needed > this.maxFileBytes) this.#turn();
     const written = new Uint8Array(needed);
     const head = new DataView(written.buffer);
-    head.setUint32(0, bytes.length);
+    head.setUint32(0, bytes.length + (isIdle ? IDLE_FLAG : 0));
     head.setFloat64(4, last);
     written.set(bytes, CHUNK_HEAD_BYTES);
     writeAll(this.handles.files[this.#current], written, this.#size);
     const offset = this.#size + CHUNK_HEAD_BYTES;
-    this.#places.push({ file: this.#current, offset, length: bytes.length, last });
+    this.#places.push({ file: this.#current, offset, length: bytes.length, last, isIdle });
     this.#size += needed;
   }
 
-  next(after: number): TraceChunk | null {
-    const place = this.#places.find(({ last }) => last > after);
+  next(after: number, skipsIdle = false): TraceChunk | null {
+    const place = findNext(this.#places, after, skipsIdle);
     if (place === undefined) return null;
     return { last: place.last, bytes: readAll(this.handles.files[place.file], place.offset, place.length) };
   }
@@ -142,15 +163,29 @@ function readHead(head: FileSystemSyncAccessHandle): { run: number; file: 0 | 1 
   return { run, file: bytes.getUint8(8) === 1 ? 1 : 0 };
 }
 
-/** Yields the position of each chunk in a file, stopping at an incomplete one. */
-function* placesIn(handle: FileSystemSyncAccessHandle, file: 0 | 1): Generator<Place> {
-  const size = handle.getSize();
+function placesIn(handle: FileSystemSyncAccessHandle, file: 0 | 1): Iterable<Place> {
+  return scan((at, length) => readAll(handle, at, length), handle.getSize(), file);
+}
+
+/** Yields the position of each chunk in a file of `size` bytes, stopping at an incomplete one. */
+function* scan(
+  read: (at: number, length: number) => Uint8Array<ArrayBuffer>,
+  size: number,
+  file: 0 | 1,
+): Generator<Place> {
+  let part = new DataView(new ArrayBuffer(0));
+  let partAt = 0;
   for (let at = 0; at + CHUNK_HEAD_BYTES <= size;) {
-    const head = new DataView(readAll(handle, at, CHUNK_HEAD_BYTES).buffer);
-    const length = head.getUint32(0);
     const offset = at + CHUNK_HEAD_BYTES;
+    if (offset > partAt + part.byteLength) {
+      const { buffer, byteOffset, byteLength } = read(at, Math.min(SCAN_BYTES, size - at));
+      part = new DataView(buffer, byteOffset, byteLength);
+      partAt = at;
+    }
+    const flagged = part.getUint32(at - partAt);
+    const length = flagged % IDLE_FLAG;
     if (offset + length > size) return;
-    yield { file, offset, length, last: head.getFloat64(4) };
+    yield { file, offset, length, last: part.getFloat64(at - partAt + 4), isIdle: flagged >= IDLE_FLAG };
     at = offset + length;
   }
 }

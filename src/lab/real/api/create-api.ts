@@ -63,13 +63,15 @@ export function createApi(deps: ApiDeps): Tabraft {
     node: createNodeActions(deps),
     trace: createTrace({
       node: () => running(member()).node,
-      self: () => member()?.status?.memberId ?? '',
+      isEnabled: config.trace.enabled,
+      page: (after) => present(member()).tracePage(after),
+      self: () => {
+        const own = member()?.isTakenOver === false ? member()?.status : null;
+        return own ? { id: own.memberId, name: own.name ?? 'This tab' } : null;
+      },
       lastBefore: (memberId, time) => member()?.live.lastBefore(memberId, time) ?? null,
       firstAfter: (memberId, time) => member()?.live.firstAfter(memberId, time) ?? null,
-      others: () => {
-        const { memberId = '', members = [] } = member()?.status ?? {};
-        return members.filter(({ id }) => id !== memberId);
-      },
+      members: () => member()?.members ?? [],
       call: async (...call) => member()?.call(...call) ?? NOTHING_SENT,
       onWarning: (text) => deps.onWarning(text),
     }),

@@ -1,7 +1,9 @@
 import type { Remote } from 'comlink';
+import { messageOf } from '../../../core/common/error-text.ts';
 import type { Tabraft, TracePage } from '../../model/api.ts';
 import { EVER, exportTrace, type Seen } from '../../../instruments/trace/merging/export.ts';
 import type { LabNodeApi } from '../../node/contract.ts';
+import { NO_NODE } from '../tabs/lab-handle.ts';
 import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 
 const PAGE_TIMEOUT_MS = 10_000;
@@ -13,10 +15,13 @@ const MARGIN_MS = 5000;
 export interface TraceDeps {
   /** Throws if this tab runs no node. */
   node(): Remote<LabNodeApi>;
-  /** The id of the member that this tab runs. */
-  self(): string;
-  /** The other members of the cluster. */
-  others(): readonly RemoteMember[];
+  /** Whether the configuration enables tracing. */
+  readonly isEnabled: boolean;
+  /** Reads this tab's node, even if it has stopped. Resolves with null if it keeps no trace. */
+  page(after: number): Promise<TracePage | null>;
+  /** The member that this tab runs or can restart, or null if there is none. */
+  self(): RemoteMember | null;
+  members(): readonly RemoteMember[];
   /** The last event before `time` that this page has seen from a node, or null. */
   lastBefore(memberId: string, time: number): Seen | null;
   /** The first event after `time` that this page has seen from a node, or null. */
@@ -43,9 +48,14 @@ export async function exportTraces(
   if (!SCOPES.includes(scope)) throw new TypeError('scope: expected node or cluster');
   if (!(span.from <= span.to)) throw new TypeError('span: expected { from, to }, where from is not after to');
   const before = (memberId: string): Seen | null => deps.lastBefore(memberId, span.from - MARGIN_MS);
+  const self = deps.self();
+  const others = scope === 'node' ? [] : deps.members().filter(({ id }) => id !== self?.id);
+  const sources = self === null ? others : [self, ...others];
+  const [first] = sources;
+  if (first === undefined) throw new Error(NO_NODE);
   // The page may not have seen an event from an idle node in the span. In that case, align the clocks with an earlier
   // event.
-  const seen = deps.firstAfter(deps.self(), span.from) ?? before(deps.self());
+  const seen = deps.firstAfter(first.id, span.from) ?? before(first.id);
   const read = async (memberId: string, pageOf: PageOf): Promise<string> =>
     pagesFrom(
       // Include the earlier event itself, because a device's sleep is measured from the last event before it.
@@ -53,16 +63,17 @@ export async function exportTraces(
       deps.firstAfter(memberId, span.to + MARGIN_MS)?.seq ?? Number.POSITIVE_INFINITY,
       pageOf,
     );
-  const others = scope === 'node' ? [] : deps.others();
-  const texts = await Promise.all([
-    read(deps.self(), ownPage),
-    ...others.map((member) =>
-      read(member.id, async (after) => remotePage(deps, member, after)).catch((error: unknown) => {
-        deps.onWarning(`${member.name}’s trace is missing from the export: ${String(error)}`);
-        return '';
-      }),
+  const texts = await Promise.all(
+    sources.map((member) =>
+      read(member.id, member === self ? ownPage : (after) => remotePage(deps, member, after)).catch(
+        (error: unknown) => {
+          if (sources.length === 1) throw error;
+          deps.onWarning(`${member.name}’s trace is missing from the export: ${messageOf(error)}`);
+          return '';
+        },
+      ),
     ),
-  ]);
+  );
   return exportTrace(texts, format, span, seen);
 }
 

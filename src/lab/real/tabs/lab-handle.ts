@@ -12,7 +12,7 @@ import type { Pairing } from '../pairing/pairing.ts';
 import type { PageConfig } from '../../../shared/config/schema.ts';
 import type { FaultRule } from '../../../shared/config/fault-rule.ts';
 import type { LinkCounters, LinkTraffic, MemberStatus, NodeAction, TracePage } from '../../model/api.ts';
-import type { LabNodeApi, LabStatus, StatesExcerpt } from '../../node/contract.ts';
+import type { LabNodeApi, LabStatus, StatesExcerpt, StoredChunks } from '../../node/contract.ts';
 import { activityOf } from '../../node/idle.ts';
 import { createIceServers } from '../../site/ice-servers.ts';
 import { describeDevice } from './device.ts';
@@ -24,6 +24,7 @@ import type { NodeFaults } from './event-gap.ts';
 import { LiveFeed } from './live.ts';
 import type { ClusterVerdicts } from '../verdicts/cluster-verdicts.ts';
 import type { SharedViolation } from '../verdicts/shared-violation.ts';
+import type { OwnTrace } from './own-trace.ts';
 import { SavedFaults } from './saved-faults.ts';
 import { observedMembers } from './observed.ts';
 import {
@@ -65,12 +66,14 @@ type ReportedPaths = Pick<RemoteNodeReport, 'paths' | 'direct'>;
 /** The timeout for polling this tab's worker. If it expires, the page keeps the previous report. */
 const WATCH_TIMEOUT_MS = 1000;
 const EXCERPT_TIMEOUT_MS = 5000;
+const TRACE_TIMEOUT_MS = 10_000;
 const EVIDENCE_TIMEOUT_MS = 5000;
 /** An extra argument of `trace.page` between tabs. Releases before 1.0.0 ignore it, and return all events. */
 const ONLY_EVIDENCE = 'evidence';
 /** The minimum heartbeat interval for slow polling. More frequent heartbeats would not fit in the poll responses. */
 const MIN_IDLE_HEARTBEAT_MS = 100;
 
+const NO_RESPONSE = 'The node is not responding. Its worker is busy or stuck.';
 export const NO_NODE = 'This tab has no running node.';
 
 /**
@@ -95,6 +98,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   /** Resolves when the mesh opens, or with null if the handle closes first. */
   readonly #opened = new Promise<PageMesh | null>((resolve) => (this.#onMesh = resolve));
   #pairing: Pairing | null = null;
+  #trace: OwnTrace | null = null;
 
   constructor(
     options: Omit<HandleOptions<PageConfig>, 'network'>,
@@ -231,9 +235,9 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return voters.find((voter) => links.some(({ memberId }) => memberId === voter.id)) ?? null;
   }
 
-  /** A page of a member's stored trace, for checking the invariants. Null if its node does not answer. */
+  /** A page of a member's stored trace, for checking the invariants. Null, or rejects, if it cannot be read. */
   async evidence(id: string, after: number): Promise<TracePage | null> {
-    if (this.#isOwn(id)) return this.#ownEvidence(after);
+    if (this.#isOwn(id)) return this.tracePage(after, true);
     const outcome = await this.call(
       { id, name: id },
       'trace.page',
@@ -244,15 +248,29 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     return answer !== null && 'lines' in answer ? answer : null;
   }
 
-  async #ownEvidence(after: number): Promise<TracePage | null> {
-    if (this.stoppedReason !== null) return null;
-    return this.within(EVIDENCE_TIMEOUT_MS, this.node.evidencePage(after).catch(nullIfGone));
+  /** A page of the trace of this tab's node, even if it has stopped. Null if the node keeps no trace. */
+  async tracePage(after: number, onlyEvidence = false): Promise<TracePage | null> {
+    const { OwnTrace } = await import('./own-trace.ts');
+    const trace = (this.#trace ??= new OwnTrace());
+    const { memberId, options } = this;
+    if (memberId === null || this.isTakenOver) throw new Error(NO_NODE);
+    const stored = await (this.stoppedReason === null
+      ? this.#chunksOfWorker(after, onlyEvidence)
+      : trace.left(options.keys.clusterId, memberId, after, onlyEvidence));
+    return stored && trace.page(stored, after, onlyEvidence);
+  }
+
+  async #chunksOfWorker(after: number, skipsIdle: boolean): Promise<StoredChunks | null> {
+    const asked = this.node.traceChunks(after, skipsIdle).then((stored) => ({ stored }));
+    const response = await this.within(TRACE_TIMEOUT_MS, asked);
+    if (response === null) throw new Error(NO_RESPONSE);
+    return response.stored;
   }
 
   #invoke(method: CallMethod, args: readonly unknown[]): Promise<CallResponse> {
     const [after, filter] = args;
     if (method === 'trace.page' && filter === ONLY_EVIDENCE && typeof after === 'number')
-      return this.#ownEvidence(after);
+      return this.tracePage(after, true);
     return this.handlers.onCall(method, args);
   }
 
@@ -318,7 +336,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     if (this.stoppedReason !== null) throw new Error(NO_NODE);
     const asked = this.node.excerpt(filter, limit, valueLength);
     const excerpt = await this.within(EXCERPT_TIMEOUT_MS, asked);
-    if (excerpt === null) throw new Error('The node is not responding. Its worker is busy or stuck.');
+    if (excerpt === null) throw new Error(NO_RESPONSE);
     return excerpt;
   }
 

@@ -1,5 +1,5 @@
 import type { MemberId } from '../../../core/common/ids.ts';
-import { isEvidence } from '../../../instruments/check/traces/evidence.ts';
+import { isEvidence } from '../../../instruments/trace/events/evidence.ts';
 import { TraceInvariants } from '../../../instruments/check/traces/trace-invariants.ts';
 import { countOf, RUN_LENGTH, type TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { parseTrace } from '../../../instruments/trace/events/lines.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { DurabilityChecker } from '../../../../../src/instruments/check/traces/durability.ts';
-import { isEvidence } from '../../../../../src/instruments/check/traces/evidence.ts';
+import { isEvidence } from '../../../../../src/instruments/trace/events/evidence.ts';
 import {
   TraceInvariants,
   type TraceInvariant,

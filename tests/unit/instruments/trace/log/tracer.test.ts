@@ -12,6 +12,7 @@ import {
   type TraceChunk,
   type TraceStore,
 } from '../../../../../src/instruments/trace/log/store.ts';
+import { TracePager, type TracePage } from '../../../../../src/instruments/trace/log/pages.ts';
 import { Reader, Writer } from '../../../../../src/core/common/bytes.ts';
 import { readBlock } from '../../../../../src/instruments/trace/log/block.ts';
 import { Tracer, type Stamp } from '../../../../../src/instruments/trace/log/tracer.ts';
@@ -73,11 +74,15 @@ function newestOf({ log, seq }: Tracer): TraceEvent {
   return event;
 }
 
+function pageOf({ log }: Tracer, after: number, onlyEvidence = false): TracePage {
+  return new TracePager().page(log.chunks(after, onlyEvidence), after, onlyEvidence);
+}
+
 function storedEvents(tracer: Tracer): TraceEvent[] {
   tracer.log.flush();
   const events: TraceEvent[] = [];
   for (let after: number | null = 0; after !== null;) {
-    const { lines, next } = tracer.log.page(after);
+    const { lines, next } = pageOf(tracer, after);
     for (const line of lines.split('\n')) if (line !== '') events.push(JSON.parse(line) as TraceEvent);
     after = next;
   }
@@ -265,7 +270,7 @@ describe('the trace log', () => {
     const tracer = new Scene().tracer('A');
     for (let count = 0; count < 5000; count += 1) tracer.sent(ping('A', 'B', count));
     tracer.log.flush();
-    const { lines } = tracer.log.page(0);
+    const { lines } = pageOf(tracer, 0);
     expect(lines.length).toBeLessThan(32_768);
     expect(lines.split('\n').length).toBeGreaterThan(20);
     const events = storedEvents(tracer);
@@ -278,8 +283,31 @@ describe('the trace log', () => {
       tracer.record({ kind: 'campaign' });
       tracer.log.flush();
     }
-    const { lines, next } = tracer.log.page(RUN_LENGTH + 1);
+    const { lines, next } = pageOf(tracer, RUN_LENGTH + 1);
     expect([lines.trim().split('\n').length, next]).toEqual([2, RUN_LENGTH + 3]);
+  });
+
+  it.each([
+    ['without decoding its idle blocks', true],
+    ['that an earlier release stored without marking idle blocks', false],
+  ])('finds the evidence in a long trace %s', (_, isMarked) => {
+    const store = new MemoryTrace(Infinity);
+    const append = store.append.bind(store);
+    if (!isMarked) store.append = ({ last, bytes }) => append({ last, bytes });
+    const tracer = new Scene().tracer('A', store);
+    for (let block = 1; block <= 3000; block += 1) {
+      if (block === 1500) tracer.record({ kind: 'role', role: 'leader', term: 2 });
+      tracer.sent(ping('A', 'B', block));
+      tracer.log.flush();
+    }
+    let lines = '';
+    let chunks = 0;
+    for (let after = 0; after < tracer.seq; after = pageOf(tracer, after, true).next ?? NaN) {
+      lines += pageOf(tracer, after, true).lines;
+      chunks += tracer.log.chunks(after, true).length;
+    }
+    expect(lines.match(/"kind":"role"/g)).toHaveLength(1);
+    expect(chunks).toBe(isMarked ? 3 : 3000);
   });
 
   it('skips an unreadable block, which another release may have written', () => {
@@ -289,7 +317,7 @@ describe('the trace log', () => {
     const tracer = scene.tracer('A', new MemoryTrace(MAX_BYTES, store));
     tracer.record({ kind: 'paused' });
     tracer.log.flush();
-    expect(tracer.log.page(0)).toEqual({ lines: '', next: RUN_LENGTH + 3 });
+    expect(pageOf(tracer, 0)).toEqual({ lines: '', next: RUN_LENGTH + 3 });
     expect(storedEvents(tracer).map(({ kind }) => kind)).toEqual(['paused']);
   });
 

@@ -30,9 +30,11 @@ function setup(known: number) {
   const own = nodeOf('A', asked);
   const other = nodeOf('B', asked);
   const deps: TraceDeps = {
-    node: () => ({ tracePage: (after: number) => Promise.resolve(own(after)) }) as never,
-    self: () => id('A'),
-    others: () => [{ id: id('B'), name: 'B' }],
+    node: () => ({}) as never,
+    isEnabled: true,
+    page: (after) => Promise.resolve(own(after)),
+    self: () => ({ id: id('A'), name: 'A' }),
+    members: () => ['A', 'B'].map((name) => ({ id: id(name), name })),
     lastBefore: (member, time) => {
       const at = Math.ceil((time - BEGIN) / 1000) - 1;
       const event = { node: id(member.slice(7, 8)), seq: RUN_LENGTH + at + 1, time: BEGIN + 1000 * at };
@@ -78,6 +80,29 @@ describe('a trace export', () => {
   });
 });
 
+it('a tab whose member another tab has taken over exports the cluster, but has no node to export', async () => {
+  const trace = createTrace({
+    ...setup(BEGIN).deps,
+    self: () => null,
+    members: () => [{ id: id('B'), name: 'B' }],
+  });
+  expect(parseTrace(await trace.export('jsonl', 'cluster')).events).toHaveLength(PAGE * PAGES);
+  await expect(trace.export('jsonl', 'node')).rejects.toThrow('no running node');
+});
+
+it('an unreadable own trace fails a node export, and is reported as missing from a cluster export', async () => {
+  const { deps, asked } = setup(BEGIN);
+  const trace = createTrace({ ...deps, page: () => Promise.reject(new Error('It is gone.')) });
+  await expect(trace.export('jsonl', 'node')).rejects.toThrow('It is gone.');
+  expect(parseTrace(await trace.export('jsonl', 'cluster')).events).toHaveLength(PAGE * PAGES);
+  expect(asked).toContain('A’s trace is missing from the export: It is gone.');
+});
+
+it('an export rejects if tracing is off', async () => {
+  const trace = createTrace({ ...setup(BEGIN).deps, isEnabled: false });
+  await expect(trace.export('jsonl', 'cluster')).rejects.toThrow('keeps no trace');
+});
+
 it('an export ends although the nodes record faster than it reads', async () => {
   const { deps } = setup(BEGIN);
   const runningAhead = (name: string) => (after: number) => ({
@@ -86,7 +111,7 @@ it('an export ends although the nodes record faster than it reads', async () => 
   });
   const trace = createTrace({
     ...deps,
-    node: () => ({ tracePage: (after: number) => Promise.resolve(runningAhead('A')(after)) }) as never,
+    page: (after) => Promise.resolve(runningAhead('A')(after)),
     call: (_member, _method, [after]) =>
       Promise.resolve({ kind: 'answered', answer: runningAhead('B')(after as number) }),
   });
@@ -111,7 +136,7 @@ describe('a lone node whose device slept for an hour', () => {
   ])('%s exports its last seconds before the page has seen them', async (_, earlierMs) => {
     const trace = createTrace({
       ...setup(BEGIN).deps,
-      node: () => ({ tracePage }) as never,
+      page: tracePage,
       lastBefore: () => ({ node: id('A'), seq: RUN_LENGTH + 1, time: BEGIN + earlierMs }),
       firstAfter: () => null,
     });

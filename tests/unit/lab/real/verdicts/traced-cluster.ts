@@ -1,7 +1,7 @@
 import { onTestFinished, vi } from 'vitest';
-import { isEvidence } from '../../../../../src/instruments/check/traces/evidence.ts';
 import type { TraceDetail } from '../../../../../src/instruments/trace/events/event.ts';
 import { sample } from '../../../../../src/instruments/trace/events/sample.ts';
+import { TracePager } from '../../../../../src/instruments/trace/log/pages.ts';
 import { MemoryTrace } from '../../../../../src/instruments/trace/log/store.ts';
 import { Tracer } from '../../../../../src/instruments/trace/log/tracer.ts';
 import type { TracePage } from '../../../../../src/lab/model/api.ts';
@@ -99,7 +99,7 @@ class TracedNode {
     if (this.isDamaged) throw new Error('the trace is damaged');
     this.pagesRead += 1;
     this.#tracer.log.flush();
-    return this.#tracer.log.page(after, this.isOld ? undefined : isEvidence);
+    return new TracePager().page(this.#tracer.log.chunks(after, !this.isOld), after, !this.isOld);
   }
 }
 
