@@ -25,6 +25,7 @@ import { InterruptedTest } from '../consistency/interrupted-test.ts';
 import { Tests } from '../consistency/page-tests.ts';
 import { StoragePersistence } from './persistence.ts';
 import { LabHandle, NO_NODE } from './tabs/lab-handle.ts';
+import type { LiveFeed } from './tabs/live.ts';
 import { LessonPlayer } from '../lessons/player.ts';
 import type { StatesExcerpt } from '../node/contract.ts';
 import { NoticeLog } from './notice-log.ts';
@@ -47,6 +48,8 @@ declare global {
 const MEMBER_KEY = STORAGE_KEYS.labMember.key();
 /** Delays a reload, because the page may have to forward the reload request to other pages. */
 const RELOAD_DELAY_MS = 200;
+/** How long the check of the stored traces waits for the cluster to become ready. It may never have a quorum. */
+const AUDIT_WAIT_MS = 5000;
 
 /** The controller for real tabs. It connects the page's parts and builds the view that components render. */
 export class LabController implements PageController {
@@ -239,6 +242,7 @@ export class LabController implements PageController {
   async #start(): Promise<void> {
     let { keys } = this.tab.supervisor;
     let verdicts = this.#createVerdicts(keys.clusterId);
+    let live: LiveFeed | null = null;
     await this.tab.start({
       onNamed: (secret) => replaceFragment(fragmentOf(secret)),
       onChange: () => this.#changed(),
@@ -246,8 +250,10 @@ export class LabController implements PageController {
       createHandle: (options) => {
         // End all watches and lock requests if the tab has moved to another cluster.
         if (options.keys !== keys) this.tab.data.end(null);
-        if (options.keys.clusterId !== keys.clusterId)
+        if (options.keys.clusterId !== keys.clusterId) {
           verdicts = this.#createVerdicts(options.keys.clusterId);
+          live = null;
+        }
         ({ keys } = options);
         this.#notices.onLinksClosed();
         const handle = new LabHandle(options, this.signalingUrl, {
@@ -261,6 +267,8 @@ export class LabController implements PageController {
           onStartOver: (secret) => this.#startOverIn(secret),
           onTestAbandoned: () => this.#healAfterTest(),
         });
+        if (live !== null) handle.live.resume(live);
+        ({ live } = handle);
         handle.setWatching(this.#isWatching);
         return handle;
       },
@@ -271,8 +279,13 @@ export class LabController implements PageController {
     // A read may still be in flight when the tab moves to another cluster, which must not hear of its result.
     const member = (): LabHandle | null =>
       this.tab.supervisor.keys.clusterId === clusterId ? this.#member : null;
+    let started: Promise<unknown> | undefined;
     return new ClusterVerdicts(new FirstViolations(this.tab.setup.platform.tabStorage, clusterId), {
-      read: async (memberId, after) => (await member()?.evidence(memberId, after)) ?? null,
+      read: async (memberId, after) => {
+        // Reading a busy hour's traces takes seconds of CPU time, which the tabs first need to connect and elect.
+        await (started ??= this.api.ready(AUDIT_WAIT_MS).catch(() => undefined));
+        return (await member()?.evidence(memberId, after)) ?? null;
+      },
       witnesses: () => member()?.witnesses ?? [],
       share: (violations) => member()?.shareViolations(violations),
       onChange: () => this.#changed(),

@@ -83,7 +83,9 @@ export class LiveFeed {
   #entries: KnownEntries | null = null;
   #isLoading = false;
   /** The sequence number of the last event received from each node. */
-  readonly #taken = new Map<string, number>();
+  #taken = new Map<string, number>();
+  /** Each node's last report before a feed closed, until this feed has a newer one. A gap begins there. */
+  #lastReports = new Map<string, LiveNode>();
   /** When each pending poll was sent, so that a slow node is not flooded with requests. */
   readonly #asked = new Map<string, number>();
   readonly #turns = new WatchTurns();
@@ -107,6 +109,15 @@ export class LiveFeed {
   /** The last report of each node. */
   get reports(): LiveNode[] {
     return [...this.#nodes.values()];
+  }
+
+  /** Continues the timeline of the closed feed of this tab's previous run. Call it before the first poll. */
+  resume(earlier: LiveFeed): void {
+    this.#events = earlier.#allEvents();
+    this.#gaps = earlier.#gaps;
+    this.#skipped = earlier.#skipped;
+    this.#taken = new Map(earlier.#taken);
+    this.#lastReports = new Map(earlier.#lastReports);
   }
 
   /** Saves the latest reports and entries, so that they survive a reload or restart. */
@@ -223,6 +234,7 @@ export class LiveFeed {
   }
 
   close(): void {
+    this.#lastReports = new Map([...this.#nodes, ...this.#lastReports]);
     this.setWatching(false);
   }
 
@@ -331,6 +343,7 @@ export class LiveFeed {
     const report = { ...node, seq: last };
     if (taken !== after) this.#addGap(report, events);
     this.#nodes.set(id, report);
+    this.#lastReports.delete(id);
     if (content !== null) this.#entries?.take(id, node.detail.log, content);
     this.#skipped += skipped;
     this.#taken.set(id, last);
@@ -345,7 +358,8 @@ export class LiveFeed {
 
   #addGap(report: LiveNode, events: readonly TraceEvent[]): void {
     const { memberId } = report;
-    const gap = gapBefore(report, events, this.#nodes.get(memberId), this.deps.faultsOf(memberId));
+    const previous = this.#lastReports.get(memberId) ?? this.#nodes.get(memberId);
+    const gap = gapBefore(report, events, previous, this.deps.faultsOf(memberId));
     if (gap === null) return;
     const evicted = this.#gaps.at(-MAX_GAPS);
     if (evicted !== undefined) this.#events = this.#allEvents().filter(({ time }) => time > evicted.to);
