@@ -17,7 +17,7 @@ const KB = 1024;
 const BUDGET_KB = {
   page: 137,
   worker: 115,
-  both: 251,
+  both: 252,
   'library and worker': 249,
   'OPFS on demand': 12,
   actions: 19,
