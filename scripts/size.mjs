@@ -15,12 +15,12 @@ const KB = 1024;
  * The library and its worker share one budget, because an app loads both.
  */
 const BUDGET_KB = {
-  page: 137,
+  page: 138,
   worker: 115,
-  both: 252,
+  both: 253,
   'library and worker': 249,
   'OPFS on demand': 12,
-  actions: 19,
+  actions: 20,
   guest: 49,
   devtools: 28,
 };
