@@ -30,5 +30,5 @@ it('an idle listener is not notified, and gets the old and new values once it is
   machine.apply(encodeTransaction([{ op: 'SET', key: 'key', val: 'grün' }]), entryAt(1));
   listener.isIdle = false;
   machine.apply(encodeTransaction([{ op: 'SET', key: 'key', val: 'blau!' }]), entryAt(2));
-  expect(listener.onSet.mock.calls).toEqual([['key', 'blau!', 'grün']]);
+  expect(listener.onSet.mock.calls).toEqual([['key', 'blau!', 'grün', { value: 0, previous: 0 }]]);
 });

@@ -85,9 +85,10 @@ describe.each(VIEW_KINDS)('%s with a range', (kind, live) => {
     'shows a guest only what it may read',
     inTabs(async (tabs) => {
       const { cluster } = await tabs.open();
-      await cluster.put('people/a/secret', '1');
-      await cluster.put('people/b', '2');
-      await cluster.put('people/c', '3');
+      // These keys precede every presence entry, and must not count towards the limit.
+      await cluster.put('people/!/secret', '1');
+      await cluster.put('people/!', '3');
+      await cluster.presence('people').set('2');
       const { guest } = await visit(tabs, await cluster.invite({ read: ['t/'], presence: ['people'] }));
       const views = [live(guest, { prefix: 'people/', limit: 1 }), live(guest, { from: 't/' })];
       await tabs.sleep(3000);
