@@ -84,7 +84,7 @@ test('the installed command suggests what to run instead if its port is in use',
   const { port } = taken.address() as AddressInfo;
   const results = await Promise.all(
     ['exec', 'run-script'].map((npm_command) =>
-      runSource('src/cli/commands/tabraft.ts', ['--port', `${port}`], { ...process.env, npm_command }),
+      runSource('src/cli/commands/tabraft.ts', ['--port', `${port}`, '--config', 'config.json'], { ...process.env, npm_command }),
     ),
   );
   taken.close();

@@ -428,7 +428,7 @@ it(
     await tabs.sleep(3000);
     expect(await ada.cluster.rollbacks()).toHaveLength(1);
 
-    await ada.tab.deleteCluster({ app: 'test', invitation: link });
+    await ada.tab.deleteCluster({ app: 'test', invitation: link, force: true });
     await tabs.sleep(3000);
     expect(ada.cluster.status.phase).toBe('ready');
     expect(await ada.cluster.rollbacks()).toHaveLength(1);
