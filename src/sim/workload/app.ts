@@ -39,6 +39,8 @@ export class App<C = Shared> {
   isFinal: (error: ClusterError) => boolean = () => false;
   /** Whether the room may refuse to serve this app even without a fault. */
   isTurnedAway = (): boolean => false;
+  /** Whether a newer version of the app has been deployed, so that this one's persistent writes may be refused. */
+  isOutdated = (): boolean => false;
   /** Changes the length of each pause of `repeat`. */
   stretch = (pauseMs: number): number => pauseMs;
   /** The default for a call's `timeoutMs` option. It scales with the round trip. */

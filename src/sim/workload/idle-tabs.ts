@@ -26,6 +26,8 @@ export interface HealedTab {
   readonly cluster: Cluster | null;
   /** Another tab of this browser runs a related room. One timer waits for it to close, so that the rooms can be compared. */
   readonly hasOpenRelative?: boolean;
+  /** The tab runs an older version of the app, so it can write only ephemeral keys. */
+  readonly isOutdated?: boolean;
 }
 
 /**
@@ -67,9 +69,9 @@ function endLastingFaults({ links }: TabNetwork, tabs: readonly HealedTab[]): vo
 }
 
 /** Returns the failure, if there is one. */
-async function write({ name, cluster }: HealedTab): Promise<string[]> {
+async function write({ name, cluster, isOutdated = false }: HealedTab): Promise<string[]> {
   try {
-    await cluster?.put('recovered', name, { timeoutMs: LIMIT_MS });
+    await cluster?.put('recovered', name, { timeoutMs: LIMIT_MS, ephemeral: isOutdated });
     return [];
   } catch (error) {
     if (!(error instanceof ClusterError)) throw error;

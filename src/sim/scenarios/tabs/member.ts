@@ -37,5 +37,7 @@ export abstract class MemberPerson extends Person<Cluster> {
 }
 
 export function healedTabsOf(members: readonly MemberPerson[]): HealedTab[] {
-  return members.flatMap(({ name, tab, app }) => (app === null ? [] : { name, tab, cluster: app.cluster }));
+  return members.flatMap(({ name, tab, app }) =>
+    app === null ? [] : { name, tab, cluster: app.cluster, isOutdated: app.isOutdated() },
+  );
 }

@@ -180,8 +180,8 @@ class TabRun implements FaultTargets {
       ...apps.map((app) => checkClock(app, apps, toleranceMs)),
       ...users.flatMap(({ actions }) => actions?.count() ?? []),
     ];
-    const writer = apps.at(0);
-    const updater = apps.at(-1);
+    const writer = apps.find((app) => !app.isOutdated());
+    const updater = apps.findLast((app) => !app.isOutdated());
     if (gathering.hasActions && writer !== undefined && updater !== undefined)
       work.push(updateHotKey(writer, updater, network.options.hasUnevenLinks === true));
     await referee.time.run(Promise.all(work));

@@ -62,6 +62,10 @@ export class User extends MemberPerson {
     if (gathering.hasActions) {
       disturbPageMessages(app, () => gathering.messageDelays());
       this.actions = new ActionClient(app, gathering);
+      const { version } = gathering;
+      app.isOutdated = () => version < gathering.version;
+      app.allowedCodes.push('outdated');
+      app.causes.outdated = (_, { outcome }) => app.isOutdated() && outcome === 'failed';
     }
     void readClock(app, gathering.trueTime);
     this.channel = new ChannelClient(app);
