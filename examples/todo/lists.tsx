@@ -14,8 +14,7 @@ export function Lists() {
 
   // Only an open list can be read. So the browser notes each title for the menu of the others.
   useEffect(() => {
-    if (loaded && room.status.phase !== 'closed')
-      localStorage.setItem(titleKey(room.roomId), title || 'Untitled list');
+    if (loaded) localStorage.setItem(titleKey(room.roomId), title || 'Untitled list');
   }, [room, loaded, title]);
 
   async function signOut() {

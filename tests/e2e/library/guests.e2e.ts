@@ -259,7 +259,7 @@ test.describe(() => {
     await expectVisit(chromium, await GuestTab.invite(chromium, await inFirefox()), 'direct');
     await chromium.page.close();
 
-    const member = await openMember(await inFirefox());
+    const member = await openMember(await inFirefox(), { create: true });
     await expectVisit(member, await GuestTab.invite(member, await visit(context, site.url)), 'direct');
     await expectVisit(member, await GuestTab.invite(member, await inFirefox()), 'local');
   });

@@ -54,7 +54,8 @@ interface SnapshotStore<T> {
 
 /** If `T` adds fields to `Snapshot`, the caller must publish their initial values first. */
 export function createViewStore<V, T extends Snapshot<V> = Snapshot<V>>(data: ViewOwner): ViewStore<V, T> {
-  const erased: Partial<Snapshot<V>> = { entries: LOADING.entries };
+  // An erased view is not `loaded`, or the app would conclude that the room has no such keys.
+  const erased: Partial<Snapshot<V>> = { loaded: false, stale: false, entries: LOADING.entries };
   const store = createStore(data, LOADING as Snapshot<V> as T, erased as Partial<T>);
   const fail = (error: ClusterError): void => {
     const last = store.getSnapshot();

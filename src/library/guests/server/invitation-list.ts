@@ -120,6 +120,7 @@ function isEqual(one: unknown, other: unknown): boolean {
 export function createInvitationsView<V>(server: ListingMember<V>): InvitationsView {
   const { clock } = server.data.deps.platform;
   const { publish, getSnapshot, subscribe } = createStore(server.data, LOADING, {
+    loaded: false,
     invitations: LOADING.invitations,
   });
   let cancelLook = (): void => undefined;

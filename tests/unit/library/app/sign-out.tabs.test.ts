@@ -137,12 +137,14 @@ describe.each(['deleteAllClusters', 'deleteCluster'] as const)('%s', (call) => {
       const views = [cluster.live({ prefix: '' }), cluster.live({ key: 'diary', predict: true }), presence];
       const shown: number[] = [];
       for (const [at, view] of views.entries()) view.subscribe(({ entries }) => (shown[at] = entries.length));
-      cluster.liveInvitations().subscribe(({ invitations }) => (shown[views.length] = invitations.length));
+      const invitations = cluster.liveInvitations();
+      invitations.subscribe((snapshot) => (shown[views.length] = snapshot.invitations.length));
       await tabs.until(() => shown.every((count) => count > 0));
       remove(tab, cluster).catch(() => undefined);
       tab.closeWithGoodbye();
       await tabs.sleep(10);
       expect(shown).toEqual([0, 0, 0, 0]);
+      expect([...views, invitations].filter((view) => view.getSnapshot().loaded)).toEqual([]);
     }),
   );
 
