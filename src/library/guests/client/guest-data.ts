@@ -226,6 +226,7 @@ export class GuestData<V> extends ReadableData<V> {
         scope: keyScopeOf(scope),
         from: scope.from,
         mark: scope.mark,
+        ...(scope.standing !== undefined && { acceptsStale: true }),
         also: also?.map(keyScopeOf),
         ...(scope.window !== undefined && { window: scope.window }),
         ...windowsOf(also ?? []),

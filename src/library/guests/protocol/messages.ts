@@ -70,6 +70,8 @@ export interface WatchRequest {
   /** The revision from which the watch resumes. If absent, the watch starts by sending the current state. */
   readonly from?: number | undefined;
   readonly mark?: number | undefined;
+  /** True for a reader that can flag stale data. The first state of any other reader waits for a majority. */
+  readonly acceptsStale?: boolean | undefined;
   /** Additional scopes. Only one of a guest's watches may have this field. */
   readonly also?: readonly KeyScope[] | undefined;
   readonly windows?: ScopeWindows | undefined;

@@ -76,6 +76,7 @@ const RequestSchema = v.variant('type', [
     window: v.optional(Range),
     from: v.optional(Count),
     mark: v.optional(Count),
+    acceptsStale: v.optional(v.boolean()),
     also: v.optional(ExtraScopes),
     windows: v.optional(Windows),
   }),

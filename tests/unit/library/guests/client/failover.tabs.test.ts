@@ -126,7 +126,7 @@ it('a view opened after the guest is admitted needs its own confirmation', () =>
     const views = guests.map(({ guest }) => guest.live({ key: 'count' }));
     await tabs.sleep(1500);
     const outdated = views.map((view) => view.getSnapshot()).filter(({ entries }) => entries.length === 0);
-    expect(new Set(outdated.map(({ loaded }) => loaded))).toEqual(new Set([false]));
+    expect(new Set(outdated.map(({ stale }) => stale))).toEqual(new Set([true]));
   }));
 
 it('a view opened before the guest is admitted is confirmed on admission', () =>
