@@ -15,6 +15,7 @@ export interface TradeOff {
 
 const V0_8_0 = 'e5183ee2';
 const V0_9_0 = '6fbc178d';
+const V1_0_0 = '2df6dd4e';
 
 /** The cells in which a slow or distant member falls behind. */
 const LAGGING_CELLS = [
@@ -57,6 +58,16 @@ const MEMBER_WAITS = [
 function paidBy(parties: readonly Party[], tradeOff: Omit<TradeOff, 'whoPays'>): TradeOff[] {
   return parties.map((whoPays) => ({ ...tradeOff, whoPays }));
 }
+
+const AGAINST_1_0_0: readonly TradeOff[] = [
+  {
+    against: V1_0_0,
+    cells: ['import/three/long-absence'],
+    whoPays: 'troubled',
+    measures: ['watch starts'],
+    why: 'A watch waits for a majority however long that takes, instead of starting with keys that have been deleted.',
+  },
+];
 
 const AGAINST_0_9_0: readonly TradeOff[] = [
   {
@@ -191,7 +202,7 @@ const AGAINST_0_8_0: readonly TradeOff[] = [
 ];
 
 /** See docs/testing/comparison.md. */
-export const TRADE_OFFS: readonly TradeOff[] = [...AGAINST_0_9_0, ...AGAINST_0_8_0];
+export const TRADE_OFFS: readonly TradeOff[] = [...AGAINST_1_0_0, ...AGAINST_0_9_0, ...AGAINST_0_8_0];
 
 /** The trade-offs that apply to a cell when the baseline is the commit `hash`. */
 export function tradeOffsFor(cell: string, hash: string, all = TRADE_OFFS): TradeOff[] {

@@ -98,7 +98,11 @@ export async function visit(
   return page;
 }
 
-export async function openMember(page: Driven, options: Options = {}, folder = '/lib'): Promise<AppTab> {
+export async function openMember(
+  page: Driven,
+  options: Options & { create?: boolean } = {},
+  folder = '/lib',
+): Promise<AppTab> {
   const [member] = await gather([page], { ...options, library: `${folder}/index.js` });
   await addActions([member], folder);
   await member.page.evaluate(() => appCluster.put('count', '0'), null);
