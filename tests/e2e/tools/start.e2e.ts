@@ -84,13 +84,16 @@ test('the installed command suggests what to run instead if its port is in use',
   const { port } = taken.address() as AddressInfo;
   const results = await Promise.all(
     ['exec', 'run-script'].map((npm_command) =>
-      runSource('src/cli/commands/tabraft.ts', ['--port', `${port}`, '--config', 'config.json'], { ...process.env, npm_command }),
+      runSource('src/cli/commands/tabraft.ts', ['--port', `${port}`, '--config', 'config.json'], {
+        ...process.env,
+        npm_command,
+      }),
     ),
   );
   taken.close();
   const advice = `Port ${port} is taken: stop the program that is using it, or choose another port, as in`;
   expect(results).toEqual([
-    { status: 1, out: '', err: `${advice} npx --no-install tabraft --port 5174\n` },
-    { status: 1, out: '', err: `${advice} tabraft --port 5174\n` },
+    { status: 1, out: '', err: `${advice} npx --no-install tabraft --port 5174 --config config.json\n` },
+    { status: 1, out: '', err: `${advice} tabraft --port 5174 --config config.json\n` },
   ]);
 });
