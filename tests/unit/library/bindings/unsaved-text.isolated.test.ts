@@ -28,7 +28,7 @@ test('a revoked guest’s sign-out removes unsaved text from the field', async (
   expect(last().value).toBe('');
 });
 
-test('the manual’s bindField keeps its text during an outage, and saves it afterwards', async () => {
+test('the manual’s bindField keeps its text during an outage and saves it afterwards, but drops it at a sign-out', async () => {
   const blocks = readFileSync('docs/frameworks.md', 'utf8').split(/^```\w*\n/m);
   const source = blocks.find((code) => code.includes('export function bindField')) ?? '';
   const recipe = {
@@ -37,7 +37,8 @@ test('the manual’s bindField keeps its text during an outage, and saves it aft
     }),
   };
   const network = createNetwork();
-  const [voter, { cluster: room }] = await network.openTabs(2, options);
+  const [voter, tab] = await network.openTabs(2, options);
+  const room = tab.cluster;
   const input = document.createElement('input');
   const errors: unknown[] = [];
   const save = (text: string) => room.put('title', text);
@@ -52,4 +53,10 @@ test('the manual’s bindField keeps its text during an outage, and saves it aft
   await network.heal();
   await network.sleep(30_000);
   expect((await voter.cluster.get('title'))?.value).toBe('party');
+
+  await network.isolate(voter);
+  input.value = 'secret';
+  input.dispatchEvent(new Event('input'));
+  await tab.deleteAllClusters({ ...options, force: true });
+  expect(input.value).toBe('');
 });
