@@ -213,7 +213,7 @@ test('the status gives working advice while a new service worker is waiting', as
 
   await page.reload();
   await expectVersion(page, 1);
-  await expectAdvice(/actions\. Close all tabs of this site/);
+  await expectAdvice(/changes\. Close all tabs of this site/);
 
   const next = await context.newPage();
   const workers = await context.newCDPSession(next);
