@@ -254,6 +254,13 @@ it.each<[string, (room: Room) => Promise<unknown>, Record<string, Json>]>([
   expect(await values()).toEqual(expected);
 });
 
+it('a swap that expects a missing key is not refused after a watch', async () => {
+  const { older } = await setUp();
+  await older.watch({ key: 'todo/1' }).next();
+  const creation = { if: [{ key: 'todo/1', version: 0 }], then: [{ put: 'todo/1', value: TAX }] };
+  expect(await older.transact(creation)).toMatchObject({ applied: false });
+});
+
 it('a watch of older values does not hide the newest one’s unknown property', async () => {
   const { newer, older } = await setUp(undefined, { title: 'Rent' });
   const first = await read(older);
@@ -338,6 +345,23 @@ describe('the search for an unknown property', () => {
   it('names the array whose element the schema has dropped', () => {
     const found = findUnknownProperty('{"tags":[["a","a"]]}', { tags: [['a']] }, JSON_CODEC);
     expect(found).toEqual({ name: 'tags', path: 'value.tags.0.1' });
+  });
+
+  it('visits each object of a cyclic value once', () => {
+    let visits = 0;
+    const output = {
+      get self(): unknown {
+        visits += 1;
+        return visits < 100 ? output : {};
+      },
+    };
+    const decode = () => {
+      const stored = { self: {} };
+      stored.self = stored;
+      return stored;
+    };
+    expect(findUnknownProperty<unknown>('old', output, { encode: () => 'new', decode })).toBeNull();
+    expect(visits).toBeLessThan(2);
   });
 
   it('looks into the maps and sets of a custom codec', () => {
