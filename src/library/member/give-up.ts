@@ -34,7 +34,7 @@ export async function giveUp(runs: readonly AppHandle[], stored: readonly string
   const hasNoVote = (): boolean => isComplete() && !runs.some((run) => isNeeded(run, stored));
   // A member that was removed for its absence can take over once it has rejoined.
   for (const run of runs)
-    if (run.otherBrowsers.wereAway && !hasOthers(run.status, stored) && (await findsOthers(run)))
+    if (isNeeded(run, stored) && !hasOthers(run.status, stored) && (await findsOthers(run)))
       await run.until(() => !run.isRunning || !run.otherBrowsers.wereAway, CONNECT_MS);
   // A member without a vote leaves only so that the room stops expecting it.
   const needsNoLeave = async (): Promise<boolean> =>
