@@ -136,14 +136,11 @@ it.each([
 it.each([
   [1, 'cfdce535888421b7'],
   [6, 'b2abf0e9cc9a6d22'],
-])(
-  'abd seed %i recovers from removals during transfers, and keeps its hash',
-  async (seed, hash) => {
-    const result = await run({ seed, nodes: null, algorithm: 'abd', profile: 'lab', mutant: null });
-    expect(result).toMatchObject({ violation: null, hash });
-    expect(result.faults.get('remove-in-transfer')).toBeGreaterThan(0);
-  },
-);
+])('abd seed %i recovers from removals during transfers, and keeps its hash', async (seed, hash) => {
+  const result = await run({ seed, nodes: null, algorithm: 'abd', profile: 'lab', mutant: null });
+  expect(result).toMatchObject({ violation: null, hash });
+  expect(result.faults.get('remove-in-transfer')).toBeGreaterThan(0);
+});
 
 it('most abd seeds of a default sweep catch up under all their faults, as the lab’s tabs do', async () => {
   const seeds = [1, 2, 3, 4, 5].map((seed) =>

@@ -60,10 +60,12 @@ export async function handOver(
 
 /** Whether a first attempt to reach the server or another tab is in progress, or a link's round trip is unknown. */
 function isConnecting(run: RoomRun): boolean {
+  // A link to the other side of a fork carries no pings.
+  const apart = run.status?.copies?.apart ?? [];
   return (
     awaitsServer(run) ||
     run.peers().some(({ state, failures }) => state === 'connecting' && failures === 0) ||
-    run.status?.links.some(({ roundTripMs }) => roundTripMs === null) === true
+    run.status?.links.some(({ link, roundTripMs }) => roundTripMs === null && !apart.includes(link)) === true
   );
 }
 
