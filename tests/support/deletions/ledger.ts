@@ -161,11 +161,21 @@ export class Ledger {
   checkDeletedRooms(): number {
     const { storage, localStorage, selfIds } = this.browser;
     const gone = this.rooms.filter((keys) => this.#deletions.some((each) => this.#isFinal(each, keys)));
-    for (const { clusterId, secret } of gone) {
-      const hints = [...localStorage].flat();
+    for (const keys of gone) {
+      const { clusterId, secret } = keys;
+      // Another call has named the room again, and its page has ended. Its record stays until the next opening.
+      const completedAt = this.#deletions.findLast((each) => this.#isFinal(each, keys))?.requestedAt ?? 0;
+      const isRequested = this.#deletions.some(
+        (each) => each.secret === secret && each.requestedAt > completedAt && !each.isComplete,
+      );
+      const hints = [...localStorage].flatMap(([key, value]) =>
+        isRequested && key.startsWith('tabraft/deletions/') ? [] : [key, value],
+      );
       const left = {
         'a replica': storage.hasReplica(clusterId),
-        'a catalog entry': this.browser.catalogOf(this.app).some((entry) => entry.secret === secret),
+        'a catalog entry': this.browser
+          .catalogOf(this.app)
+          .some((entry) => entry.secret === secret && !(isRequested && entry.successor === secret)),
         'an id': selfIds.has(clusterId),
         'a key': hints.some((text) => text.startsWith(roomPrefix(clusterId)) || text.includes(secret)),
         'an open room': this.openings.some((each) => each.keys?.secret === secret && isOpen(each)),
