@@ -310,7 +310,7 @@ describe('a link', () => {
   test('is flagged if its run is too long, or if another release created it', () => {
     expect(scriptIn(linkOf({ ...script, at: [900, MAX_RUN_MS + 1] }))).toBe('too-long');
     expect(scriptIn(link + 'A'.repeat(40_000))).toBe('too-long');
-    expect(scriptIn(link.replace('#s=a', '#s=b'))).toBe('other-version');
+    expect(scriptIn(link.replace('#s=b', '#s=a'))).toBe('other-version');
     expect(scriptIn(linkOf({ ...script, setup: { ...FREE, nodes: 50 } }))).toBe('other-version');
   });
 });

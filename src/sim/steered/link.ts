@@ -8,7 +8,7 @@ import { isBefore, MAX_ACTS, MAX_RUN_MS, ScriptSchema, type Script } from './scr
  * A link consists of `#s=`, a version letter and a base64url payload: a CRC-32 followed by a script's deflated JSON.
  */
 const PREFIX = '#s=';
-const VERSION = 'a';
+const VERSION = 'b';
 const MAX_JSON_BYTES = 1_000_000;
 /** Bounds the time to decode a link, because inflating expands data by a factor of at most 1,032. */
 const MAX_LINK_LENGTH = 32_000;
