@@ -2,11 +2,10 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT } from '../../scripts/setup/setup.mjs';
 
-/** The names that any release has exported. `released-exports.long.full.test.ts` checks and rewrites the file. */
-export const RELEASED_EXPORTS_FILE = join(ROOT, 'tests/fixtures/released-exports.json');
+/** The names that the package must keep exporting. */
+const RELEASED_EXPORTS_FILE = join(ROOT, 'tests/fixtures/released-exports.json');
 
 export interface ReleasedExports {
-  readonly releases: readonly string[];
   /** By the module's name, such as `tabraft/guest`. A class is in both lists. */
   readonly modules: Readonly<Record<string, Readonly<Record<'values' | 'types', readonly string[]>>>>;
 }

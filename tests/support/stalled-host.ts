@@ -10,23 +10,19 @@ export const APP = { app: 'test', signaling: '/signaling', codec: 'json' } as co
 const STEP_MS = 300;
 const MAX_VISITS = 40;
 
-/** `host` serves the guest first. The `others` are the remaining members. */
-export type Part = 'guest' | 'host' | 'others';
-
 export interface RoomOptions {
   readonly members?: number;
   readonly hostRole?: 'leader' | 'follower';
-  readonly openTab?: (part: Part) => SimTab;
 }
 
 export async function openRoomWithGuest(
   tabs: SimTabs,
-  { members = 3, hostRole = 'follower', openTab = () => tabs.openTab() }: RoomOptions = {},
+  { members = 3, hostRole = 'follower' }: RoomOptions = {},
 ) {
   const hostAt = hostRole === 'leader' ? 0 : 1;
   const opened: { tab: SimTab; cluster: Cluster<unknown> }[] = [];
   for (let at = 0; at < members; at += 1) {
-    const tab = openTab(at === hostAt ? 'host' : 'others');
+    const tab = tabs.openTab();
     const link = opened[0] && { invitation: opened[0].cluster.invitation };
     const cluster: Cluster<unknown> = await tab.openCluster({ ...APP, ...link });
     await cluster.ready();
@@ -40,7 +36,7 @@ export async function openRoomWithGuest(
   const isServedByHost = async () => (await host.cluster.diagnose()).guests.servedTabs === 1;
   // Guests choose their member at random.
   for (let visit = 0; visit < MAX_VISITS; visit += 1) {
-    const guestTab = openTab('guest');
+    const guestTab = tabs.openTab();
     const guest: Guest<unknown> = await guestTab.openGuest({ ...APP, invitation });
     await tabs.sleep(12_000);
     if (await isServedByHost()) return { host, others, watcher, guest, guestTab, isServedByHost };

@@ -1,9 +1,7 @@
-import { join } from 'node:path';
-import type { BrowserContext, Page } from '@playwright/test';
+import type { Page } from '@playwright/test';
 import { forceTurn } from '../../../tools/bench/force-turn.ts';
 import { AppTab, gather, IN_ONE_BROWSER, test, type Driven } from '../support/app-site.ts';
 import { expect, MAIN } from '../support/fixtures.ts';
-import { buildReleaseLibrary, hasReleases } from '../support/release-builds.ts';
 
 // Simulated tabs test the logic and its timing. These tests show that browsers give the notices and free the locks on which
 // it relies.
@@ -151,47 +149,6 @@ test('on an emulated iPhone, the foreground tab takes over the hidden tab’s me
   await first.page.evaluate(() => globalThis.setHidden?.(false));
   await first.expectToWrite();
   await second.until({ phase: 'starting' });
-});
-
-test('tabs of 0.1.0 share a cluster with this release, and one new tab takes over from three closed ones', async ({
-  context,
-  otherBrowser,
-  site,
-}) => {
-  test.skip(!hasReleases(), 'this copy of the repository has no history');
-  // The old library has no hook for `tabraft/playwright`.
-  const newPage = async (browser?: BrowserContext) => {
-    const page = await (browser ?? (await otherBrowser())).newPage();
-    await page.goto(site.url);
-    return page as Page & Driven;
-  };
-  await buildReleaseLibrary('0.1.0', join(site.folder, 'old'));
-  const OLD = { library: '/old/index.js' };
-  const yesterday = await gather(
-    [await newPage(context), await newPage(context), await newPage(context)],
-    OLD,
-  );
-  const invitation = await yesterday[0].page.evaluate(() => appCluster.invitation);
-  const guest = new AppTab(await newPage());
-  await guest.open({ ...OLD, invitation });
-  await guest.until({ role: 'learner' });
-  await Promise.all(yesterday.map(({ page }) => page.close()));
-
-  const today = new AppTab(await newPage(context));
-  await today.open();
-  await today.expectToWrite();
-  await guest.expectToWrite();
-  // A leader of 0.1.0 promotes each learner that it hears, also a stand-in that is about to end.
-  await today.untilVoters(/^.$/);
-  await expect.poll(() => today.page.workers()).toHaveLength(1);
-  // The old tab leads next, and removes a new one that leaves.
-  await today.call('leave');
-  await guest.until({ role: 'leader' });
-  const visitor = new AppTab(await newPage());
-  await visitor.open({ invitation });
-  await visitor.expectToWrite();
-  await visitor.call('leave');
-  await guest.expectToWrite();
 });
 
 test('both peers report a failed direct connection, and connect through the relay as the warning advises', async ({

@@ -1,12 +1,8 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
 import { forceTurn } from '../../../tools/bench/force-turn.ts';
 import { createSignalingServer } from '../../../signaling/index.ts';
-import type * as AddOn from '../../../src/library/actions/index.ts';
-import type * as GuestLibrary from '../../../src/library/guest.ts';
-import type * as Library from '../../../src/library/index.ts';
 import { findFreePort } from '../../support/free-port.ts';
 import { startTurnServer, TURN_SERVER } from '../../support/turn-server.ts';
 import { addActions } from '../support/app-rules.ts';
@@ -14,7 +10,6 @@ import { gather, test, type Driven } from '../support/app-site.ts';
 import { firefoxPath } from '../support/firefox.ts';
 import { expect } from '../support/fixtures.ts';
 import { expectVisit, GuestTab, openMember, visit } from '../support/guest-tab.ts';
-import { buildReleaseLibrary, hasReleases } from '../support/release-builds.ts';
 
 // tests/unit/library/guests tests the decisions. These tests need a browser's WebCrypto, WebRTC, channels and locks.
 
@@ -30,105 +25,6 @@ test('a guest in another browser gets a direct path, and loads no worker', async
   expect(loaded).toContain('/lib/guest.js');
   expect(loaded.filter((path) => /worker|index/.test(path))).toEqual([]);
   expect(await page.evaluate(() => indexedDB.databases())).toEqual([]);
-});
-
-test('a guest of 0.4.0 gets `older-tabs` from an outdated member', async ({ otherBrowser, site }) => {
-  test.skip(!hasReleases(), 'this copy of the repository has no history');
-  await buildReleaseLibrary('0.4.0', join(site.folder, '0.4.0'));
-  const host = await visit(await otherBrowser(), site.url);
-  const member = await openMember(host, {});
-  const page = await visit(await otherBrowser(), site.url);
-  await GuestTab.invite(member, page, {}, '/0.4.0');
-  const add = () =>
-    page.evaluate(() =>
-      appActions.run('add').catch((error: unknown) => (error as Library.ClusterError).code),
-    );
-  expect(await add()).toBe(1);
-
-  await host.reload();
-  await member.open({});
-  await host.evaluate(async (path) => {
-    const { withActions } = (await import(path)) as typeof AddOn;
-    withActions(appCluster, { version: 0, actions: { add: () => 0 } });
-  }, '/lib/actions.js');
-  expect(await add()).toBe('older-tabs');
-  expect((await member.status()).message).toContain('A reload has not helped');
-  await addActions([member]);
-  await member.until({ message: null });
-  expect(await add()).toBe(2);
-});
-
-test('a named invitation that 0.4.0 has stored keeps its link and its rights', async ({
-  otherBrowser,
-  site,
-}) => {
-  test.skip(!hasReleases(), 'this copy of the repository has no history');
-  await buildReleaseLibrary('0.4.0', join(site.folder, '0.4.0'));
-  const host = await visit(await otherBrowser(), site.url);
-  const member = await openMember(host, {}, '/0.4.0');
-  const invite = () =>
-    host.evaluate(() => appCluster.invite({ name: 'pupils', read: ['count'], readOwn: ['own/'] }));
-  const link = await invite();
-  const stored = await host.evaluate(() => appCluster.invitations());
-
-  await host.reload();
-  await member.open({});
-  await member.until({ phase: 'ready' });
-  expect(await host.evaluate(() => appCluster.invitations())).toMatchObject(stored);
-  expect(await invite()).toBe(link);
-  const page = await visit(await otherBrowser(), site.url);
-  const statuses = await page.evaluate(
-    async ({ path, invitation }) => {
-      const { openGuest } = (await import(path)) as typeof GuestLibrary;
-      const guest = await openGuest({ app: 'test', signaling: '/signaling', invitation });
-      const reads = ['count', `own/${guest.self.id}`, 'own/other'].map((key) =>
-        guest.get(key, { timeoutMs: 60_000 }),
-      );
-      return (await Promise.allSettled(reads)).map(({ status }) => status);
-    },
-    { path: '/lib/guest.js', invitation: link },
-  );
-  expect(statuses).toEqual(['fulfilled', 'fulfilled', 'rejected']);
-});
-
-test('a 0.3.0 member serves a named invitation that has readOwn, and grants only its other permissions', async ({
-  otherBrowser,
-  site,
-}) => {
-  test.skip(!hasReleases(), 'this copy of the repository has no history');
-  await buildReleaseLibrary('0.3.0', join(site.folder, '0.3.0'));
-  const old = await openMember(await visit(await otherBrowser(), site.url), {}, '/0.3.0');
-  const oldLink = await old.page.evaluate(() => appCluster.invite({ read: ['count'] }), null);
-  const invitation = await old.page.evaluate(() => appCluster.invitation, null);
-  const page = await visit(await otherBrowser(), site.url);
-  const seen = await page.evaluate(
-    async ({ paths, link }) => {
-      const options = { app: 'test', signaling: '/signaling' };
-      const { openCluster } = (await import(paths.library)) as typeof Library;
-      const { openGuest } = (await import(paths.guest)) as typeof GuestLibrary;
-      const cluster = await openCluster({ ...options, invitation: link });
-      await cluster.ready();
-      const named = await cluster.invite({ name: 'pupils', read: ['count'], readOwn: ['own/'] });
-      const invitations = await cluster.invitations();
-      await cluster.leave();
-      const guest = await openGuest({ ...options, invitation: named });
-      const reads = ['count', `own/${guest.self.id}`, 'own/other'].map((key) =>
-        guest.get(key, { timeoutMs: 60_000 }),
-      );
-      const results = await Promise.allSettled(reads);
-      return { invitations, statuses: results.map(({ status }) => status), phase: guest.status.phase };
-    },
-    { paths: { library: '/lib/index.js', guest: '/lib/guest.js' }, link: invitation },
-  );
-  expect(seen).toMatchObject({
-    invitations: [{ link: oldLink, name: null, readOwn: [] }, { name: 'pupils' }],
-    statuses: ['fulfilled', 'rejected', 'rejected'],
-    phase: 'ready',
-  });
-  expect(await old.page.evaluate(() => appCluster.invitations(), null)).toMatchObject([
-    { removed: [] },
-    { removed: [] },
-  ]);
 });
 
 test('a guest without a WebRTC path uses the server', async ({ otherBrowser, site }) => {

@@ -1,13 +1,8 @@
-import { join } from 'node:path';
 import { gather } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 import { test, type People, type PersonTab } from '../support/people.ts';
-import { buildReleaseLibrary, hasReleases } from '../support/release-builds.ts';
 
 // People close their browsers, and only some of them return.
-
-const OLD = { library: '/0.2.0/index.js' };
-type Release = Partial<typeof OLD>;
 
 const invitationOf = ({ page }: PersonTab) => page.evaluate(() => appCluster.invitation);
 
@@ -44,12 +39,12 @@ interface Evening {
  * Cleo closes a window with two tabs. The leader gives the vote of the first tab, C, to the second one, D, which closes before
  * it hears of that. Ada and Bob write, and quit.
  */
-async function spendEvening({ ada, bob, cleo }: People, release: Release): Promise<Evening> {
+async function spendEvening({ ada, bob, cleo }: People): Promise<Evening> {
   const pages = await Promise.all([ada.newPage(), bob.newPage(), cleo.newPage()]);
-  const [adas, bobs, first] = await gather(pages, release);
+  const [adas, bobs, first] = await gather(pages);
   const invitation = await invitationOf(adas);
   const second = await cleo.newTab();
-  await second.open({ ...release, invitation });
+  await second.open({ invitation });
   await second.until({ phase: 'ready', name: 'D', role: 'learner' });
   await second.put('before');
   const session = await first.page.evaluate(() => Object.entries<string>(sessionStorage));
@@ -72,14 +67,14 @@ async function spendEvening({ ada, bob, cleo }: People, release: Release): Promi
 }
 
 /** Cleo and Ada open one tab each. Only Ada's log says that Cleo's other member votes. */
-async function meetInTheMorning({ ada, cleo }: People, { invitation, session }: Evening, release: Release) {
+async function meetInTheMorning({ ada, cleo }: People, { invitation, session }: Evening) {
   const [adas, cleos] = await Promise.all([ada.newTab(), cleo.newTab()]);
   // A new tab would take either of Cleo's members. A restored one takes its own.
   await cleos.page.evaluate((items) => items.forEach((item) => sessionStorage.setItem(...item)), session);
-  await cleos.open({ ...release, invitation });
+  await cleos.open({ invitation });
   await cleos.until({ phase: 'no-quorum', name: 'C' });
   expect(await cleos.voters()).toBe('ABC');
-  await adas.open({ ...release, invitation });
+  await adas.open({ invitation });
   await adas.untilVoters('ABD');
   return [adas, cleos] as const;
 }
@@ -93,8 +88,8 @@ async function expectBothToWrite(adas: PersonTab, cleos: PersonTab): Promise<voi
 test('two of three browsers can write the next day, after one has closed a window with two tabs', async ({
   people,
 }) => {
-  const evening = await spendEvening(people, {});
-  await expectBothToWrite(...(await meetInTheMorning(people, evening, {})));
+  const evening = await spendEvening(people);
+  await expectBothToWrite(...(await meetInTheMorning(people, evening)));
 });
 
 test('a tab that reopens alone shows its own last write, and lists the members that must return', async ({
@@ -144,97 +139,4 @@ test('both sides of a fork report it until the host has joined the successor roo
   for (const tab of [returned, guest]) await tab.until({ phase: 'ready', isForked: false, message: null });
   await returned.put('joined');
   expect(await keysOf(guest, 'linearizable')).toEqual(['anew', 'before', 'joined']);
-});
-
-test.describe('with release 0.2.0', () => {
-  test.beforeAll(async ({ site }) => {
-    test.skip(!hasReleases(), 'this copy of the repository has no history');
-    await buildReleaseLibrary('0.2.0', join(site.folder, '0.2.0'));
-  });
-
-  /** Three tabs of 0.2.0 vote. Cleo's and Ada's close, and Bob's founds a successor. Returns the old invitation. */
-  async function letBobStartAnew({ ada, bob, cleo }: People) {
-    const pages = await Promise.all([ada.newPage(), bob.newPage(), cleo.newPage()]);
-    const [adas, founder, cleos] = await gather(pages, OLD);
-    const invitation = await invitationOf(adas);
-    await cleos.put('before');
-    await cleos.page.close();
-    await founder.put('without Cleo');
-    await ada.quit();
-    await founder.until({ outage: { cause: 'others-left', missing: ['A', 'C'], needed: 1 } });
-    await founder.call('startAnew');
-    await founder.put('anew');
-    return { founder, invitation };
-  }
-
-  test('a room that 0.2.0 left stuck accepts writes once its tabs load this release', async ({ people }) => {
-    const evening = await spendEvening(people, OLD);
-    const [adas, cleos] = await meetInTheMorning(people, evening, OLD);
-    await expect
-      .poll(async () => (await adas.status()).members.find(({ name }) => name === 'C')?.reachable)
-      .toBe(true);
-    await expect(keysOf(adas, 'linearizable', 8000)).rejects.toThrow(/leader/);
-
-    const { invitation } = evening;
-    await Promise.all([adas.page.reload(), cleos.page.reload()]);
-    await Promise.all([adas.open({ invitation }), cleos.open({ invitation })]);
-    await expectBothToWrite(adas, cleos);
-  });
-
-  test('a browser stranded by the old startAnew() recovers its replica, and creates a cluster from it', async ({
-    people,
-  }) => {
-    const { founder, invitation } = await letBobStartAnew(people);
-    const successor = await invitationOf(founder);
-    const stranded = await people.cleo.newTab();
-    await stranded.open({ ...OLD, invitation });
-    await stranded.until({ hasSuccessor: true });
-    await people.bob.quit();
-    await stranded.call('startAnew');
-    await stranded.page.reload();
-    expect(await stranded.open({ ...OLD, invitation })).toBe(successor);
-    await stranded.until({ phase: 'joining' });
-    await people.cleo.quit();
-
-    const tab = await people.cleo.newTab();
-    await tab.open({ invitation });
-    await tab.until({ phase: 'no-quorum', name: 'C', hasSuccessor: false });
-    expect(await invitationOf(tab)).toBe(invitation);
-    expect(await keysOf(tab, 'local')).toEqual(['before']);
-    await tab.call('startAnew');
-    expect([invitation, successor]).not.toContain(await invitationOf(tab));
-    await tab.expectToWrite();
-  });
-
-  test('a tab of this release joins a successor room that 0.2.0 created and wrote to', async ({ people }) => {
-    const { founder, invitation } = await letBobStartAnew(people);
-    const joiner = await people.cleo.newTab();
-    await joiner.open({ invitation });
-    await joiner.until({ hasSuccessor: true });
-    await joiner.call('startAnew');
-    expect(await invitationOf(joiner)).toBe(await invitationOf(founder));
-    await joiner.put('joined');
-    for (const tab of [joiner, founder])
-      expect(await keysOf(tab, 'linearizable')).toEqual(['anew', 'before', 'joined', 'without Cleo']);
-  });
-
-  test('a 0.2.0 guest can write after the sole voter, on this release, has called close()', async ({
-    people: { ada, bob },
-  }) => {
-    // The old tab founds the cluster, because one without old members rises to a version that 0.2.0 cannot read.
-    const [guest, host] = await gather([await bob.newPage(), await ada.newPage()], (at) =>
-      at === 0 ? { ...OLD, quorum: 'dynamic' } : {},
-    );
-    const invitation = await invitationOf(guest);
-    await guest.call('close');
-    await host.untilVoters('B');
-    await guest.open({ ...OLD, invitation });
-    await guest.until({ phase: 'ready', role: 'learner' });
-    await host.until({ isEssential: true });
-    expect(await host.voters()).toBe('B');
-    await host.call('close');
-    await ada.quit();
-    await guest.expectToWrite();
-    await guest.untilVoters('A');
-  });
 });

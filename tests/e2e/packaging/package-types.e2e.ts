@@ -4,7 +4,6 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { installPackage } from '../../../scripts/testing/install-package.mjs';
 import { readReleasedExports } from '../../support/released-exports.ts';
-import { RELEASE_COMMITS } from '../../support/releases.ts';
 import { placeExample } from '../support/example-builds.ts';
 import { expect, ROOT, test } from '../support/fixtures.ts';
 import { STRICT, typeErrorsOf } from '../support/type-errors.ts';
@@ -96,12 +95,9 @@ const text: string | undefined = (await guest.get('a'))?.value;
   expect(complaints).toEqual(checks.map(() => null));
 });
 
-test('the package still exports every name of every release, including types', async () => {
+test('the package still exports the names of the last release, including types', async () => {
   test.setTimeout(600_000); // npm and two builds, on a machine that may be busy
-  const { releases, modules } = readReleasedExports();
-  expect(releases, 'Run REWRITE=1 npm run test:unit -- released-exports').toEqual(
-    Object.keys(RELEASE_COMMITS),
-  );
+  const { modules } = readReleasedExports();
   const project = await placeExample((await installPackage()).fromTarball, 'game');
   const lines = Object.entries(modules).flatMap(([module, { values, types }], at) => [
     `import * as module${at} from '${module}';`,

@@ -6,9 +6,9 @@ import { AppTab, gather, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 import { buildReleaseLibrary, hasReleases } from '../support/release-builds.ts';
 
-// After a deploy or a rollback, an earlier release and this one use the same browser's storage. Release 1.0.0 writes
-// record checksums and the OPFS log's `end` file, and 0.9.0 ignores both.
+// After a deploy or a rollback, an earlier release and this one use the same browser's storage.
 
+const release = '1.0.0';
 const OLD = '/old/index.js';
 const NEW = '/lib/index.js';
 
@@ -25,12 +25,7 @@ function replicasIn(page: Page): Promise<string[]> {
   }, ROOT);
 }
 
-for (const [release, storage] of [
-  ['1.0.0', 'indexeddb'],
-  ['1.0.0', 'opfs'],
-  ['0.9.0', 'indexeddb'],
-  ['0.9.0', 'opfs'],
-] as const) {
+for (const storage of ['indexeddb', 'opfs'] as const) {
   test(`${release} and this release take turns to append to and compact a log in ${storage}`, async ({
     otherBrowser,
     site,

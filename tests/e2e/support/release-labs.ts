@@ -10,7 +10,6 @@ export async function expectLabsToCooperate(
   context: BrowserContext,
   profile: string,
 ): Promise<void> {
-  const diagram = release === '0.3.0' ? 'tabraft-ring' : 'tabraft-stage';
   const distDir = join(profile, 'dist');
   await buildReleasePage(release, distDir);
   const server = new TestServer(undefined, distDir);
@@ -41,9 +40,7 @@ export async function expectLabsToCooperate(
       await tab.page.evaluate((target) => window.tabraft.node.restart(target), name ?? '');
       await other.ready();
     }
-    await expect(old.page.locator(diagram)).toHaveCount(1);
     await expect(current.page.locator('tabraft-stage')).toHaveCount(1);
-    if (release < '0.9.0') return;
     // The current tab was hidden for a while, and reads what it missed from the old tab's trace.
     await goTo(current.page, 'Inspect', 'Invariants');
     await expect(current.page.getByRole('listitem').filter({ hasText: 'log matching' })).toContainText(

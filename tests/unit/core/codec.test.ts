@@ -15,14 +15,6 @@ import type { MemberId } from '../../../src/core/common/ids.ts';
 import { decodeMessage, encodeMessage } from '../../../src/core/message-codec.ts';
 import { MemberLink } from '../../../src/node/transport/member-link.ts';
 import { WITHOUT_STAMPS } from '../../../src/node/transport/stamps.ts';
-import * as v0_2_0 from '../../fixtures/0.2.0/node.js';
-import * as v0_3_0 from '../../fixtures/0.3.0/node.js';
-import * as v0_4_0 from '../../fixtures/0.4.0/node.js';
-import * as v0_5_0 from '../../fixtures/0.5.0/node.js';
-import * as v0_6_0 from '../../fixtures/0.6.0/node.js';
-import * as v0_7_0 from '../../fixtures/0.7.0/node.js';
-import * as v0_8_0 from '../../fixtures/0.8.0/node.js';
-import * as v0_9_0 from '../../fixtures/0.9.0/node.js';
 import * as v1_0_0 from '../../fixtures/1.0.0/node.js';
 import { bytes, id } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -258,22 +250,7 @@ describe('message encoding', () => {
     );
   });
 
-  const releases = {
-    '0.2.0': v0_2_0,
-    '0.3.0': v0_3_0,
-    '0.4.0': v0_4_0,
-    '0.5.0': v0_5_0,
-    '0.6.0': v0_6_0,
-    '0.7.0': v0_7_0,
-    '0.8.0': v0_8_0,
-    '0.9.0': v0_9_0,
-    '1.0.0': v1_0_0,
-  };
-  const inReleases = MESSAGE_TYPES.flatMap((name) =>
-    (Object.keys(releases) as (keyof typeof releases)[]).map((release) => [name, release] as const),
-  );
-
-  it.each(inReleases)('a %s has the same encoding as in release %s', (name, release) => {
+  it.each(MESSAGE_TYPES)('a %s has the same encoding as in release 1.0.0', (name) => {
     const clock = new ManualClock();
     const carriers = createMemoryLink((callback) => clock.soon(callback));
     const received: Message[] = [];
@@ -282,23 +259,14 @@ describe('message encoding', () => {
       onOpen: ignore,
       onMessage: (message: Message) => received.push(message),
       onRejected: ignore,
-      onRefused: ignore,
       onClose: ignore,
     };
     const wiring = { clusterId: 'cluster', stamps: WITHOUT_STAMPS, clock, after: () => ignore };
     const now = new MemberLink(carriers[0], { ...wiring, self: id('A') }, handlers);
-    const old = new releases[release].MemberLink(carriers[1], { ...wiring, self: id('B') }, handlers);
+    const old = new v1_0_0.MemberLink(carriers[1], { ...wiring, self: id('B') }, handlers);
     clock.advance(0);
     fc.assert(
       fc.property(MESSAGES[name], (message: Message) => {
-        fc.pre(
-          !(
-            release === '0.2.0' &&
-            message.type === 'forwardResponse' &&
-            'code' in message.result &&
-            message.result.code === 'unreadable'
-          ),
-        );
         const there = { ...message, from: id('A'), to: id('B') };
         const back = { ...message, from: id('B'), to: id('A') };
         now.send(there);

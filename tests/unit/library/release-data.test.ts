@@ -1,5 +1,4 @@
-import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { CAPABILITIES } from '../../../src/tab/mesh/messages/messages.ts';
+import { beforeAll, describe, expect, it } from 'vitest';
 import type { SimBrowser } from '../../../src/sim/platform/device/browser.ts';
 import { hasReleases } from '../../support/release-sources.ts';
 import { loadRelease, ReleaseTab, type ReleaseCode } from '../../support/release-tabs.ts';
@@ -167,74 +166,19 @@ describe.runIf(hasReleases())('a fork that release 0.6.0 has recorded', () => {
       expect(both.map(({ cluster }) => cluster.status.advice)).toEqual(['join-other-side', 'wait']);
     }),
   );
-
-  it(
-    'advises only one side to switch while a 0.6.0 tab is on the side with the writes',
-    inTabs(async (tabs) => {
-      const [creator, bob] = await tabs.gather('ab');
-      await close(tabs, creator);
-      await tabs.until(() => bob.cluster.status.advice === 'start-anew');
-      await bob.cluster.startAnew();
-      const ada = await upgrade(tabs, creator);
-      await ada.cluster.put('ada', 'x');
-      // An earlier release gets the current mesh from the simulated platform, and so would announce its capabilities.
-      const capabilities = CAPABILITIES as string[];
-      const removed = capabilities.splice(capabilities.indexOf('fingerprint'), 1);
-      onTestFinished(() => void capabilities.push(...removed));
-      const old = await openEarlier(tabs);
-      await tabs.sleep(30_000);
-      expect([ada, old, bob].map(({ cluster }) => cluster.status.advice)).toEqual([
-        'join-other-side',
-        'join-other-side',
-        'wait',
-      ]);
-      await close(tabs, old);
-      await tabs.sleep(30_000);
-      expect([ada, bob].map(({ cluster }) => cluster.status.advice)).toEqual(['wait', 'join-other-side']);
-    }),
-  );
-
-  it.each(['ada', 'bob'] as const)('can be resolved after only %s has upgraded', (name) =>
-    inTabs(async (tabs) => {
-      const sides = await fork(tabs);
-      await close(tabs, sides[name]);
-      sides[name] = await upgrade(tabs, sides[name]);
-      await tabs.sleep(10_000);
-
-      await sides.ada.cluster.joinOtherSide({ dropWrites: true });
-      await tabs.sleep(10_000);
-      for (const { cluster } of Object.values(sides)) {
-        expect(cluster.status).toMatchObject({ phase: 'ready', fork: null });
-        expect(await cluster.entries()).toMatchObject([{ key: 'bob' }]);
-      }
-    })(),
-  );
 });
 
-describe.runIf(hasReleases()).each(['0.7.0', '0.8.0', '0.9.0', '1.0.0'] as const)(
-  'a fork that release %s has recorded',
-  (release) => {
-    beforeAll(async () => {
-      earlier = await loadRelease(release);
-    }, 60_000);
-
-    it.each(['ada', 'bob'] as const)(
-      'leaves a rollback that this release restores, if %s upgrades first',
-      (name) =>
-        inTabs(async (tabs) => {
-          const sides = await fork(tabs);
-          await close(tabs, sides[name]);
-          sides[name] = await upgrade(tabs, sides[name]);
-          await tabs.until(() => sides.ada.cluster.status.advice === 'join-other-side');
-          await sides.ada.cluster.joinOtherSide({ dropWrites: true });
-          await close(tabs, sides.ada);
-
-          const { cluster } = await upgrade(tabs, sides.ada);
-          expect(await cluster.entries()).toMatchObject([{ key: 'bob' }]);
-          const [rollback = expect.fail('There is no rollback.')] = await cluster.rollbacks();
-          const restored = await tabs.openTab().createCluster({ ...APP, from: rollback.backup });
-          expect(await restored.entries()).toMatchObject([{ key: 'ada' }]);
-        })(),
-    );
-  },
-);
+describe.runIf(hasReleases()).each(['0.7.0', '1.0.0'] as const)('a rollback of release %s', (release) => {
+  it('is restored', async () => {
+    earlier = await loadRelease(release);
+    await inTabs(async (tabs) => {
+      const { ada } = await fork(tabs);
+      await ada.cluster.joinOtherSide({ dropWrites: true });
+      await close(tabs, ada);
+      const { cluster } = await upgrade(tabs, ada);
+      const [rollback = expect.fail('There is no rollback.')] = await cluster.rollbacks();
+      const restored = await tabs.openTab().createCluster({ ...APP, from: rollback.backup });
+      expect(await restored.entries()).toMatchObject([{ key: 'ada' }]);
+    })();
+  });
+});

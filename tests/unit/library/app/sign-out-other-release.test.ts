@@ -6,70 +6,67 @@ import { hasReleases } from '../../../support/release-sources.ts';
 import { loadRelease, ReleaseTab, type ReleaseCode } from '../../../support/release-tabs.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
-describe.runIf(hasReleases()).each(['0.9.0', '1.0.0'] as const)(
-  'in a browser that also has a tab of release %s',
-  (version) => {
-    let code: ReleaseCode;
-    beforeAll(async () => {
-      code = await loadRelease(version);
-    }, 120_000);
+describe.runIf(hasReleases())('in a browser that also has a tab of release 1.0.0', () => {
+  let code: ReleaseCode;
+  beforeAll(async () => {
+    code = await loadRelease('1.0.0');
+  }, 120_000);
 
-    function openTabs(tabs: SimTabs): Record<'old' | 'new', SimTab> {
-      const tab = tabs.openTab();
-      return { new: tab, old: new ReleaseTab(code, tabs, tab.browser) };
-    }
+  function openTabs(tabs: SimTabs): Record<'old' | 'new', SimTab> {
+    const tab = tabs.openTab();
+    return { new: tab, old: new ReleaseTab(code, tabs, tab.browser) };
+  }
 
-    it.each([
-      ['new', 'old'],
-      ['old', 'new'],
-    ] as const)('a sign-out in the %s tab closes and erases the rooms of the %s one', (signer, other) =>
-      inTabs(async (tabs) => {
-        const [host] = await tabs.gather('a');
-        const own = openTabs(tabs);
-        const joined = [(await tabs.open(own[signer])).cluster, (await tabs.open(own[other])).cluster];
-        const rooms = [...joined, await own[other].createCluster(APP)];
-        for (const room of rooms) await room.put('key', '1');
-        const creating = own[other].createCluster(APP).catch((error: unknown) => error);
-        await tabs.sleep(3);
+  it.each([
+    ['new', 'old'],
+    ['old', 'new'],
+  ] as const)('a sign-out in the %s tab closes and erases the rooms of the %s one', (signer, other) =>
+    inTabs(async (tabs) => {
+      const [host] = await tabs.gather('a');
+      const own = openTabs(tabs);
+      const joined = [(await tabs.open(own[signer])).cluster, (await tabs.open(own[other])).cluster];
+      const rooms = [...joined, await own[other].createCluster(APP)];
+      for (const room of rooms) await room.put('key', '1');
+      const creating = own[other].createCluster(APP).catch((error: unknown) => error);
+      await tabs.sleep(3);
 
-        await signOut(own[signer]);
-        expect(await creating).toMatchObject({ code: 'closed' });
-        await tabs.sleep(1000);
-        expect(rooms.map(({ status }) => status.phase)).toEqual(['closed', 'closed', 'closed']);
-        const { browser } = own.new;
-        expectSignedOut(browser, [tabs.invitation]);
-        expect([browser.storage.members, [...browser.localStorage], [...browser.selfIds]]).toEqual([
-          [],
-          [],
-          [],
-        ]);
-        expect(host.cluster.status.members).toHaveLength(1);
+      await signOut(own[signer]);
+      expect(await creating).toMatchObject({ code: 'closed' });
+      await tabs.sleep(1000);
+      expect(rooms.map(({ status }) => status.phase)).toEqual(['closed', 'closed', 'closed']);
+      const { browser } = own.new;
+      expectSignedOut(browser, [tabs.invitation]);
+      expect([browser.storage.members, [...browser.localStorage], [...browser.selfIds]]).toEqual([
+        [],
+        [],
+        [],
+      ]);
+      expect(host.cluster.status.members).toHaveLength(1);
 
-        const next = await tabs.open(own[other]);
-        await next.cluster.put('next', '1');
-        await tabs.sleep(10_000);
-        expect(await own.new.listClusters(APP)).toHaveLength(1);
-      })(),
-    );
+      const next = await tabs.open(own[other]);
+      await next.cluster.put('next', '1');
+      await tabs.sleep(10_000);
+      expect(await own.new.listClusters(APP)).toHaveLength(1);
+    })(),
+  );
 
-    it(
-      'a frozen new tab spares the replica that the old tab has stored since its sign-out',
-      inTabs(async (tabs) => {
-        const [host] = await tabs.gather('a');
-        const own = openTabs(tabs);
-        await (await tabs.open(own.new)).cluster.ready();
-        const resume = own.new.freeze();
-        await signOut(own.old);
-        const next = await tabs.open(own.old);
-        await next.cluster.ready();
-        await host.cluster.leave();
-        await next.cluster.put('essay', 'finished');
-        own.old.closeWithGoodbye();
-        resume();
-        await tabs.sleep(20_000);
-        const { cluster } = await tabs.open(tabs.openTab(own.new.browser));
-        expect((await cluster.get('essay'))?.value).toBe('finished');
-      }),
-    );
-  },
-);
+  it(
+    'a frozen new tab spares the replica that the old tab has stored since its sign-out',
+    inTabs(async (tabs) => {
+      const [host] = await tabs.gather('a');
+      const own = openTabs(tabs);
+      await (await tabs.open(own.new)).cluster.ready();
+      const resume = own.new.freeze();
+      await signOut(own.old);
+      const next = await tabs.open(own.old);
+      await next.cluster.ready();
+      await host.cluster.leave();
+      await next.cluster.put('essay', 'finished');
+      own.old.closeWithGoodbye();
+      resume();
+      await tabs.sleep(20_000);
+      const { cluster } = await tabs.open(tabs.openTab(own.new.browser));
+      expect((await cluster.get('essay'))?.value).toBe('finished');
+    }),
+  );
+});

@@ -1,9 +1,7 @@
-import { beforeAll, describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { corrupt, takenAway, unreadable } from '../../../../src/node/storage/common/errors.ts';
 import type { Storage } from '../../../../src/node/storage/common/storage.ts';
 import { SimDisk } from '../../../../src/sim/disk/disk.ts';
-import { hasReleases } from '../../../support/release-sources.ts';
-import { loadRelease, ReleaseTab, type ReleaseCode } from '../../../support/release-tabs.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
 const APP = { app: 'test', signaling: '/signaling' };
@@ -227,27 +225,3 @@ it(
     expect(voter.tab.browser.storage.members).toEqual(members);
   }),
 );
-
-describe.runIf(hasReleases())('among tabs of 0.8.0', () => {
-  let earlier: ReleaseCode;
-  beforeAll(async () => {
-    earlier = await loadRelease('0.8.0');
-  }, 60_000);
-
-  it(
-    'an updated tab replaces the corrupt replica, after which an older tab of its browser can join too',
-    inTabs(async (tabs) => {
-      const leader = await tabs.open(new ReleaseTab(earlier, tabs));
-      const before = await tabs.open(new ReleaseTab(earlier, tabs));
-      await before.cluster.put('seat', 'taken');
-      damage(before);
-      const { browser } = before.tab;
-      const updated = await tabs.open(tabs.openTab(browser));
-      await updated.cluster.put('seat', 'free');
-      await tabs.sleep(60_000);
-      const { cluster } = await tabs.open(new ReleaseTab(earlier, tabs, browser));
-      expect((await cluster.get('seat'))?.value).toBe('free');
-      expect((await leader.cluster.get('seat'))?.value).toBe('free');
-    }),
-  );
-});

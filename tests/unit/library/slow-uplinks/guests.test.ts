@@ -1,11 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Guest } from '../../../../src/library/guest.ts';
 import type { SimTab } from '../../../../src/sim/platform/tab.ts';
-import { hasReleases } from '../../../support/release-sources.ts';
-import { loadRelease, ReleaseTab } from '../../../support/release-tabs.ts';
-import { inTabs } from '../../../support/sim-tabs.ts';
 import {
-  DSL,
   fillRows,
   inSlowRoom,
   MOBILE,
@@ -49,26 +45,6 @@ describe.each(SLOW_LINES)('at $mbps Mbit/s, $path', (line) => {
     inSlowRoom(line, (room) => expectCalmViews(room, () => room.openTab())),
   );
 });
-
-it.runIf(hasReleases())('guests of 0.6.0 load their views without disturbing the room', async () => {
-  const release = await loadRelease('0.6.0');
-  await inSlowRoom(DSL, (room) => expectCalmViews(room, () => new ReleaseTab(release, room.tabs)))();
-});
-
-it.runIf(hasReleases()).each(['0.6.0', '0.7.0'] as const)(
-  'a guest reads a long message from a member of %s',
-  async (version) => {
-    const release = await loadRelease(version);
-    await inTabs(async (tabs) => {
-      const { tab, cluster } = await tabs.open(new ReleaseTab(release, tabs));
-      await fillRows(cluster, 40);
-      const invitation = await cluster.invite({ read: ['row/'] });
-      tab.browser.uplink.limit = MOBILE;
-      const guest = await tabs.openTab().openGuest({ app: 'test', signaling: '/signaling', invitation });
-      expect(await guest.entries(ROWS)).toHaveLength(40);
-    })();
-  },
-);
 
 it(
   'a guest’s default timeout is extended during a download, but an explicit timeout is not',

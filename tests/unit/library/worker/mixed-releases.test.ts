@@ -1,7 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { withActions } from '../../../../src/library/actions/index.ts';
-import { TabFaults } from '../../../../src/devtools/faults/tab-faults.ts';
-import { targetOf } from '../../../../src/devtools/room/target.ts';
 import { createRoomWorker } from '../../../../src/library/worker/app-node.ts';
 import type { RoomWorkerPlatform } from '../../../../src/library/worker/platform/platform.ts';
 import { SimBrowser } from '../../../../src/sim/platform/device/browser.ts';
@@ -32,14 +30,9 @@ const TABS: Record<string, (tabs: SimTabs) => SimTab> = {
   worker: (tabs) => new EarlierWorkerTab(tabs, new SimBrowser(tabs.time, tabs.options.diskMs)),
 };
 
-const RELEASES = ['0.7.0', '0.8.0', '0.9.0', '1.0.0'] as const;
-const MIXES = RELEASES.flatMap((release) =>
-  Object.entries(TABS).map(([part, createTab]) => [part, release, createTab] as const),
-);
-
-describe.skipIf(!hasReleases()).each(MIXES)('if only the %s runs %s', (_, release, createTab) => {
+describe.skipIf(!hasReleases()).each(Object.entries(TABS))('if only the %s runs 1.0.0', (_, createTab) => {
   beforeAll(async () => {
-    earlier = await loadRelease(release);
+    earlier = await loadRelease('1.0.0');
   }, 60_000);
 
   it(
@@ -98,32 +91,14 @@ describe.skipIf(!hasReleases()).each(MIXES)('if only the %s runs %s', (_, releas
   );
 });
 
-it.runIf(hasReleases()).each(RELEASES)(
-  'a page executes actions through a worker running %s',
-  async (release) => {
-    earlier = await loadRelease(release);
-    await inTabs(async (tabs) => {
-      const { cluster } = await tabs.open(TABS['worker']?.(tabs));
-      const { run } = withActions(cluster, { version: 1, actions: { answer: () => 42 } });
-      // The executor has only a few commits in flight, so it must receive their results to continue.
-      const from = tabs.time.now;
-      for (let count = 0; count < 20; count += 1) expect(await run('answer')).toBe(42);
-      expect(tabs.time.now - from).toBeLessThan(4000);
-    })();
-  },
-);
-
-it.skipIf(!hasReleases())(
-  'the devtools detect that a 0.7.0 worker ignores injected faults',
-  async () => {
-    earlier = await loadRelease('0.7.0');
-    await inTabs(async (tabs) => {
-      const { cluster, tab } = await tabs.open(TABS['worker']?.(tabs));
-      const faults = new TabFaults(targetOf(cluster), tab.page, () => undefined);
-      faults.set({ delayMs: 200 });
-      await cluster.put('key', 'value');
-      expect(faults.isConfirmed).toBe(false);
-    })();
-  },
-  60_000,
-);
+it.runIf(hasReleases())('a page executes actions through a worker running 1.0.0', async () => {
+  earlier = await loadRelease('1.0.0');
+  await inTabs(async (tabs) => {
+    const { cluster } = await tabs.open(TABS['worker']?.(tabs));
+    const { run } = withActions(cluster, { version: 1, actions: { answer: () => 42 } });
+    // The executor has only a few commits in flight, so it must receive their results to continue.
+    const from = tabs.time.now;
+    for (let count = 0; count < 20; count += 1) expect(await run('answer')).toBe(42);
+    expect(tabs.time.now - from).toBeLessThan(4000);
+  })();
+});

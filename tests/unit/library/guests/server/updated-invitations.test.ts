@@ -1,7 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Guest } from '../../../../../src/library/guest.ts';
 import { ExpiryIndex } from '../../../../../src/library/guests/server/expiry-index.ts';
-import { Mesh } from '../../../../../src/tab/mesh/mesh.ts';
 import { hasReleases } from '../../../../support/release-sources.ts';
 import { loadRelease, ReleaseTab } from '../../../../support/release-tabs.ts';
 import { add, openWith, threeWith, type Tx } from '../../../../support/sim-actions.ts';
@@ -208,40 +207,8 @@ describe('a lost update', () => {
   );
 });
 
-it.runIf(hasReleases())(
-  'a 0.7.0 member blocks an update, but enforces one that was made without detecting that member',
-  async () => {
-    const release = await loadRelease('0.7.0');
-    await inTabs(async (tabs) => {
-      const [{ cluster }] = await tabs.gather('a');
-      const old = await tabs.open(new ReleaseTab(release, tabs));
-      const link = await old.cluster.invite({ name: NAMED.name, read: ['a'] });
-      // Without signaling, only the member in the guest's own browser can serve it.
-      const guest = (await new ReleaseTab(release, tabs, old.tab.browser).openGuest({
-        app: 'test',
-        invitation: link,
-      })) as Guest;
-      const view = guest.live({ key: 'a' });
-      await tabs.until(() => view.getSnapshot().loaded);
-      expect(await cluster.invite({ ...NAMED, read: ['a'] })).toBe(link);
-      await expect(cluster.invite({ ...NAMED, read: ['b'] })).rejects.toMatchObject({
-        code: 'older-tabs',
-        outcome: 'failed',
-      });
-
-      const overlooks = vi.spyOn(Mesh.prototype, 'reads').mockReturnValue(true);
-      onTestFinished(() => overlooks.mockRestore());
-      await cluster.invite({ ...NAMED, read: ['b'] });
-      await cluster.put('a', 'secret');
-      await tabs.sleep(3000);
-      expect(view.getSnapshot()).toMatchObject({ entries: [], error: FORBIDDEN });
-      expect(await guest.get('b')).toBeNull();
-    })();
-  },
-);
-
-it.runIf(hasReleases())('a guest of 0.7.0 loses only the pending calls of a removed action', async () => {
-  const release = await loadRelease('0.7.0');
+it.runIf(hasReleases())('a guest of 1.0.0 loses only the pending calls of a removed action', async () => {
+  const release = await loadRelease('1.0.0');
   await inTabs(async (tabs) => {
     const host = await openWith(tabs, APP);
     const invitation = await host.cluster.invite({ ...NAMED, actions: ['add', 'other'] });

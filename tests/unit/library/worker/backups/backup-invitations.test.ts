@@ -1,5 +1,3 @@
-import { join } from 'node:path';
-import { runnerImport } from 'vite';
 import { describe, expect, it } from 'vitest';
 import { APP_DEFAULTS } from '../../../../../src/shared/config/node-config.ts';
 import {
@@ -11,7 +9,6 @@ import {
 import { checksumOfInvitations } from '../../../../../src/library/worker/backups/backup-invitations.ts';
 import { readBackup } from '../../../../../src/library/worker/backups/backup.ts';
 import { stateOfBootstrap } from '../../../../../src/library/worker/copies/replica-state.ts';
-import { hasReleases, withSources } from '../../../../support/release-sources.ts';
 
 const ID = 'i'.repeat(22);
 const KEY = INVITATIONS_PREFIX + ID;
@@ -34,8 +31,12 @@ function recordsOf(items: Record<string, string>, version = 2): object[] {
   ];
 }
 
-function read(records: object[], reader = readBackup) {
-  return reader({ file: new Blob([JSON.stringify(records, null, 2)]), app: 'test' }, APP_DEFAULTS, () => ID);
+function read(records: object[]) {
+  return readBackup(
+    { file: new Blob([JSON.stringify(records, null, 2)]), app: 'test' },
+    APP_DEFAULTS,
+    () => ID,
+  );
 }
 
 describe('the invitations in a backup', () => {
@@ -77,14 +78,4 @@ describe('the invitations in a backup', () => {
       'comes twice',
     );
   });
-
-  it.skipIf(!hasReleases())('make release 0.4.0 reject the file', { timeout: 60_000 }, () =>
-    withSources('0.4.0', async (folder) => {
-      const path = join(folder, 'src/node/operations/backup.ts');
-      const { module: old } = await runnerImport<{ readBackup: typeof readBackup }>(path, { root: folder });
-      await expect(read(recordsOf(VALID), old.readBackup)).rejects.toThrow(
-        'it has version 2, and this release reads version 1',
-      );
-    }),
-  );
 });

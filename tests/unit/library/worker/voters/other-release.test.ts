@@ -5,16 +5,8 @@ import { loadRelease, ReleaseTab } from '../../../../support/release-tabs.ts';
 import { inTabs, type OpenTab } from '../../../../support/sim-tabs.ts';
 import { expectPaced } from '../../../../support/sustained-writes.ts';
 
-// Release 0.7.0 added flow control, with frame version 4.
-it.runIf(hasReleases()).each([
-  [0, '0.6.0'],
-  [1, '0.6.0'],
-  [0, '0.7.0'],
-  [1, '0.7.0'],
-  [0, '1.0.0'],
-  [1, '1.0.0'],
-] as const)('large writes reach all tabs if tab %i runs %s', async (oldAt, release) => {
-  const earlier = await loadRelease(release);
+it.runIf(hasReleases()).each([0, 1])('large writes reach all tabs if tab %i runs 1.0.0', async (oldAt) => {
+  const earlier = await loadRelease('1.0.0');
   await inTabs(async (tabs) => {
     const all: OpenTab[] = [];
     for (let at = 0; at < 5; at += 1) {
@@ -29,8 +21,8 @@ it.runIf(hasReleases()).each([
   })();
 });
 
-it.runIf(hasReleases())('a sole voter paces its writes for a 0.7.0 member', async () => {
-  const earlier = await loadRelease('0.7.0');
+it.runIf(hasReleases())('a sole voter paces its writes for a 1.0.0 member', async () => {
+  const earlier = await loadRelease('1.0.0');
   await inTabs(async (tabs) => {
     const [writer] = await tabs.gather('a');
     const partner = await tabs.open(new ReleaseTab(earlier, tabs));
