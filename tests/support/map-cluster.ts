@@ -44,7 +44,9 @@ export class FakeCluster implements ClusterPort {
     if (method === 'ping') return { ok: true, rttMs: 0 };
     if (method === 'abd.put')
       return this.#apply([{ op: 'SET', key: String(first), val: second as string | null }]);
-    const place = JSON.stringify((second as { session?: unknown }).session);
+    const { session } = second as { session?: unknown };
+    if (session === undefined) return this.#apply(first as LabInstruction[]);
+    const place = JSON.stringify(session);
     if (!this.#responses.has(place)) this.#responses.set(place, this.#apply(first as LabInstruction[]));
     return this.#responses.get(place);
   }

@@ -6,9 +6,8 @@ import type { RunChart } from '../model/run-chart.ts';
 import { plural } from '../../shared/text/plural.ts';
 import { describeObstacles } from './obstacles.ts';
 import type { OpenWrite } from '../model/open-write.ts';
+import { Cancelled, Inconclusive } from '../model/script-driver.ts';
 import {
-  Cancelled,
-  Inconclusive,
   Overdue,
   PropertyViolated,
   TestFailure,

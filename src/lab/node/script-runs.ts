@@ -43,7 +43,7 @@ function startOf(log: RaftLog, last: number, by: ScriptKind): number {
     const known = runs.get(entry);
     if (known?.by === by) return known.from;
     const author = authorOf(entry);
-    if (author === by) start = entry.index;
+    if ((author === 'clean-up' ? 'lesson' : author) === by) start = entry.index;
     else if (author !== 'cluster') break;
   }
   return start;

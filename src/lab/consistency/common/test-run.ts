@@ -16,6 +16,8 @@ import {
 } from '../../model/cluster-port.ts';
 import type { Algorithm } from '../../model/endpoint.ts';
 import type { OpenWrite } from '../../model/open-write.ts';
+import { Inconclusive, ScriptDriver, STEP_MS } from '../../model/script-driver.ts';
+import { systemClock } from '../../../shared/base/clock.ts';
 import { RULE_PREFIX } from './catalog.ts';
 import { sleep } from './time.ts';
 import type { TraceMonitor } from './trace-monitor.ts';
@@ -33,12 +35,6 @@ export class PropertyViolated extends TestFailure {
 
 /** The cluster did not recover in time. This fails the test only if there were no external faults. */
 export class Overdue extends Error {}
-
-/** The test could not reach a verdict. */
-export class Inconclusive extends Error {}
-
-/** The test was cancelled. */
-export class Cancelled extends Error {}
 
 export interface TestOptions {
   readonly algorithm: Algorithm;
@@ -77,11 +73,10 @@ const SETTLE_TIMEOUT_MS = 120_000;
 const POLL_MS = 100;
 /** The deadline of one read of the traces. An overloaded machine may record events faster than it can read them. */
 const TRACE_READ_MS = 30_000;
-/** The timeout for deleting each key during cleanup. */
-const CLEAN_UP_MS = 10_000;
+const TRACE_POLL_MS = 25;
 
-/** The state and helpers of a running test. */
-export class TestRun {
+/** Drives the cluster for a test, and observes it through the nodes' traces, which `onTraceEvent` delivers. */
+export class TestRun extends ScriptDriver<void> {
   readonly cluster: ClusterUnderTest;
   readonly history: HistoryEvent[] = [];
   /** The writes in the history that ended without an answer. */
@@ -97,7 +92,6 @@ export class TestRun {
   /** The first failure of `checkInBackground`. */
   sideFailure: TestFailure | null = null;
   readonly #clients: TestClient[] = [];
-  readonly #keys = new Set<string>();
   /**
    * A random string included in every key, so that a run never reads another run's writes. It must start with a digit
    * for `scriptOf` to recognize the keys.
@@ -105,7 +99,6 @@ export class TestRun {
   readonly #tag = Math.floor(Math.random() * 10 * 36 ** 5)
     .toString(36)
     .padStart(6, '0');
-  #rules: readonly string[] = [];
   #fraction = 0;
   readonly #atEnd: Undo[] = [];
 
@@ -113,15 +106,12 @@ export class TestRun {
     readonly options: TestOptions,
     private readonly deps: TestRunDeps,
   ) {
+    super({ port: deps.port, signal: deps.signal, clock: systemClock, rulePrefix: RULE_PREFIX });
     this.cluster = new ClusterUnderTest(deps.port);
   }
 
   get random(): Random {
     return this.deps.random;
-  }
-
-  get signal(): AbortSignal {
-    return this.deps.signal;
   }
 
   get actions(): readonly MemberAction[] {
@@ -157,9 +147,7 @@ export class TestRun {
   }
 
   key(name: string): string {
-    const key = `test-${this.#tag}-${name}`;
-    this.#keys.add(key);
-    return key;
+    return this.ownKey(this.options.algorithm, `test-${this.#tag}-${name}`);
   }
 
   /** Creates a client that sends requests to the members in `options.at`, or by default to any open member. */
@@ -218,8 +206,17 @@ export class TestRun {
     }
   }
 
-  checkCancelled(): void {
-    if (this.signal.aborted) throw new Cancelled('Cancelled.');
+  protected async look(): Promise<void> {
+    await this.readTraces();
+  }
+
+  protected async changed(): Promise<void> {
+    await this.needRules();
+    await this.nap(TRACE_POLL_MS);
+  }
+
+  protected describeTimeout(what: string): string {
+    return `The test waited ${STEP_MS / 1000} s for ${what}.`;
   }
 
   async pause(delayMs: number): Promise<void> {
@@ -344,7 +341,7 @@ export class TestRun {
 
   /** Ends the test as inconclusive if the user has cleared one of the test's fault rules. */
   async needRules(claim = 'A fault rule was cleared while the test needed it.'): Promise<void> {
-    const ids = this.#rules;
+    const ids = this.rules;
     const inForce = (await this.deps.condition?.())?.rules.map(({ id }) => id) ?? ids;
     this.need(
       ids.every((id) => inForce.includes(id)),
@@ -359,48 +356,22 @@ export class TestRun {
     return rules;
   }
 
-  /** Sets the rules in all tabs. Returns their ids. */
-  async setRules(rules: readonly FaultRule[]): Promise<string[]> {
-    const own = rules.map((rule) => ({ ...rule, id: `${RULE_PREFIX}${rule.id}` }));
-    const ids = own.map(({ id }) => id);
-    // Record the ids first, so that cleanup clears the rules even if setting them fails halfway.
-    this.#rules = [...new Set([...this.#rules, ...ids])];
-    await this.deps.port.setRules(own);
-    return ids;
-  }
-
-  async clearRules(ids: readonly string[] = this.#rules): Promise<void> {
-    await this.deps.port.clearRules(ids);
-    this.#rules = this.#rules.filter((id) => !ids.includes(id));
+  /** Ends all faults. Throws if one of them remains. */
+  async healAll(): Promise<void> {
+    const problems = await this.heal();
+    await this.repair();
+    if (problems.length > 0) throw new Error(problems.join(' '));
   }
 
   /** Removes all faults, rules and keys of this run as far as possible. Reports what is left. */
   async cleanUp(): Promise<void> {
     try {
-      await this.clearRules();
-      await this.repair();
+      await this.healAll();
     } finally {
       // Delete the keys even if the repair fails, for example because a member's tab has closed.
       for (const undo of this.#atEnd) await undo();
-      await this.#deleteKeys();
+      const left = await this.deleteKeys(this.members);
+      if (left.length > 0) this.step(`could not delete these test keys: ${left.join(', ')}`);
     }
-  }
-
-  async #deleteKeys(): Promise<void> {
-    const client = new TestClient({
-      name: 'cleaner',
-      algorithm: this.options.algorithm,
-      cluster: this.cluster,
-      random: this.random,
-      members: () => this.members,
-      history: null,
-      // Cleanup must finish even if the run was cancelled.
-      signal: new AbortController().signal,
-      retryPolicy: { totalMs: CLEAN_UP_MS },
-    });
-    const left: string[] = [];
-    for (const key of this.#keys)
-      if (left.length > 0 || (await client.put(key, null)).outcome !== 'ok') left.push(key);
-    if (left.length > 0) this.step(`could not delete these test keys: ${left.join(', ')}`);
   }
 }

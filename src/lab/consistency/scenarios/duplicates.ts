@@ -26,7 +26,7 @@ export async function duplicatedReplies(run: TestRun): Promise<void> {
 async function lateHeartbeat(stage: Scenario, { leader, rival }: Roles): Promise<void> {
   const { run, log } = stage;
   const release = await stage.fault('hold', ['heartbeat'], { to: rival });
-  const held = await stage.until('a heartbeat to be held', () =>
+  const held = await run.until('a heartbeat to be held', () =>
     log.of(leader, 'proxy').find(({ act }) => act === 'held'),
   );
   const heal = await stage.fault('drop', ['heartbeat'], { to: rival });
@@ -35,7 +35,7 @@ async function lateHeartbeat(stage: Scenario, { leader, rival }: Roles): Promise
   await stage.write(leader);
   await stage.untilCommitted([rival], index);
   await release();
-  await stage.until('the heartbeat to arrive', () =>
+  await run.until('the heartbeat to arrive', () =>
     log.of(rival, 'receive').some(({ from, sent }) => from === held.node && sent === held.sent),
   );
   await heal();
@@ -48,7 +48,7 @@ async function duplicatedWrite(stage: Scenario, { leader, rival }: Roles): Promi
   const before = log.lastSeq(leader);
   const heal = await stage.fault('duplicate', 'all');
   await stage.write(rival);
-  await stage.until('the duplicate of the write', () => {
+  await run.until('the duplicate of the write', () => {
     const received = log.of(leader, 'receive', before);
     return received.filter(({ message }) => message === 'forwardRequest').length >= 2;
   });
@@ -80,7 +80,7 @@ async function campaignInMinority(
   const { run, log } = stage;
   const { term, seq } = await stage.nominate(candidate);
   await stage.untilVoted(stage.votersBut(candidate), term);
-  const votes = await stage.until('the duplicated votes', () => {
+  const votes = await run.until('the duplicated votes', () => {
     const responses = log.messages(candidate, 'receive', 'voteResponse', term);
     const granted = responses.filter(({ facts }) => facts['granted'] === true);
     return granted.length >= 2 * supporters.length && granted;

@@ -12,7 +12,7 @@ export async function competingCandidates(stage: Scenario, { leader, rival, othe
   // The winner may have needed several elections, so nominate the rival until it reaches the same term.
   let rivalTerm = 0;
   while (rivalTerm < term) rivalTerm = (await stage.nominate(rival)).term;
-  await stage.until(`the vote request of ${rival} to arrive`, () =>
+  await run.until(`the vote request of ${rival} to arrive`, () =>
     [winner, ...voters].every((voter) => {
       const requests = log.messages(voter, 'receive', 'voteRequest', term);
       return requests.length === (voter === winner ? 1 : 2);
@@ -46,6 +46,6 @@ async function campaignWithout(
 ): Promise<void> {
   await stage.untilCommitted(stage.votersBut(candidate), index);
   stage.run.step(`${candidate} lacks the committed entry ${index}, and campaigns with ${itsLog}`);
-  const term = await stage.campaign(candidate);
+  const term = await stage.runElection(candidate);
   stage.run.step(`${candidate} ${term === null ? 'lost' : 'won'} the election`);
 }

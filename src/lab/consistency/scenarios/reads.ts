@@ -3,12 +3,12 @@ import type { Roles, Scenario } from './scenario.ts';
 /** §8: a leader gets a read after its successor has overwritten the key. */
 export async function deposedLeader(stage: Scenario, { leader, rival, others }: Roles): Promise<void> {
   const { run } = stage;
-  const resume = await stage.pause(leader);
+  await run.takeDown(leader, 'pause');
   await stage.fault('drop', 'all', { to: leader });
   await stage.elect(rival, [...others]);
   await stage.write(rival);
   run.step(`${rival} overwrote the key, while ${leader} still considers itself the leader`);
-  await resume();
+  await run.bringBack(leader);
   await stage.readAtLeader(leader);
 }
 
@@ -18,13 +18,13 @@ export async function newLeader(stage: Scenario, { leader, rival }: Roles): Prom
   const before = log.lastIndex(leader);
   const release = await stage.fault('hold', ['appendResponse']);
   const hideCommit = async (): Promise<void> => {
-    await stage.until('all voters to append the write', () =>
+    await run.until('all voters to append the write', () =>
       run.voters.every((voter) => log.lastIndex(voter) > before),
     );
-    const resume = await stage.pause(leader);
+    await run.takeDown(leader, 'pause');
     await stage.fault('drop', ['appendRequest', 'heartbeat', 'commitOffer'], { from: leader });
     await release();
-    await resume();
+    await run.bringBack(leader);
   };
   const [index] = await Promise.all([stage.write(leader), hideCommit()]);
   run.step(`only ${leader} knows that entry ${index} is committed`);

@@ -51,7 +51,7 @@ export async function figure8(stage: Scenario, roles: Roles): Promise<void> {
 
 /** Elects the first leader again, and lets its responses through one round at a time, until one append has succeeded. */
 async function replicateOldEntries(stage: Scenario, { leader, others }: Roles): Promise<void> {
-  const { log } = stage;
+  const { run, log } = stage;
   const lastOldIndex = log.lastIndex(leader);
   const releaseRejections = await stage.fault('hold', ['appendResponse']);
   const term = await stage.elect(leader);
@@ -59,13 +59,13 @@ async function replicateOldEntries(stage: Scenario, { leader, others }: Roles): 
     others.every((voter) =>
       log.messages(voter, 'send', 'appendResponse', term).some(({ facts }) => facts['accepted'] === accepted),
     );
-  await stage.until(`the followers to reject the first append of ${leader}`, () => haveResponded(false));
+  await run.until(`the followers to reject the first append of ${leader}`, () => haveResponded(false));
   const releaseAcknowledgements = await stage.fault('hold', ['appendResponse']);
   await releaseRejections();
-  await stage.until('the followers to store the old entries', () => haveResponded(true));
+  await run.until('the followers to store the old entries', () => haveResponded(true));
   await stage.fault('drop', ['appendRequest'], { from: leader });
   await releaseAcknowledgements();
-  await stage.until(`${leader} to receive the acknowledgements`, () => {
+  await run.until(`${leader} to receive the acknowledgements`, () => {
     const responses = log.messages(leader, 'receive', 'appendResponse', term);
     return others.every((voter) =>
       responses.some(({ from, facts }) => from === log.idOf(voter) && facts['accepted'] === true),

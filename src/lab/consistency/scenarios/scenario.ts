@@ -1,5 +1,6 @@
 import type { MessageType } from '../../../core/message.ts';
 import type { FaultRule, WriteResult } from '../../model/api.ts';
+import { STEP_MS } from '../../model/script-driver.ts';
 import type { TestClient } from '../common/client.ts';
 import type { TestRun } from '../common/test-run.ts';
 import { reasonOf, shown } from '../common/words.ts';
@@ -17,8 +18,6 @@ type Heal = () => Promise<void>;
 type Write = (client: TestClient) => Promise<WriteResult>;
 type Links = Pick<FaultRule, 'from' | 'to'>;
 
-const STEP_TIMEOUT_MS = 20_000;
-const POLL_MS = 25;
 /** The maximum number of election attempts. A candidate campaigns again if it times out before its votes arrive. */
 export const MAX_CAMPAIGNS = 5;
 /** The retry policy for an operation that is expected to time out in a correct cluster. */
@@ -59,7 +58,7 @@ export class Scenario {
     for (const member of run.members)
       this.#clients.set(
         member,
-        run.client(`client at ${member}`, { at: [member], retryPolicy: { attemptMs: STEP_TIMEOUT_MS / 2 } }),
+        run.client(`client at ${member}`, { at: [member], retryPolicy: { attemptMs: STEP_MS / 2 } }),
       );
     await Promise.all([...this.#clients.values()].map((client) => this.#connect(client)));
     await this.untilCommitted(run.voters, await this.write(run.pick(run.voters)));
@@ -78,8 +77,7 @@ export class Scenario {
     const run: TestRun = this.run;
     run.progress(0.8, 'healing the faults');
     await run.needRules();
-    await run.clearRules();
-    await run.repair();
+    await run.healAll();
     const reads = [...this.#clients].map(async ([member, client]) => {
       const read = await client.get(this.key);
       run.expectInTime(read.outcome === 'ok', `${member} cannot read although all faults have ended`);
@@ -97,28 +95,14 @@ export class Scenario {
     this.run.need(holds, `The scenario could not be staged: ${reason}.`);
   }
 
-  /** Reads the traces until `find` returns something other than false or undefined. */
-  async until<T>(what: string, find: () => T | false | undefined): Promise<T> {
-    const deadline = performance.now() + STEP_TIMEOUT_MS;
-    for (;;) {
-      await this.run.readTraces();
-      const found = find();
-      if (found !== false && found !== undefined) return found;
-      await this.run.needRules();
-      this.need(performance.now() < deadline, `it waited ${STEP_TIMEOUT_MS / 1000} s for ${what}`);
-      await this.run.pause(POLL_MS);
-    }
-  }
-
   async untilCommitted(members: readonly string[], index: number): Promise<void> {
-    await this.until(`${members.join(', ')} to commit entry ${index}`, () =>
+    await this.run.until(`${members.join(', ')} to commit entry ${index}`, () =>
       members.every((member) => this.log.commitIndex(member) >= index),
     );
   }
 
   /** Sets a fault rule until the returned function is called, or the scenario ends. */
   async fault(kind: FaultRule['kind'], types: MessageType[] | 'all', links: Links = {}): Promise<Heal> {
-    this.run.checkCancelled();
     this.#ruleCount += 1;
     const messages = types === 'all' ? {} : { messages: types };
     const ids = await this.run.setRules([{ id: `scenario:${this.#ruleCount}`, kind, ...messages, ...links }]);
@@ -128,38 +112,29 @@ export class Scenario {
     };
   }
 
-  /** Pausing stops a leader's timers, so it does not step down however long the next steps take. */
-  async pause(member: string): Promise<Heal> {
-    this.run.checkCancelled();
-    const resume = (): Promise<void> => this.run.act('resume', member);
-    this.run.faultsInForce.add(resume);
-    await this.run.act('pause', member);
-    return resume;
-  }
-
   /** Makes the member a candidate. Returns its new term, and the trace sequence number of its first vote request. */
   async nominate(candidate: string): Promise<{ readonly term: number; readonly seq: number }> {
     await this.run.readTraces();
     const before = this.log.lastSeq(candidate);
-    await this.run.act('campaign', candidate);
-    const { facts, seq } = await this.until(`${candidate} to request votes`, () =>
+    await this.run.campaign(candidate);
+    const { facts, seq } = await this.run.until(`${candidate} to request votes`, () =>
       this.log.of(candidate, 'send', before).find(({ message }) => message === 'voteRequest'),
     );
     return { term: Number(facts['term']), seq };
   }
 
   async untilVoted(voters: readonly string[], term: number): Promise<void> {
-    await this.until(`${voters.join(', ')} to respond to the vote request of term ${term}`, () =>
+    await this.run.until(`${voters.join(', ')} to respond to the vote request of term ${term}`, () =>
       voters.every((voter) => this.log.messages(voter, 'send', 'voteResponse', term).length > 0),
     );
   }
 
   /** Runs an election to its end. Returns the candidate's term, or null if `voters` have rejected it. */
-  async campaign(candidate: string, voters = this.votersBut(candidate)): Promise<number | null> {
+  async runElection(candidate: string, voters = this.votersBut(candidate)): Promise<number | null> {
     for (let attempt = 1; ; attempt += 1) {
       const { term, seq } = await this.nominate(candidate);
       await this.untilVoted(voters, term);
-      const { role } = await this.until(`the election of term ${term} to end`, () =>
+      const { role } = await this.run.until(`the election of term ${term} to end`, () =>
         this.log.of(candidate, 'role', seq).at(0),
       );
       if (role !== 'preCandidate') return role === 'leader' ? term : null;
@@ -168,7 +143,7 @@ export class Scenario {
   }
 
   async elect(candidate: string, voters?: string[]): Promise<number> {
-    const term = await this.campaign(candidate, voters);
+    const term = await this.runElection(candidate, voters);
     this.need(term !== null, `${candidate} was not elected`);
     this.run.step(`${candidate} is the leader in term ${term}`);
     return term;
@@ -200,7 +175,7 @@ export class Scenario {
     await this.untilCommitted(run.voters, shared);
     const heal = await this.fault('drop', ['appendRequest'], { from: leader });
     await Promise.all(clients.map((client) => this.#append(client, write)));
-    await this.until(
+    await run.until(
       `${leader} to append ${plural(count, 'entry', 'entries')}`,
       () => log.lastIndex(leader) >= shared + count,
     );
@@ -219,7 +194,7 @@ export class Scenario {
       const result = await write(client);
       if (result.outcome !== 'failed') return;
       this.run.checkCancelled();
-      const needsMoreTime = result.code === 'timed-out' && timeoutMs < STEP_TIMEOUT_MS / 2;
+      const needsMoreTime = result.code === 'timed-out' && timeoutMs < STEP_MS / 2;
       this.need(needsMoreTime, `the leader did not append a write (${reasonOf(result)})`);
     }
   }
@@ -231,9 +206,7 @@ export class Scenario {
     const read = await run
       .client(`reader at ${leader}`, { at: [leader], retryPolicy: ONE_ATTEMPT })
       .get(this.key);
-    const call = await this.until(`the read to reach ${leader}`, () =>
-      log.of(leader, 'invoke', before).at(0),
-    );
+    const call = await run.until(`the read to reach ${leader}`, () => log.of(leader, 'invoke', before).at(0));
     const role = log.of(leader, 'role').findLast(({ seq }) => seq < call.seq)?.role;
     this.need(role === 'leader', `${leader} stepped down before the read`);
     run.step(

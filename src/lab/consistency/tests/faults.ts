@@ -1,5 +1,6 @@
 import { COMMON_FAULTS, type NemesisKind } from '../../../instruments/proxy/kinds.ts';
-import { Inconclusive, type TestRun } from '../common/test-run.ts';
+import { Inconclusive } from '../../model/script-driver.ts';
+import type { TestRun } from '../common/test-run.ts';
 import { reasonOf } from '../common/words.ts';
 
 /**

@@ -7,7 +7,8 @@ import type {
   StageDetails,
   WrongAnswer,
 } from '../../model/view.ts';
-import { NotSeen, LessonStage, type StageDeps } from './stage.ts';
+import { Inconclusive } from '../../model/script-driver.ts';
+import { LessonStage, type StageDeps } from './stage.ts';
 import * as text from '../texts/lessons/run.ts';
 
 /** The reader has left the lesson. */
@@ -78,7 +79,7 @@ export class LessonRun {
     this.#view = { name, steps: [], now: { kind: 'busy', text: '' }, isAnswered: false };
     this.stage = new LessonStage(deps, {
       signal: this.#end.signal,
-      onAwait: (what) => this.#moment({ kind: 'busy', text: text.waitingFor(what) }),
+      narrate: (what) => this.#moment({ kind: 'busy', text: text.waitingFor(what) }),
       onEnd: (reason) => this.#end.abort(reason),
     });
   }
@@ -103,11 +104,13 @@ export class LessonRun {
       // Race the script against the signal, so that the user can leave even if a step hangs.
       await Promise.race([playing, aborted(signal)]);
       return { end: 'done', text: text.thatWasIt };
-    } catch (error) {
+    } catch (thrown) {
       playing.catch(() => undefined); // reported here, or ended by the reader
-      this.#end.abort(error);
+      this.#end.abort(thrown);
+      // The first reason counts, because an aborted script only throws `Cancelled`.
+      const error: unknown = signal.reason;
       if (error instanceof Left) return { end: 'left', text: text.youLeft };
-      if (error instanceof NotSeen) return { end: 'missed', text: error.message };
+      if (error instanceof Inconclusive) return { end: 'missed', text: error.message };
       return { end: 'missed', text: text.failed(messageOf(error)) };
     }
   }

@@ -1,4 +1,5 @@
 import { toBase64Url } from '../../../shared/base/base64url.ts';
+import { Inconclusive } from '../../model/script-driver.ts';
 import type { LessonRun } from '../common/run.ts';
 import {
   actorIn,
@@ -9,7 +10,7 @@ import {
   type SceneMember,
   type Scene,
 } from '../common/scene.ts';
-import { NotSeen, type LessonStage } from '../common/stage.ts';
+import type { LessonStage } from '../common/stage.ts';
 import * as actions from '../../model/texts/actions.ts';
 import * as text from '../texts/lessons/scripts/figure-8.ts';
 
@@ -72,7 +73,7 @@ async function writeAlone(run: LessonRun): Promise<{ index: number; term: number
     play: async () => {
       // Appends are still dropped afterwards, so the next leader's first entry is not replicated either.
       const result = await stage.writeAlone(s1, 'x', [...padding(stage), '1'], ALONE_MS);
-      if (result.outcome !== 'unknown') throw new NotSeen(text.wasAnswered(result.outcome, s1));
+      if (result.outcome !== 'unknown') throw new Inconclusive(text.wasAnswered(result.outcome, s1));
       return stage.until(text.entryAlone(s1), (scene) => {
         const actor = actorIn(scene, s1);
         const index = actor === null ? null : uncommitted(actor);
@@ -88,7 +89,7 @@ async function writeAlone(run: LessonRun): Promise<{ index: number; term: number
 function padding({ limits }: LessonStage): string[] {
   const { appendBytes, valueBytes, transactionInstructions } = limits;
   const count = Math.floor(appendBytes / valueBytes) + 1;
-  if (count >= transactionInstructions) throw new NotSeen(text.tooSmall);
+  if (count >= transactionInstructions) throw new Inconclusive(text.tooSmall);
   const value = noise(valueBytes);
   return Array.from({ length: count }, () => value);
 }

@@ -52,7 +52,7 @@ async function ask(run: LessonRun, victim: string, handed: string): Promise<void
     ],
     play: async () => {
       const begun = stage.clock.now();
-      await stage.crash(victim);
+      await stage.takeDown(victim, 'crash');
       const election = await stage.until(text.anotherLeader, (scene) => {
         const found = electionIn(scene, victim, term);
         return found !== null && found.voters.length > 0 ? found : null;

@@ -1,7 +1,8 @@
 import type { ReadResult, WriteResult } from '../../model/api.ts';
+import { Inconclusive } from '../../model/script-driver.ts';
 import type { LessonRun } from '../common/run.ts';
 import { actorIn, holders, leaderIn, termAt, uncommitted } from '../common/scene.ts';
-import { expectOk, NotSeen } from '../common/stage.ts';
+import { expectOk } from '../common/stage.ts';
 import { shownOutcome, shownRead } from '../texts/lessons/words.ts';
 import * as text from '../texts/lessons/scripts/lost-write.ts';
 
@@ -46,7 +47,7 @@ async function writeAlone(run: LessonRun): Promise<Alone> {
     button: text.secondWrite(leader),
     play: async () => {
       const result = await stage.writeAlone(leader, LOST, ['2'], ALONE_MS);
-      if (result.outcome === 'ok') throw new NotSeen(text.committedAfterAll);
+      if (result.outcome === 'ok') throw new Inconclusive(text.committedAfterAll);
       await stage.clear('appends');
       return stage.until(text.entryAlone(leader), (scene) => {
         const actor = actorIn(scene, leader);

@@ -1,7 +1,8 @@
 import { LESSON_VOTERS } from '../common/catalog.ts';
+import { Inconclusive } from '../../model/script-driver.ts';
 import type { LessonRun } from '../common/run.ts';
 import { actorIn, termAt } from '../common/scene.ts';
-import { expectOk, NotSeen, type LessonWrite } from '../common/stage.ts';
+import { expectOk, type LessonWrite } from '../common/stage.ts';
 import { shownRead } from '../texts/lessons/words.ts';
 import * as actions from '../../model/texts/actions.ts';
 import * as text from '../texts/lessons/scripts/one-value.ts';
@@ -44,7 +45,7 @@ export async function oneValue(run: LessonRun): Promise<void> {
       const reads = await Promise.all(names.map((name) => stage.get(name, KEY)));
       return names.map((name, at) => {
         const read = reads[at];
-        if (read === undefined) throw new NotSeen(text.noAnswer(name));
+        if (read === undefined) throw new Inconclusive(text.noAnswer(name));
         expectOk(read, text.readAt(name));
         return text.says(name, shownRead(read));
       });
@@ -70,7 +71,8 @@ async function ask(run: LessonRun, away: string): Promise<void> {
       await stage.isolate(away);
       const written = await stage.store(leader, KEY, 'green');
       const log = actorIn(stage.scene, away)?.log;
-      if (log === undefined || termAt(log, written.index) !== null) throw new NotSeen(text.notCutOff(away));
+      if (log === undefined || termAt(log, written.index) !== null)
+        throw new Inconclusive(text.notCutOff(away));
       return written;
     },
     judge: ({ held }) => ({

@@ -1,7 +1,8 @@
 import type { WriteResult } from '../../model/api.ts';
+import { Inconclusive } from '../../model/script-driver.ts';
 import type { LessonRun } from '../common/run.ts';
 import { actorIn, leaderIn, type SceneMember } from '../common/scene.ts';
-import { expectOk, NotSeen } from '../common/stage.ts';
+import { expectOk } from '../common/stage.ts';
 import { shownOutcome } from '../texts/lessons/words.ts';
 import * as actions from '../../model/texts/actions.ts';
 import * as algorithms from '../../model/texts/algorithms.ts';
@@ -38,7 +39,8 @@ export async function raftAndAbd(run: LessonRun): Promise<void> {
     button: text.writeAt(leader),
     play: async () => {
       const both = await together(run, leader, '3', ALONE_MS);
-      if (both.raft.outcome === 'ok' || both.abd.outcome === 'ok') throw new NotSeen(text.couldWrite(leader));
+      if (both.raft.outcome === 'ok' || both.abd.outcome === 'ok')
+        throw new Inconclusive(text.couldWrite(leader));
       return both;
     },
     seen: ({ raft, abd }) => text.neither(shownOutcome(raft), shownOutcome(abd)),

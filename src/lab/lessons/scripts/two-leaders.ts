@@ -1,7 +1,8 @@
 import type { WriteResult } from '../../model/api.ts';
+import { Inconclusive } from '../../model/script-driver.ts';
 import type { LessonRun } from '../common/run.ts';
 import { actorIn, holders, termAt, uncommitted, type Scene } from '../common/scene.ts';
-import { expectOk, NotSeen } from '../common/stage.ts';
+import { expectOk } from '../common/stage.ts';
 import { shownOutcome } from '../texts/lessons/words.ts';
 import * as actions from '../../model/texts/actions.ts';
 import * as text from '../texts/lessons/scripts/two-leaders.ts';
@@ -73,13 +74,13 @@ function leaderAfter({ actors }: Scene, before: number): Leader | null {
 
 /** Pauses the old leader after a new one is elected, and checks that it still considers itself the leader. */
 async function standStill({ stage }: LessonRun, old: Leader): Promise<void> {
-  await stage.pause(old.name);
+  await stage.takeDown(old.name, 'pause');
   const { now } = stage.scene;
   const actor = await stage.until(text.toPause(old.name), (scene) => {
     const told = actorIn(scene, old.name);
     return told?.state === 'paused' && told.at > now ? told : null;
   });
-  if (actor.role !== 'leader' || actor.term !== old.term) throw new NotSeen(text.gaveUp(old.name));
+  if (actor.role !== 'leader' || actor.term !== old.term) throw new Inconclusive(text.gaveUp(old.name));
 }
 
 async function ask(run: LessonRun, old: Leader, young: Leader): Promise<Writes> {

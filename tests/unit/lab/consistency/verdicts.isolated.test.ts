@@ -6,11 +6,8 @@ import { ObstacleFinder } from '../../../../src/lab/consistency/obstacles.ts';
 import { countOf, endOf } from '../../../../src/lab/consistency/report.ts';
 import { errorOf, runTest, type TestResult } from '../../../../src/lab/consistency/runner.ts';
 import { TraceMonitor } from '../../../../src/lab/consistency/common/trace-monitor.ts';
-import {
-  Inconclusive,
-  PropertyViolated,
-  type TestProgress,
-} from '../../../../src/lab/consistency/common/test-run.ts';
+import { Inconclusive } from '../../../../src/lab/model/script-driver.ts';
+import { PropertyViolated, type TestProgress } from '../../../../src/lab/consistency/common/test-run.ts';
 import { SCENARIOS, TESTS, type TestName } from '../../../../src/lab/consistency/common/catalog.ts';
 import { sleep } from '../../../../src/lab/consistency/common/time.ts';
 import { failed, FakeCluster, MEMBERS, staleReads, type Bug } from '../../../support/map-cluster.ts';

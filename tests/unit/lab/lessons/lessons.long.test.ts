@@ -274,7 +274,7 @@ describe('a lesson run', () => {
       button: 'Try',
       play: async () => {
         await stage.isolate('B');
-        await stage.crash('C');
+        await stage.takeDown('C', 'crash');
         await stage.put('A', 'key', 'value');
         return stage.until('a miracle', () => null);
       },

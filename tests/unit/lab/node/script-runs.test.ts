@@ -49,7 +49,7 @@ it('a lesson’s key is marked, and the user’s key is shown again after the le
   const page = new KnownEntries();
   await played.play(write('x', 'hello'), write('lesson:x', '1'), SETTLE_MS);
   expect(look(played, page)).toBe('lesson:x is 1: x=hello †x=1');
-  await played.play(write('lesson:x', null), SETTLE_MS);
+  await played.play(write('lesson:y', null), write('lesson:x', null), SETTLE_MS);
   expect(look(played, page)).toBe('x is hello: x=hello (lesson)');
   await played.play(write('test-4f9k2a-k', '1'), SETTLE_MS);
   expect(look(played, page)).toBe('x is hello: x=hello (test,lesson)');
