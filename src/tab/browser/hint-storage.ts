@@ -16,18 +16,17 @@ const PROBE_CHARS = 4096;
 
 interface OwnHint {
   readonly value: string;
-  /**
-   * The old value that remained in storage when writing `value` failed. Null if the write succeeded or none remained.
-   */
+  /** What remained in storage when writing `value` failed. */
   readonly outdated: string | null;
 }
 
-/** The hints that a page has written, by key. */
+/** The hints that a page has failed to store, by key. */
 export type OwnHints = Map<string, OwnHint>;
 
 /**
- * Wraps Web Storage so that it never throws. The page's writes are also kept in `own`, so that the page can read them
- * back even if the storage is blocked, full or cleared by the app. `warn` is called for the first write that fails.
+ * Wraps Web Storage so that it never throws. A write that fails is kept in `own`, and the page reads it back until the
+ * stored value changes. Other writes are not kept, or they would outlive their removal by another tab. `warn` is called
+ * for the first write that fails.
  */
 export function hintStorage(
   name: keyof typeof CONSEQUENCES,
@@ -47,12 +46,12 @@ export function hintStorage(
     getItem(key) {
       const stored = read(key);
       const hint = own.get(key);
-      return hint !== undefined && (stored === null || stored === hint.outdated) ? hint.value : stored;
+      return hint?.outdated === stored ? hint.value : stored;
     },
     setItem(key, value) {
       try {
         globalThis[name].setItem(key, value);
-        own.set(key, { value, outdated: null });
+        own.delete(key);
       } catch {
         own.set(key, { value, outdated: read(key) });
         if (hasWarned) return;

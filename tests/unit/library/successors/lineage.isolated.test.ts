@@ -13,7 +13,6 @@ function lineageIn(browserStorage: HintStorage, now = NOW): Lineage {
   return new Lineage({ browserStorage, clock: { deviceNow: () => now } as never }, 'room');
 }
 
-/** Unlike simulated tabs, real ones fall back to their own copy of a hint that has been removed. */
 function twoTabs(): [Lineage, Lineage] {
   vi.stubGlobal('localStorage', storageOf(new Map()));
   const open = () => lineageIn(hintStorage('localStorage', () => undefined));

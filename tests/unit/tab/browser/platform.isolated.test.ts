@@ -58,7 +58,7 @@ it('a browser without storage estimates still reports whether storage is persist
   expect(await newPlatform().siteStorage?.()).toEqual({ isPersistent: true, usage: 7 });
 });
 
-it('a page keeps its hints if Web Storage is cleared or missing, but prefers another page’s value', () => {
+it('a page keeps its hints if Web Storage is missing, but not those that another page has removed', () => {
   const stored = new Map<string, string>();
   vi.stubGlobal('sessionStorage', undefined);
   vi.stubGlobal('localStorage', {
@@ -72,7 +72,7 @@ it('a page keeps its hints if Web Storage is cleared or missing, but prefers ano
   for (const storage of both) storage.setItem('key', 'own');
   expect([...stored]).toEqual([['key', 'own']]);
   stored.clear();
-  expect(read()).toEqual(['own', 'own']);
+  expect(read()).toEqual(['own', null]);
   stored.set('key', 'other');
   expect(read()).toEqual(['own', 'other']);
   for (const storage of both) storage.removeItem('key');
