@@ -83,17 +83,24 @@ export class DeletionLocks {
     start: () => Promise<T>,
     isWanted: () => boolean,
   ): Promise<T | null> {
-    const isOwn = (id: string): boolean => id === clusterId;
     while (isWanted()) {
-      const release = await this.platform.holdLock(startingLock(clusterId));
-      try {
-        if (!(await this.isDeleting(isOwn)) && isWanted()) return await start();
-      } finally {
-        release();
-      }
-      await this.untilDeleted(isOwn, isWanted);
+      const started = await this.unlessDeleting(clusterId, async () =>
+        isWanted() ? { result: await start() } : null,
+      );
+      if (started !== null) return started.result;
+      await this.untilDeleted((id) => id === clusterId, isWanted);
     }
     return null;
+  }
+
+  /** Runs `work` while the room counts as open. Resolves with null instead if a tab is deleting the room. */
+  async unlessDeleting<T>(clusterId: string, work: () => Promise<T>): Promise<T | null> {
+    const release = await this.platform.holdLock(startingLock(clusterId));
+    try {
+      return (await this.isDeleting((id) => id === clusterId)) ? null : await work();
+    } finally {
+      release();
+    }
   }
 
   /** Whether a tab is deleting all of the app's rooms, or one that `matches`. */

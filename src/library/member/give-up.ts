@@ -59,6 +59,8 @@ export async function giveUpStored(
   const runs: AppHandle[] = [];
   try {
     for (const member of stored) runs.push(createRun(standInOptions(member)));
+    // A running node locks the closed replicas to read them, which would keep their own runs from starting.
+    await Promise.allSettled(runs.map((run) => run.claim()));
     await Promise.all(runs.map((run) => run.start().then(() => run.refresh())));
     const verdict = await giveUp(runs, stored);
     if (verdict !== null) return verdict;

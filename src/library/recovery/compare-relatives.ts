@@ -3,6 +3,7 @@ import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import type { ClusterKeys } from '../../tab/net/secret.ts';
 import type { DiscardTerms } from '../contract/discard-terms.ts';
 import type { AppHandle } from '../member/app-handle.ts';
+import { DeletionLocks } from '../member/deletion-locks.ts';
 import type { RoomTab } from '../member/room-tab.ts';
 import { readSeenWrite } from '../member/seen-writes.ts';
 import { MAX_ROLLBACKS, Rollbacks, type RollbackStore } from '../rollbacks/rollbacks.ts';
@@ -55,7 +56,10 @@ async function compareRoom<V>(
     // writes.
     await data.withOwnTimeout((timeout) => data.items([], { timeout }, 'apart'));
     const survivor = await run.node.fingerprint();
-    const finding = await compareReplica(run, member, { ...target, clusterId, roomId, survivor }, rollbacks);
+    // The comparison holds the replica's lock, which a deletion needs for its handover.
+    const finding = await new DeletionLocks(setup.platform, setup.app ?? '').unlessDeleting(clusterId, () =>
+      compareReplica(run, member, { ...target, clusterId, roomId, survivor }, rollbacks),
+    );
     if (finding === null) {
       inUse.push(memberLock(clusterId, member));
       continue;

@@ -129,6 +129,7 @@ export class NodeHandle<
   readonly #reports: MessagePort;
   readonly #worker: NodeWorker['worker'];
   #memberId: string | null = null;
+  #claiming: Promise<string | null> | null = null;
   #started: StartResult | null = null;
   #stop: (StopView & { readonly advice?: StopAdvice['code'] }) | null = null;
   #stopCode: StopCode | null = null;
@@ -265,23 +266,10 @@ export class NodeHandle<
     }
   }
 
-  /**
-   * Starts the node, and connects to other pages while the worker reads its storage. New links are queued at the
-   * worker's port until the node runs. If the worker takes too long to accept a link, `Remote` reconnects.
-   */
-  async #startNode(): Promise<string | null> {
-    const {
-      keys,
-      config,
-      preferredMember,
-      isSameMember,
-      removedMembers = [],
-      bootstrap,
-      initialState,
-    } = this.options;
-    // Open the socket early, except for a stand-in, which often ends at once because its member is already running.
-    if (!this.options.isStandIn) this.connections.openSocket();
-    const claiming = this.#api
+  /** Locks a member for this run, and resolves with its id, or null. `start` does this too, and reports any failure. */
+  claim(): Promise<string | null> {
+    const { keys, config, preferredMember, isSameMember, removedMembers = [] } = this.options;
+    this.#claiming ??= this.#api
       .claim({
         clusterId: keys.clusterId,
         preferredMember,
@@ -299,8 +287,19 @@ export class NodeHandle<
         if (memberId !== null) this.connections.open(memberId);
         return memberId;
       });
+    return this.#claiming;
+  }
+
+  /**
+   * Starts the node, and connects to other pages while the worker reads its storage. New links are queued at the
+   * worker's port until the node runs. If the worker takes too long to accept a link, `Remote` reconnects.
+   */
+  async #startNode(): Promise<string | null> {
+    const { config, bootstrap, initialState } = this.options;
+    // Open the socket early, except for a stand-in, which often ends at once because its member is already running.
+    if (!this.options.isStandIn) this.connections.openSocket();
     const [memberId, started] = await Promise.all([
-      claiming,
+      this.claim(),
       this.#api.start({ bootstrap, initialState, config, ...this.shownData() }),
     ]);
     this.#started = started;
