@@ -21,8 +21,10 @@ import { TabRoom } from './tab-room.ts';
 /** How many rooms a page hands over at once. Each replica needs a worker, with the room's whole state in memory. */
 const MAX_HAND_OVERS = 4;
 
-const STILL_NEEDED =
-  'Other members may need this browser’s vote, and none took it over in time. The copy is hidden, and its link opens it again. ' +
+const STILL_NEEDED = 'Other members may need this browser’s vote, and none took it over in time.';
+const HIDDEN = 'The copy is hidden, and its link opens it again.';
+const NOT_HIDDEN = 'The copy is still listed, because the storage is too full to hide it.';
+const REPEAT_ONLINE =
   'Repeat the call while they are online, with the signaling option of openCluster, or pass force: true.';
 const BLOCKED = 'Another tab of this browser is not responding.';
 const REPEAT =
@@ -182,11 +184,12 @@ export class RoomDeletion {
     const { platform, app } = this;
     const catalog = platform.openCatalog(app);
     if ('secret' in head)
-      await catalog.redirect(head.secret, head.secret).catch(() => {
-        // A full disk can still delete the entry.
+      await catalog.redirect(head.secret, head.secret).catch(async () => {
+        // A full disk can still delete the entry. It must stay if nothing else can record the room for a later call.
+        if (!platform.canShareHints()) return;
         platform.browserStorage.removeItem(STORAGE_KEYS.roomCopyFlag.key(head.clusterId));
         new UnlistedRooms(platform.browserStorage, app).add(head.clusterId);
-        return catalog.forget(head.secret);
+        await catalog.forget(head.secret);
       });
     // If the page was cached during that call, it may have hidden the next user's room.
     const isInUse = platform.browserStorage.getItem(STORAGE_KEYS.roomCopyFlag.key(head.clusterId)) !== null;
@@ -232,8 +235,10 @@ export class RoomDeletion {
           })
         : record.stateOf(clusterId) === null;
     this.locks.assertHeld();
-    if (!isSpare && !mayErase() && (await platform.hasReplica(clusterId)))
-      throw new ClusterError('not-handed-over', 'failed', STILL_NEEDED);
+    if (!isSpare && !mayErase() && (await platform.hasReplica(clusterId))) {
+      const copy = (await this.#hiddenFamilyOf(head)) === null ? NOT_HIDDEN : HIDDEN;
+      throw new ClusterError('not-handed-over', 'failed', `${STILL_NEEDED} ${copy} ${REPEAT_ONLINE}`);
+    }
     await this.eraser.erase(rooms);
   }
 

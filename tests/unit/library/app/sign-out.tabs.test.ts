@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Cluster } from '../../../../src/library/index.ts';
 import type { SimTab } from '../../../../src/sim/platform/tab.ts';
+import { StorageSteps } from '../../../support/interrupted/storage-steps.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
 const app = 'test';
@@ -42,6 +43,23 @@ describe.each(['deleteAllClusters', 'deleteCluster'] as const)('%s', (call) => {
           1,
         ]);
       })(),
+  );
+
+  it(
+    'keeps track of a room that it cannot hide, because all storage is full',
+    inTabs(async (tabs) => {
+      const tab = tabs.openTab();
+      const steps = new StorageSteps(tab.browser);
+      const { cluster } = await tabs.open(tab);
+      const [bob] = await tabs.gather('b');
+      bob.tab.closeWithGoodbye();
+      steps.isFull = true;
+      await expect(remove(tab, cluster)).rejects.toThrow(/still listed, because the storage is too full/);
+      tab.closeWithGoodbye();
+      await expect(tab.deleteAllClusters({ app })).rejects.toMatchObject(KEPT);
+      await tab.deleteAllClusters({ app, force: true });
+      expect(storedBy(tab)).toEqual([]);
+    }),
   );
 
   it.each(['open', 'closed'])('keeps and hides a room that is %s while its other member is away', (state) =>
