@@ -53,6 +53,7 @@ export class StatusModel<V> {
   readonly #outageTimer: OverdueTimer;
   readonly #failedConnections: FailedConnections;
   #servesGuests = false;
+  #refusedEdit: Problem | null = null;
   /** Cancels the update at the end of `SETTLING_MS`. Null: none is scheduled. */
   #cancelSettling: (() => void) | null = null;
 
@@ -70,7 +71,12 @@ export class StatusModel<V> {
     // Defer these updates. They are triggered in the middle of call handling, which the app's `change` listeners could
     // reenter by making new calls.
     tab.data.waits.onChange = () => clock.soon(update);
-    tab.data.edits.onChange = () => clock.soon(update);
+    tab.data.edits.onChange = () => {
+      const { platform, app } = tab.setup;
+      const { refused } = tab.data.edits;
+      this.#refusedEdit = refused && problemOfRefusedEdit(platform, app ?? '', refused.property.name);
+      clock.soon(update);
+    };
     actionsReport.onChange = () => clock.soon(update);
     deps.guests.listeners.add(() => {
       if (deps.guests.hasOwnGuests === this.#servesGuests) return;
@@ -212,18 +218,12 @@ export class StatusModel<V> {
       lacksTime: !this.deps.identity.clock.isSet,
       // The advice to show if this page has an old version of the app's actions. Unrelated to `run.isOutdated`.
       outdated: this.deps.actionsReport.remedy,
-      refusedEdit: this.#refusedEdit(),
+      refusedEdit: this.#refusedEdit,
       hasNewerGuest: this.deps.actionsReport.hasNewerGuest,
       waitMessage: this.#waitMessage(),
     });
     // Do not advise a recovery call while another is running, or if the same call has just failed.
     return { ...status, ...this.deps.recovery.filter(status) };
-  }
-
-  #refusedEdit(): Problem | null {
-    const { data, setup } = this.deps.tab;
-    const { refused } = data.edits;
-    return refused && problemOfRefusedEdit(setup.platform, setup.app ?? '', refused.property.name);
   }
 
   /** Tells the user what a slow call is waiting for. Null: no call has waited long. */
