@@ -3,7 +3,7 @@ import type { SimTab } from '../../../src/sim/platform/tab.ts';
 import { SimTabs } from '../sim-tabs.ts';
 import { expectAllOrError, readKeys } from './local-data.ts';
 import { APP, type Scene } from './scene.ts';
-import { deleteEachRoom, expectSignedOut, signOut } from './sign-out.ts';
+import { deleteEachRoom, expectSignedOut, repeatKeptDeletions, signOut } from './sign-out.ts';
 import { StorageSteps } from './storage-steps.ts';
 
 /** After a reload, an app passes no link, or the one with which the tab was opened. A new tab has only that link. */
@@ -55,7 +55,10 @@ async function reloadCopy(scene: Scene, tabs: SimTabs, way: Way): Promise<void> 
     for (const { tab, room } of reloaded) await expectAllOrError(tabs, room, scene.keysDue(tab, room));
   }
   if (isNewTab) await expectDamageKept(scene, reloaded);
-  await (way === 'its link' ? deleteEachRoom(first, reloaded[0]?.room) : signOut(first));
+  if (way === 'its link') {
+    await deleteEachRoom(first, reloaded[0]?.room);
+    await repeatKeptDeletions(first, scene.browser);
+  } else await signOut(first);
   await tabs.sleep(1000);
   expectSignedOut(first.browser, [...scene.links, ...listed]);
 }

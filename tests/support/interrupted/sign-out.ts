@@ -2,6 +2,8 @@ import { expect } from 'vitest';
 import type { Cluster, ClusterError } from '../../../src/library/index.ts';
 import type { SimBrowser } from '../../../src/sim/platform/device/browser.ts';
 import type { SimTab } from '../../../src/sim/platform/tab.ts';
+import { STORAGE_KEYS } from '../../../src/shared/base/storage-keys.ts';
+import { fragmentOf } from '../../../src/tab/net/fragment.ts';
 import { APP } from './scene.ts';
 
 const SECRET = /(?<![\w-])[\w-]{22}(?![\w-])/g;
@@ -29,6 +31,17 @@ export async function deleteEachRoom(tab: SimTab, room: Cluster | undefined): Pr
   const rooms = [...(room ? [room] : []), ...(await tab.listClusters({ app }))];
   for (const { invitation } of rooms)
     await insisting((options) => tab.deleteCluster({ ...options, invitation }));
+}
+
+/** No list names a room whose deletion has ended without a handover in `earlier`. The app repeats that call. */
+export async function repeatKeptDeletions(tab: SimTab, earlier: SimBrowser): Promise<void> {
+  const { platform } = tab.hook().simulated ?? expect.unreachable();
+  for (const { secret, successor } of earlier.catalogOf(APP.app)) {
+    if (successor !== secret) continue;
+    const { clusterId } = await platform.deriveKeys(secret, APP.app);
+    if (tab.browser.localStorage.get(STORAGE_KEYS.deletionState.key(clusterId)) === 'kept')
+      await insisting((options) => tab.deleteCluster({ ...options, invitation: fragmentOf(secret) }));
+  }
 }
 
 /** The browser has no data, and none of the `links` that could fetch it. An empty replica is not data. */
