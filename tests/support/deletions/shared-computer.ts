@@ -11,12 +11,16 @@ import { withSteps } from './stepped-platform.ts';
 
 const APP = { app: 'test', signaling: '/signaling' };
 const TABS = 3;
-const ACTIONS = 22;
-/** One in this many steps of a page is followed by a freeze or a crash. */
-const STEPS_PER_FAULT = 70;
+const ACTIONS = 28;
+/** One in this many steps of a page is followed by a fault. */
+const STEPS_PER_FAULT = 40;
 const STEPS_PER_LONG_TASK = 12;
 /** The longer freezes outlast the time that a deletion waits for a tab. */
 const FREEZE_MS = [100, 1500, 9000, 15_000];
+const FAULTS = [
+  ...(['freeze', 'freeze', 'freeze', 'hang', 'hang', 'crash', 'close'] as const),
+  ...(['offline', 'offline', 'worker fails', 'worker fails', 'no worker loads'] as const),
+];
 const PAUSE_MS = [0, 10, 100, 500, 1500, 3000];
 
 export interface Tally {
@@ -38,8 +42,8 @@ export type TabFactory = (tabs: SimTabs, browser: SimBrowser) => SimTab;
 
 /**
  * The tabs of one browser create, join, leave and delete rooms at random, without waiting for each other. Another browser
- * hosts one room. A third comes and goes in a room whose votes this browser holds at first. A page can freeze or crash
- * after any of its steps.
+ * hosts one room. A third comes and goes in a room whose votes this browser holds at first. After any of its steps, a
+ * page can freeze, crash, or lose its network or its workers.
  */
 export class SharedComputer {
   readonly #tabs: SimTabs;
@@ -94,6 +98,10 @@ export class SharedComputer {
     this.#hasFaults = false;
     const isDeleting = (name: string): boolean => name.startsWith('tabraft/deleting/');
     await tabs.until(() => this.#own.every(({ page }) => !page.isFrozen));
+    for (const tab of [...this.#own, this.#visitor]) {
+      tab.isWorkerGone = false;
+      tab.browser.isOffline = false;
+    }
     await tabs.sleep(9000);
     await tabs.until(() => !this.#browser.locks.query().held.some(isDeleting));
     const deletedRooms = this.#ledger.checkDeletedRooms();
@@ -296,9 +304,17 @@ export class SharedComputer {
 
   #interrupt(tab: SimTab): void {
     const { page } = tab;
-    const fault = this.#pick(['freeze', 'freeze', 'freeze', 'hang', 'hang', 'crash', 'close']);
+    const fault = this.#pick(FAULTS);
     if (page.isFrozen) return;
-    if (fault === 'crash') tab.crash();
+    if (fault === 'offline') {
+      const browser = this.#pick([this.#browser, this.#visitor.browser]);
+      browser.isOffline = true;
+      this.#tabs.time.after(this.#pick(FREEZE_MS), () => (browser.isOffline = false));
+    } else if (fault === 'worker fails') this.#pick([...tab.workers, undefined])?.crash();
+    else if (fault === 'no worker loads') {
+      tab.isWorkerGone = true;
+      this.#tabs.time.after(this.#pick(FREEZE_MS), () => (tab.isWorkerGone = false));
+    } else if (fault === 'crash') tab.crash();
     else if (fault === 'close') tab.closeWithGoodbye();
     else if (fault === 'freeze') this.#tabs.time.after(this.#pick(FREEZE_MS), tab.freeze());
     else {
