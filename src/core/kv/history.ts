@@ -69,9 +69,21 @@ export class History {
     writeValue(this.#bytes, previous);
   }
 
-  /** Returns all changes at or after `revision`, in log order, or null if some of them have been discarded. */
-  from(revision: number): readonly StoredChange[] | null {
+  /** Returns the changes from `revision` up to `last`, in log order, or null if some of them have been discarded. */
+  from(revision: number, last = Infinity): readonly StoredChange[] | null {
     if (revision <= this.#forgotten) return null;
+    const first = this.#firstAt(revision);
+    const reader = new Reader(this.#bytesFrom(first));
+    return Array.from({ length: this.#firstAt(last + 1) - first }, () => ({
+      revision: reader.integer(),
+      key: reader.text(MAX_TEXT_BYTES),
+      value: reader.textOrNull(MAX_TEXT_BYTES),
+      previous: reader.textOrNull(MAX_TEXT_BYTES),
+    }));
+  }
+
+  /** The sequence number of the first change at or after `revision`. */
+  #firstAt(revision: number): number {
     let low = this.#first;
     let high = this.#end;
     while (low < high) {
@@ -79,13 +91,7 @@ export class History {
       if ((this.#revisions[middle % MAX_CHANGES] ?? 0) < revision) low = middle + 1;
       else high = middle;
     }
-    const reader = new Reader(this.#bytesFrom(low));
-    return Array.from({ length: this.#end - low }, () => ({
-      revision: reader.integer(),
-      key: reader.text(MAX_TEXT_BYTES),
-      value: reader.textOrNull(MAX_TEXT_BYTES),
-      previous: reader.textOrNull(MAX_TEXT_BYTES),
-    }));
+    return low;
   }
 
   /** Discards all changes. The history then covers only the revisions after `revision`. */

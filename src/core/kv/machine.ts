@@ -233,9 +233,9 @@ export class KeyValueMachine {
     return this.#items.keysIn(folder);
   }
 
-  /** Returns all changes at or after `revision`, in log order, or null if some of them have been discarded. */
-  changesFrom(revision: number): readonly StoredChange[] | null {
-    return this.#history.from(revision);
+  /** Returns the changes from `revision` up to `last`, in log order, or null if some of them have been discarded. */
+  changesFrom(revision: number, last?: number): readonly StoredChange[] | null {
+    return this.#history.from(revision, last);
   }
 
   /**

@@ -18,6 +18,8 @@ export interface EntryLabel {
   readonly text: string;
   /** The run of consecutive scripted entries that ends with this entry. */
   readonly run?: ScriptRun;
+  /** A member has applied the entry, and none of its keys changed. */
+  readonly changedNothing?: true;
 }
 
 /**
@@ -48,7 +50,10 @@ export function labelsOf(entries: readonly KnownEntry[] = []): LabelOf {
     let label = found.get(id);
     if (label === undefined) {
       const forms = entries.filter((one) => one.index === index && one.term === term);
-      const entry = forms.find(({ run }) => run !== undefined) ?? forms.at(-1);
+      const entry =
+        forms.find(({ changedNothing }) => changedNothing) ??
+        forms.find(({ run }) => run !== undefined) ??
+        forms.at(-1);
       found.set(id, (label = entry === undefined ? UNKNOWN : labelOf(entry)));
     }
     return label;
@@ -90,9 +95,9 @@ export function shortValue(value: string): string {
 }
 
 function labelOf(entry: KnownEntry): EntryLabel {
-  const { run } = entry;
-  const label = contentLabel(entry);
-  return run === undefined ? label : { kind: 'scripted', text: label.text, run };
+  const { run, changedNothing } = entry;
+  const label = { ...contentLabel(entry), ...(changedNothing && { changedNothing }) };
+  return run === undefined ? label : { ...label, kind: 'scripted', run };
 }
 
 function contentLabel({ kind, data }: LogEntryView): EntryLabel {

@@ -1,6 +1,9 @@
+import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import type { RaftLog } from '../../core/raft/log.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
-import type { BriefEntry, LogPosition } from './contract.ts';
+import type { Raft } from '../../core/raft/state.ts';
+import type { BriefEntry, LogEntryView, LogPosition } from './contract.ts';
+import { withEffect } from './effect.ts';
 import { ignoredAmong, isTooLongToDecode } from './ignored-entries.ts';
 import { describeEntry } from './log-view.ts';
 import { foldedEntries, runUpTo } from './script-runs.ts';
@@ -11,10 +14,13 @@ const SHOWN_IF_BUSY = 16;
 /** How many earlier entries to search when checking whether a command is a duplicate. */
 export const LOOKED_BACK = 32;
 
-export function briefEntry(entry: LogEntry): BriefEntry {
+export function briefEntry(
+  entry: LogEntry,
+  describe: (entry: LogEntry) => LogEntryView = describeEntry,
+): BriefEntry {
   const { index, term } = entry;
   if (isTooLongToDecode(entry)) return { index, term, kind: 'transaction', data: null };
-  return shortenEntry(describeEntry(entry));
+  return shortenEntry(describe(entry));
 }
 
 export function newestEntries(log: RaftLog, count = SHOWN_ENTRIES): LogEntry[] {
@@ -22,13 +28,17 @@ export function newestEntries(log: RaftLog, count = SHOWN_ENTRIES): LogEntry[] {
 }
 
 /** The newest entries after `seen`, the last entry that the page has seen (null if it has not seen this log). */
-export function entriesAfter(log: RaftLog, seen: LogPosition | null): BriefEntry[] {
+export function entriesAfter(raft: Raft, values: KeyValueMachine, seen: LogPosition | null): BriefEntry[] {
+  const { log } = raft;
+  const describe = (entry: LogEntry): LogEntryView => withEffect(describeEntry(entry), raft, values);
   const unseen = unseenEntries(log, seen);
   if (unseen.length === 0) return [];
   const ignored = ignoredAmong(newestEntries(log, unseen.length + LOOKED_BACK));
   return unseen.map((entry) => {
     const { index, term } = entry;
-    const brief = ignored.has(entry) ? { index, term, kind: 'ignored', data: null } : briefEntry(entry);
+    const brief = ignored.has(entry)
+      ? { index, term, kind: 'ignored', data: null }
+      : briefEntry(entry, describe);
     const run = runUpTo(log, entry);
     return run === undefined ? brief : { ...brief, run };
   });

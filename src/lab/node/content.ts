@@ -17,7 +17,7 @@ export interface ContentAnswer {
 export function contentOf(raft: Raft, values: KeyValueMachine, known: KnownContent): ContentAnswer {
   const lastWrite = lastWriteOf(raft, values);
   return {
-    content: { entries: entriesAfter(raft.log, known.logEnd), lastWrite },
+    content: { entries: entriesAfter(raft, values, known.logEnd), lastWrite },
     copy: copyOf(values, newerWrite(lastWrite, known.lastWrite)),
   };
 }

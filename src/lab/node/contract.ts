@@ -154,8 +154,7 @@ export interface BriefChange {
 }
 
 /** A log entry, shortened to fit a box in the log diagram. */
-export interface BriefEntry extends LogPosition {
-  readonly kind: string;
+export interface BriefEntry extends LogEntryView {
   /** The entry's changes, or null if it is not a transaction or is too long to decode. */
   readonly data: readonly BriefChange[] | null;
   /** The run of test or lesson entries that ends here, if any. Earlier releases do not report it. */
@@ -170,7 +169,7 @@ export interface LastWrite extends LogPosition {
 
 /** The log content that a page already has when it polls a node. */
 export interface KnownContent {
-  /** The position of the last log entry in the node's previous report, or null if there was none. */
+  /** The last applied entry in the node's previous report, or null. Later entries have no known effect yet. */
   readonly logEnd: LogPosition | null;
   /** The newest write that the page has seen in any member's log, or null. */
   readonly lastWrite: LastWrite | null;
@@ -279,6 +278,8 @@ export interface LogEntryView {
   term: number;
   kind: string;
   data: unknown;
+  /** The node has applied this transaction, and none of its keys changed, for example because a condition failed. */
+  changedNothing?: true | undefined;
 }
 
 export type PingResult = { ok: true; rttMs: number } | { ok: false; reason: string };

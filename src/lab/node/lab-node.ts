@@ -39,7 +39,7 @@ import { excerptOf } from './excerpt.ts';
 import { InstrumentPlug } from '../../instruments/plug.ts';
 import { registerRules } from '../../instruments/rules.ts';
 import { contentOf, type ContentAnswer } from './content.ts';
-import { describeEntry } from './log-view.ts';
+import { entriesIn } from './log-view.ts';
 import { describeEvent } from './notices.ts';
 import { RestoredDisk } from './restored.ts';
 import { NodeTraffic } from './traffic.ts';
@@ -146,8 +146,8 @@ export class LabNode implements HostedReplica<LabStatus> {
 
   /** Returns the log entries from index `from` to `to`, omitting any that have been compacted. */
   log(from: number, to: number): LogEntryView[] {
-    const { log } = this.#node.core.raft;
-    return log.range(from, Math.min(to, log.lastIndex)).map(describeEntry);
+    const { raft, values } = this.#node.core;
+    return entriesIn(raft, values, from, to);
   }
 
   content(known: KnownContent): ContentAnswer & Pick<NodeDetail, 'restored'> {

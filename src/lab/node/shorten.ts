@@ -17,8 +17,8 @@ export function shortenValue(value: string | null): string | null {
   return `${value.slice(0, MAX_TEXT_LENGTH).replace(/[\ud800-\udbff]$/, '')}…`;
 }
 
-export function shortenEntry({ index, term, kind, data, run }: KnownEntry): BriefEntry {
-  const entry = { index, term, kind, ...(run && { run }) };
+export function shortenEntry({ index, term, kind, data, run, changedNothing }: KnownEntry): BriefEntry {
+  const entry = { index, term, kind, ...(run && { run }), ...(changedNothing && { changedNothing }) };
   if (kind !== 'transaction' || !Array.isArray(data)) return { ...entry, data: null };
   const changes = (data as Instruction[]).filter((each) => !isKnownOp(each.op) || isChange(each));
   return { ...entry, data: changes.slice(0, MAX_CHANGES).map(shortenChange) };

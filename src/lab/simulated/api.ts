@@ -7,7 +7,7 @@ import { formatEvent } from '../../instruments/trace/events/event.ts';
 import { EVER, exportRange } from '../../instruments/trace/merging/export.ts';
 import type { LabInstruction, LogEntryView, NodeAction, Tabraft } from '../model/api.ts';
 import { createOperations, type OperationDeps } from '../real/api/operations.ts';
-import { describeEntry } from '../node/log-view.ts';
+import { entriesIn } from '../node/log-view.ts';
 import { SEED_RULE, type WorldView } from './world-view.ts';
 import type { Player } from './player.ts';
 import * as text from './texts/player.ts';
@@ -71,8 +71,8 @@ function operationDeps(parts: SimulatedParts, name: string): OperationDeps {
       player.act([kind, name, other, timeoutMs]),
     takeSnapshot: () => player.act(['snapshot', name]),
     log: (from: number, to: number): Promise<LogEntryView[]> => {
-      const log = findNode(player.run.world, name)?.raft.log;
-      return Promise.resolve(log?.range(from, Math.min(to, log.lastIndex)).map(describeEntry) ?? []);
+      const found = findNode(player.run.world, name);
+      return Promise.resolve(found === undefined ? [] : entriesIn(found.raft, found.values, from, to));
     },
     ping: reject,
     openSession: reject,

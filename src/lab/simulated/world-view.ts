@@ -17,6 +17,7 @@ import { factsAt, flightsOf, type Flight, type Transit } from '../playback/fligh
 import { newestEntries } from '../node/brief-entries.ts';
 import type { LastWrite, RegisterDetail } from '../node/contract.ts';
 import { detailOf, registersOf, votersOf } from '../node/detail.ts';
+import { withEffect } from '../node/effect.ts';
 import { copyOf, lastWriteOf } from '../node/last-write.ts';
 import { describeEntry } from '../node/log-view.ts';
 import { newerWrite } from '../node/newer-write.ts';
@@ -46,9 +47,13 @@ export class WorldView {
   #newEvents: TraceEvent[] = [];
   readonly #invariants = new TraceInvariants(true, KEPT_ENTRIES);
   #momentAt = -Infinity;
+  #states = '';
   #stopped: Transit[] = [];
-  /** Each entry is decoded once. */
-  readonly #described = new WeakMap<LogEntry, LogEntryView>();
+  /** Each entry is decoded once before a node applies it, and once afterwards, when its effect is known. */
+  readonly #described = {
+    pending: new WeakMap<LogEntry, LogEntryView>(),
+    applied: new WeakMap<LogEntry, LogEntryView>(),
+  };
   #shownEntries: readonly LogEntryView[] = [];
 
   constructor(private readonly run: SteeredRun) {
@@ -77,7 +82,10 @@ export class WorldView {
       this.#stopped.push({ from, to, type, sent, end, facts, leftAt: time, endsAt: time + STOPPED_MS });
     }
     if (this.#newEvents.length > MAX_EVENTS) this.#allEvents();
-    if (run.now() < this.#momentAt + MOMENT_MS) return;
+    // A crash records no event, so it needs a moment of its own.
+    const states = String(run.world.members().map(stateOf));
+    if (run.now() < this.#momentAt + MOMENT_MS && states === this.#states) return;
+    this.#states = states;
     this.#momentAt = run.now();
     const state = this.#state();
     for (const notice of this.#faults.take(state)) this.#notify(notice);
@@ -274,7 +282,10 @@ export class WorldView {
       detail:
         this.run.violation === null
           ? detail
-          : { ...detail, log: { ...detail.log, entries: this.#describe(raft.log, newestEntries(raft.log)) } },
+          : {
+              ...detail,
+              log: { ...detail.log, entries: this.#describe(node, raft, newestEntries(raft.log)) },
+            },
       at: this.run.now(),
       seq: this.run.seqOf(id),
     };
@@ -283,16 +294,17 @@ export class WorldView {
   #entries(marks: Marks | null): readonly LogEntryView[] {
     const marked = marks?.index ?? 0;
     // For a crashed node, also read the log on disk, which may still have entries that were overwritten in memory.
-    const rafts = this.run.world
-      .members()
-      .flatMap((node) => (node.isUp ? [node.raft] : [node.raft, shownRaft(node)]));
-    const entries = rafts.flatMap(({ log }) =>
-      this.#describe(log, [
-        ...newestEntries(log),
-        ...(marked >= log.firstIndex && marked <= log.lastIndex ? log.range(marked, marked) : []),
-      ]),
+    const entries = this.run.world.members().flatMap((node) =>
+      (node.isUp ? [node.raft] : [node.raft, shownRaft(node)]).flatMap((raft) => {
+        const { log } = raft;
+        return this.#describe(node, raft, [
+          ...newestEntries(log),
+          ...(marked >= log.firstIndex && marked <= log.lastIndex ? log.range(marked, marked) : []),
+        ]);
+      }),
     );
-    const distinct = new Map(entries.map((entry) => [`${entry.index} ${entry.term}`, entry]));
+    const effectsLast = [...entries, ...entries.filter(({ changedNothing }) => changedNothing)];
+    const distinct = new Map(effectsLast.map((entry) => [`${entry.index} ${entry.term}`, entry]));
     const shown = [...distinct.values()];
     const before = this.#shownEntries;
     const isSame = shown.length === before.length && shown.every((entry, place) => entry === before[place]);
@@ -300,10 +312,13 @@ export class WorldView {
     return this.#shownEntries;
   }
 
-  #describe(log: Raft['log'], entries: readonly LogEntry[]): LogEntryView[] {
+  #describe({ values }: SimNode, raft: Raft, entries: readonly LogEntry[]): LogEntryView[] {
     return entries.map((entry) => {
-      const described = this.#described.get(entry) ?? { ...describeEntry(entry), run: runUpTo(log, entry) };
-      this.#described.set(entry, described);
+      const cache = this.#described[entry.index <= raft.appliedIndex ? 'applied' : 'pending'];
+      const described =
+        cache.get(entry) ??
+        withEffect({ ...describeEntry(entry), run: runUpTo(raft.log, entry) }, raft, values);
+      cache.set(entry, described);
       return described;
     });
   }

@@ -6,6 +6,7 @@ import type {
   LogPosition,
   LogSummary,
 } from '../../node/contract.ts';
+import { termAt } from '../../model/seen-commits.ts';
 import { newerWrite } from '../../node/newer-write.ts';
 import { SHOWN_ENTRIES } from '../../node/shorten.ts';
 
@@ -14,10 +15,11 @@ const MAX_KEPT = 256;
 
 interface KnownLog {
   readonly end: LogPosition | null;
+  readonly applied: LogPosition | null;
   readonly lastWrite: LastWrite | null;
 }
 
-/** The entries that this page has seen in the members' logs. A node reports each entry only once. */
+/** The entries that this page has seen in the members' logs. A node reports an entry until it has applied it. */
 export class KnownEntries {
   #ids: Set<string>;
   readonly #logs = new Map<string, KnownLog>();
@@ -32,13 +34,16 @@ export class KnownEntries {
   /** The known content to send with the next poll of this member. */
   knownOf(memberId: string): KnownContent {
     const writes = [...this.#logs.values()].map(({ lastWrite }) => lastWrite);
-    return { logEnd: this.#logs.get(memberId)?.end ?? null, lastWrite: writes.reduce(newerWrite, null) };
+    return { logEnd: this.#logs.get(memberId)?.applied ?? null, lastWrite: writes.reduce(newerWrite, null) };
   }
 
   /** Records the log content from a member's report. */
   take(memberId: string, log: LogSummary, { entries, lastWrite }: Content): void {
-    const term = log.terms.at(-1)?.[1];
-    this.#logs.set(memberId, { end: term === undefined ? null : { index: log.last, term }, lastWrite });
+    this.#logs.set(memberId, {
+      end: positionOf(log, log.last),
+      applied: positionOf(log, log.appliedIndex),
+      lastWrite,
+    });
     const added = entries.filter((entry) => !this.#ids.has(idOf(entry)));
     if (added.length === 0) return;
     const all = [...this.list, ...added];
@@ -65,10 +70,12 @@ export class KnownEntries {
   }
 }
 
-/**
- * An entry's deduplication key. It includes `run`, so that a copy from an earlier release, which lacks that field, does
- * not hide a copy that has it.
- */
-function idOf({ index, term, run }: BriefEntry): string {
-  return `${index} ${term} ${run?.by ?? ''}`;
+function positionOf(log: LogSummary, index: number): LogPosition | null {
+  const term = termAt(log, index);
+  return term === null ? null : { index, term };
+}
+
+/** An entry's deduplication key. A copy that lacks `run` or `changedNothing` must not hide a copy that has it. */
+function idOf({ index, term, run, changedNothing }: BriefEntry): string {
+  return `${index} ${term} ${run?.by ?? ''} ${changedNothing === true}`;
 }

@@ -167,6 +167,7 @@ export const BriefEntrySchema = v.object({
   ...POSITION,
   kind: Name,
   data: v.nullable(v.pipe(v.array(ChangeSchema), v.maxLength(MAX_CHANGES), v.readonly())),
+  changedNothing: v.optional(v.literal(true)),
   run: v.optional(v.object({ by: v.picklist(['test', 'lesson']), from: Index })),
 }) satisfies v.GenericSchema<unknown, BriefEntry>;
 

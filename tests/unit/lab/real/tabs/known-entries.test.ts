@@ -17,11 +17,11 @@ function report(known: KnownEntries, member: string, { from, to, term = 1, lastW
     kind: 'noop',
     data: null,
   }));
-  const log = { ...liveNode('A').detail.log, last: to, terms: [[1, term] as const] };
+  const log = { ...liveNode('A').detail.log, last: to, appliedIndex: to, terms: [[1, term] as const] };
   known.take(member, log, { entries, lastWrite: lastWrite ?? null });
 }
 
-it('a poll includes the last log position that the member reported', () => {
+it('a poll includes the last entry that the member has applied', () => {
   const known = new KnownEntries();
   report(known, 'a', { from: 1, to: 5, term: 2 });
   expect(known.knownOf('a').logEnd).toEqual({ index: 5, term: 2 });
