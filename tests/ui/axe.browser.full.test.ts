@@ -238,7 +238,7 @@ const STATES: Readonly<Record<string, State>> = {
   'an entry that was chosen': async (_, show) => {
     const nodes = [liveNode('A', { role: 'leader' }), liveNode('B'), liveNode('C')];
     show({ live: { ...readyView().live, nodes } });
-    await page.getByRole('gridcell', { name: /^A, entry 4/ }).click();
+    await page.getByRole('slider', { name: 'Entry' }).fill('4');
   },
   'an event of the log': async (app, show) => {
     const node = id('A');

@@ -139,7 +139,10 @@ describe('the Details toggle', () => {
   test('expands the cluster’s internal entries', async () => {
     await show(agreeing());
     expect(columns()).toEqual(['1–4', '5', '6', '7', '8']);
-    expect(textsOf('[data-row="A"] .box')).toEqual(['⋯', '†colour=blue', 'x=1', '⋯', 'y=2']);
+    expect(textsOf('[data-row="A"] .box')).toEqual(['setup', '†colour=blue', 'x=1', '⋯', 'y=2']);
+    expect(textsOf('.footnotes > *')).toContain(
+      'setup the cluster’s own entries, such as its list of members',
+    );
     expect(boxAt('A', '1–4').title).toBe('Entries 1 to 4: internal, shown under Details. Committed.');
     await resize(1920, 1080);
     await toggleDetails();
@@ -317,14 +320,6 @@ describe('a log', () => {
   test('exposes its newest write to screen readers', async () => {
     await expect.element(card('A')).toHaveAccessibleName(/Entry 8 from term 3: y=2, not committed\./);
     await expect.element(card('B')).toHaveAccessibleName(/Entry 6 from term 2: x=1, committed\./);
-  });
-
-  test('shows the same writes in the grid of all logs', async () => {
-    await goTo('logs');
-    const cell = (name: string) => page.getByRole('gridcell', { name, exact: true });
-    await expect.element(cell('A, entry 6, term 2, applied, shown as 2 x=1')).toHaveTextContent('2 x=1');
-    await expect.element(cell('A, entry 7, term 3, applied, shown as 3 no-op')).toHaveClass('internal');
-    await expect.element(cell('B, entry 7, term 2, not committed')).toHaveTextContent(/^2$/);
   });
 });
 

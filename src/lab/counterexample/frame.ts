@@ -1,8 +1,8 @@
 import type { MemberId } from '../../core/common/ids.ts';
-import { callsUntil } from '../diagram/stage/common/scene.ts';
 import type { LogEntryView } from '../model/api.ts';
 import type { ClientCall, LiveNode, Picture, StageDetails } from '../model/view.ts';
 import type { LogSummary, Tagged } from '../node/contract.ts';
+import { callsUntil } from '../playback/cluster-at.ts';
 import type { Flight } from '../playback/flights.ts';
 import {
   membersAfter,

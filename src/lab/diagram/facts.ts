@@ -3,7 +3,6 @@ import { customElement, property } from 'lit/decorators.js';
 import type { Status } from '../model/api.ts';
 import { controls } from '../common/look/controls.ts';
 import { formatCount } from '../model/texts/format.ts';
-import './log-strip.ts';
 import * as text from './texts/facts.ts';
 
 /** Shows the term, leader and log indexes of this tab's node. */
@@ -14,15 +13,7 @@ export class Facts extends LitElement {
   static override readonly styles = [
     controls,
     css`
-      :host {
-        display: flex;
-        flex-wrap: wrap;
-        align-items: center;
-        justify-content: space-between;
-        gap: var(--gap-3) var(--gap-4);
-      }
       dl {
-        flex: 1 1 18rem;
         display: grid;
         grid-template-columns: 3fr 3fr 5fr 5fr;
         gap: var(--gap-3);
@@ -49,11 +40,6 @@ export class Facts extends LitElement {
         ${fact(text.committed, formatCount(status.commitIndex))}
         ${fact(text.applied, formatCount(status.appliedIndex))}
       </dl>
-      <tabraft-log-strip
-        .applied=${status.appliedIndex}
-        .commit=${status.commitIndex}
-        .last=${status.lastIndex}
-      ></tabraft-log-strip>
     `;
   }
 }

@@ -6,6 +6,8 @@ import type { PeerStatus } from '../model/api.ts';
 import { hasEnded, stateOf, type PageView } from '../model/view.ts';
 import { isolationRules } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
+import { clusterAt } from '../playback/cluster-at.ts';
+import { leadersAmong } from '../playback/members.ts';
 import './facts.ts';
 import './member.ts';
 import './node-actions.ts';
@@ -44,6 +46,7 @@ export class Members extends LitElement {
     const { view } = this;
     if (view === null) return null;
     const { status } = view;
+    const leaders = leadersAmong(clusterAt(view).members);
     const strangers = status.peers.filter((peer) => status.members.every(({ id }) => id !== peer.id));
     return html`
       <tabraft-facts .status=${status}></tabraft-facts>
@@ -58,7 +61,7 @@ export class Members extends LitElement {
                 .peer=${status.peers.find(({ id }) => id === member.id) ?? null}
                 .device=${view.devices.find(({ memberId }) => memberId === member.id) ?? null}
                 .isSelf=${member.id === status.memberId}
-                .isLeader=${member.name === status.leader}
+                .isLeader=${leaders.some(({ id }) => id === member.id)}
                 .isIsolated=${isolationRules(view.rules, member.name).length > 0}
                 .isLive=${!hasEnded(view.phase)}
                 .nodeState=${stateOf(view.nodes, member.name)}

@@ -1,5 +1,5 @@
-import { LitElement, css, html, nothing } from 'lit';
-import { customElement, property } from 'lit/decorators.js';
+import { css, html, nothing } from 'lit';
+import { customElement } from 'lit/decorators.js';
 import {
   TRACE_INVARIANTS,
   type EventReference,
@@ -10,8 +10,8 @@ import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
 import { RevealEvent } from '../common/reveal.ts';
 import { timeOfDay } from '../common/time-labels.ts';
-import { verdictsAt } from '../model/verdicts.ts';
-import type { LiveNodesView, TestView } from '../model/view.ts';
+import type { ShownCluster } from '../playback/cluster-at.ts';
+import { ClusterView } from './common/cluster-view.ts';
 import * as text from './texts/promises.ts';
 import * as views from '../common/texts/views.ts';
 
@@ -22,13 +22,7 @@ type Verdict = TraceVerdict['verdict'];
 
 /** Shows Raft's invariants, and whether they hold in all nodes' events up to the moment that the stage shows. */
 @customElement('tabraft-promises')
-export class Promises extends LitElement {
-  @property({ attribute: false }) live: LiveNodesView | null = null;
-  /** The last test, with the checker's verdict. */
-  @property({ attribute: false }) test: TestView | null = null;
-  /** The playback position, or null for the present. */
-  @property({ attribute: false }) at: number | null = null;
-
+export class Promises extends ClusterView {
   static override readonly styles = [
     controls,
     css`
@@ -57,10 +51,7 @@ export class Promises extends LitElement {
     `,
   ];
 
-  override render(): unknown {
-    const { at } = this;
-    if (this.live === null) return nothing;
-    const live = at === null ? this.live : verdictsAt(this.live, at);
+  protected override renderCluster({ at, picture: { live } }: ShownCluster): unknown {
     const { unchecked = [] } = live;
     const notes = [
       at === null ? '' : text.isPast,
@@ -75,22 +66,22 @@ export class Promises extends LitElement {
         </header>
         <p class="notes small">${notes.join(' ').trim()}</p>
         <ul>
-          ${live.verdicts.map((verdict) => promiseRow(verdict, at !== null))} ${this.#checkerRow()}
+          ${live.verdicts.map((verdict) => promiseRow(verdict, at !== null))} ${this.#checkerRow(at)}
         </ul>
       </section>
     `;
   }
 
   /** The checker's verdict on what the clients of the last consistency test saw. */
-  #checkerRow(): unknown {
-    const { test, at } = this;
+  #checkerRow(at: number | null): unknown {
+    const test = this.view?.test;
     const report = test?.report ?? null;
     const isLater = at !== null && report !== null && at < (test?.historyBegin ?? 0) + report.durationMs;
     if (isLater) return row('unknown', text.linearizability, text.oneOrder, text.testIsLater, nothing);
     const judged = report?.verdict ?? null;
     const verdict =
       judged === 'linearizable' ? 'holds' : judged === null || judged === 'unknown' ? 'unknown' : 'violated';
-    const detail = judged === null ? text.runTest : text.ofTest(this.test?.name ?? '');
+    const detail = judged === null ? text.runTest : text.ofTest(test?.name ?? '');
     return row(verdict, text.linearizability, text.oneOrder, detail, nothing);
   }
 }

@@ -34,6 +34,10 @@ export function momentOf({ status, rules, nodes, live }: Picture, at: number): M
   };
 }
 
+function statesOf(moment: Moment | null): string {
+  return String(moment?.states.map(({ state }) => state));
+}
+
 /** The history of displayed states, for rewinding. The newest moment is the current state. */
 export class Moments {
   readonly #moments: Moment[] = [];
@@ -42,7 +46,9 @@ export class Moments {
 
   add(moment: Moment): void {
     const before = this.#moments.at(-2);
-    if (before !== undefined && moment.at - before.at < LEAST_MS) this.#moments.pop();
+    const isClose = before !== undefined && moment.at - before.at < LEAST_MS;
+    // A crash records no event, so only its moment tells when it happened.
+    if (isClose && statesOf(before) === statesOf(this.last)) this.#moments.pop();
     this.#moments.push(moment);
     if (this.#moments.length > this.most) this.#moments.shift();
   }

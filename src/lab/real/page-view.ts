@@ -4,7 +4,15 @@ import { EXERCISE } from './exercise.ts';
 import type { LabHandle } from './tabs/lab-handle.ts';
 import type { LabStatus } from '../node/contract.ts';
 import { observedLeader } from './tabs/observed.ts';
-import { isAway, stateOf, type ClientCall, type LiveNodesView, type PageView } from '../model/view.ts';
+import {
+  isAway,
+  stateOf,
+  stopped,
+  type ClientCall,
+  type LiveNode,
+  type LiveNodesView,
+  type PageView,
+} from '../model/view.ts';
 
 const NOTHING_LIVE: LiveNodesView = { nodes: [], events: [], skipped: 0, verdicts: [] };
 
@@ -33,7 +41,8 @@ export function buildPageView(
   { clusterId, signalingUrl, calls = [], ...facts }: PageFacts,
 ): PageView {
   const nodes = nodesOf(member);
-  const live = { ...(member?.live.view ?? NOTHING_LIVE), calls };
+  const feed = member?.live.view ?? NOTHING_LIVE;
+  const live = { ...feed, nodes: feed.nodes.map((report) => shownReport(report, member, nodes)), calls };
   const status = shownStatus(member, { status: statusOf(member, clusterId), nodes, live });
   const self = status.role === 'observer' ? status.memberId : null;
   const count = (member?.otherObservers() ?? 0) + (self === null ? 0 : 1);
@@ -56,6 +65,12 @@ export function buildPageView(
     ...(count > 0 && { observers: { count, self } }),
     ...(EXERCISE !== null && { exercise: EXERCISE }),
   };
+}
+
+/** A node's last report still has its former role after a crash. */
+function shownReport(report: LiveNode, member: LabHandle | null, nodes: PageView['nodes']): LiveNode {
+  const name = member?.members.find(({ id }) => id === report.memberId)?.name;
+  return name !== undefined && isAway(stateOf(nodes, name)) ? stopped(report) : report;
 }
 
 /** The status to display. If this tab's node has crashed, the other nodes' reports override its stale status. */

@@ -1,86 +1,46 @@
-import type { Locator, Page } from '@playwright/test';
-import { agreedLeader, expect, test, type Tab, goTo } from '../support/fixtures.ts';
+import { agreedLeader, expect, test, goTo } from '../support/fixtures.ts';
 import { shareCluster } from '../support/shared-cluster.ts';
-
-async function looked(tabs: readonly Tab[]): Promise<Page> {
-  const [first] = tabs;
-  if (first === undefined) throw new Error('no tabs');
-  await first.show();
-  await first.page.setViewportSize({ width: 1280, height: 900 });
-  await goTo(first.page, 'Inspect', 'Logs');
-  await first.page.getByRole('checkbox', { name: 'All entries and indexes' }).check();
-  return first.page;
-}
-
-const grid = (page: Page): Locator => page.getByRole('grid', { name: 'Logs of all members' });
-const cell = (page: Page, text: string | RegExp): Locator => grid(page).getByRole('gridcell', { name: text });
 
 const cluster = shareCluster();
 
-test('the log grid renders a bounded number of cells for thousands of entries, with keyboard navigation', async () => {
+test('Logs shows a refused swap, and an entry that only one member has until it is replaced', async () => {
   const tabs = await cluster.tabs();
-  const page = await looked(tabs);
   const leader = await agreedLeader(tabs);
-  await leader.page.evaluate(async () => {
-    for (let batch = 0; batch < 30; batch += 1)
-      await Promise.all(Array.from({ length: 100 }, (_, at) => window.tabraft.raft.put(`key-${at}`, 'v')));
-  });
-  const { lastIndex } = await leader.status();
-  expect(lastIndex).toBeGreaterThan(3000);
-  // It follows the newest entry.
-  await expect(cell(page, new RegExp(`^A, entry ${lastIndex},`))).toBeInViewport();
-  expect(await grid(page).getByRole('gridcell').count()).toBeLessThan(400);
-
-  await cell(page, new RegExp(`^B, entry ${lastIndex},`)).click();
-  await page.keyboard.press('Home');
-  const focused = (text: string): Promise<boolean> =>
-    cell(page, new RegExp(`^${text},`)).evaluate((element) => element.matches(':focus'));
-  await expect.poll(() => focused('B, entry 1')).toBe(true);
-  await page.keyboard.press('ArrowDown');
-  await page.keyboard.press('PageDown');
-  await expect.poll(() => focused('C, entry 21')).toBe(true);
-  await expect(cell(page, /^C, entry 21,/)).toBeInViewport();
-  // New entries do not move the view of a person who has scrolled away.
-  await leader.put('one', 'more');
-  await expect.poll(async () => (await leader.status()).lastIndex).toBeGreaterThan(lastIndex);
-  await expect(cell(page, /^C, entry 21,/)).toBeInViewport();
-  await page.keyboard.press('End');
-  await expect(cell(page, new RegExp(`^C, entry ${lastIndex + 1},`))).toBeInViewport();
-  expect(await grid(page).getByRole('gridcell').count()).toBeLessThan(400);
-});
-
-test('the grid shows every member’s log, the committed entries, and entries that only one member has', async () => {
-  const tabs = await cluster.tabs();
-  const page = await looked(tabs);
-  const leader = await agreedLeader(tabs);
+  const watcher = tabs.find((tab) => tab !== leader);
+  if (watcher === undefined) throw new Error('no follower');
+  const { page } = watcher;
+  await watcher.show();
+  await page.setViewportSize({ width: 1280, height: 900 });
+  await goTo(page, 'Inspect', 'Logs');
+  const logs = page.getByRole('region', { name: 'Logs' });
+  const boxes = (index: number, title: string) =>
+    logs.locator(`[data-index="${index}"] .box[title*="${title}"]`);
   // The last entries that a new cluster appends by itself.
   await expect.poll(async () => (await leader.status()).registers.ready.length).toBe(3);
   const { name, term } = await leader.status();
   const written = await leader.put('colour', 'teal');
   if (written.outcome !== 'ok') throw new Error(written.reason);
-  for (const member of ['A', 'B', 'C'])
-    await expect(
-      cell(page, new RegExp(`^${member}, entry ${written.index}, term ${term}, applied`)),
-    ).toBeVisible();
+  await expect(boxes(written.index, `term ${term}: colour=teal, committed.`)).toHaveCount(3);
 
-  await cell(page, new RegExp(`^A, entry ${written.index},`)).click();
-  await expect(page.locator('tabraft-logs .opened')).toContainText('"teal"');
+  const refused = written.index + 1;
+  await leader.page.evaluate(() => window.tabraft.raft.cas('colour', 'red', 'pink'));
+  await expect(boxes(refused, 'colour=pink, committed, but changed nothing.')).toHaveCount(3);
+  await expect(page.locator('tabraft-stage .note')).toContainText(
+    'colour=pink is committed, but changed nothing.',
+  );
+  await boxes(refused, 'colour=pink').first().click();
+  await expect(logs.locator('tabraft-event-entry')).toContainText(
+    /"pink".*Applying this entry changed nothing/s,
+  );
+  await logs.getByRole('button', { name: 'Follow the newest entries' }).click();
 
-  // It has no majority any more: what it appends stays its own.
+  // The leader no longer has a majority, so only its own log gets the entry.
   await page.evaluate((isolated) => window.tabraft.faults.preset('isolate', isolated ?? ''), name);
   void leader.put('colour', 'lost', 20_000).catch(() => undefined);
-  const next = written.index + 1;
-  const others = ['A', 'B', 'C'].filter((member) => member !== name);
-  await expect(
-    cell(page, new RegExp(`^${name}, entry ${next}, term ${term}, not (committed|durable yet)`)),
-  ).toBeVisible();
-  for (const member of others)
-    await expect(cell(page, new RegExp(`^${member}, entry ${next}, term ${term},`))).toHaveCount(0);
+  const next = refused + 1;
+  await expect(boxes(next, `term ${term}: colour=lost, not `)).toHaveCount(1);
   await agreedLeader(tabs.filter((tab) => tab !== leader));
+  await logs.getByRole('slider', { name: 'Entry' }).fill(String(refused));
   await page.evaluate(() => window.tabraft.faults.clear());
-  // The others' entry takes its place.
-  for (const member of ['A', 'B', 'C'])
-    await expect(
-      cell(page, new RegExp(`^${member}, entry ${next}, term (?!${term},)\\d+, applied`)),
-    ).toBeVisible();
+  await expect(boxes(next, 'no-op, committed.')).toHaveCount(3);
 });

@@ -88,7 +88,7 @@ async function expectFirstScreen(page: Page): Promise<void> {
 
 /** The test has left the stage to the user's write. */
 async function expectOwnWrite(page: Page): Promise<void> {
-  await expect(page.locator('[data-row="A"] .box')).toHaveText(['⋯', 'x=hello', 'test entries']);
+  await expect(page.locator('[data-row="A"] .box')).toHaveText(['setup', 'x=hello', 'test entries']);
   await expect(page.locator('.card .value')).toHaveText(Array<string>(3).fill('x = hello'));
 }
 

@@ -22,6 +22,8 @@ export interface WriteClaim {
   readonly term: number | null;
   readonly label: string;
   readonly commit: 'committed' | 'pending' | 'unknown';
+  /** The entry is committed, but changed nothing. */
+  readonly changedNothing: boolean;
   /** The names of the members whose disks have the entry. */
   readonly stored: readonly string[];
   /** The members whose disks may or may not have the entry. Members in neither list do not have it. */
@@ -101,5 +103,7 @@ function claimAbout(
   // While the leader that appended the entry still leads, its commit index shows whether the entry is committed.
   const hasAuthor = figures.some(({ live }) => live?.role === 'leader' && live.term === term);
   const otherwise = !source.isObserved || hasAuthor || figures.every(remembers) ? 'pending' : 'unknown';
-  return { index, term, label: label.text, commit: isCommitted ? 'committed' : otherwise, stored, unseen };
+  const commit = isCommitted ? 'committed' : otherwise;
+  const changedNothing = isCommitted && label.changedNothing === true;
+  return { index, term, label: label.text, commit, changedNothing, stored, unseen };
 }

@@ -1,6 +1,7 @@
 import type { EntryLabel, LabelOf } from '../../common/entry-label.ts';
 import type { ScriptKind } from '../../../shared/base/script-keys.ts';
 import { cellAt, type Cell } from '../../model/cells.ts';
+import { committedUpTo } from '../../model/seen-commits.ts';
 import type { LogSummary } from '../../node/contract.ts';
 
 /** The width of one label character. All widths in this file are in em. */
@@ -18,6 +19,8 @@ const MAX_SCANNED = 256;
 /** One cell of a log: an entry, or an empty slot. */
 export interface Box extends Cell {
   readonly label: EntryLabel;
+  /** The entry is committed in this log, and applying it changes nothing. */
+  readonly changedNothing: boolean;
 }
 
 /** `left` and `width` are in em. */
@@ -55,6 +58,8 @@ export interface Folding {
   readonly wanted: readonly number[];
   /** Whether an entry with this label gets a column, if there is room. */
   isShown(label: EntryLabel): boolean;
+  /** Later indexes are collapsed, unless they are wanted. */
+  readonly until?: number | undefined;
 }
 
 type Logs = readonly (LogSummary | null)[];
@@ -72,7 +77,7 @@ export function columnsOf(logs: Logs, labelOf: LabelOf, folding: Folding, room: 
     known.set(index, boxes);
     return boxes;
   };
-  const stretches = stretchesOf(last, boxesAt, folding);
+  const stretches = stretchesOf(Math.min(last, folding.until ?? last), boxesAt, folding);
   const layOut = (indexes: readonly number[]): LogColumn[] => {
     const columns: LogColumn[] = [];
     const add = (column: Omit<Span, 'left'>): Span => ({ ...column, left: widthOf(columns) });
@@ -122,7 +127,7 @@ function stretchesOf(last: number, boxesAt: (index: number) => Box[], folding: F
 
 function foldedIn(stretches: readonly Stretch[], from: number, to: number): Folded {
   const within = stretches.filter((one) => one.to >= from && one.from <= to);
-  const isScanned = within.some((one) => one.from <= from);
+  const isScanned = within.some((one) => one.from <= from) && within.some((one) => one.to >= to);
   if (!isScanned || within.some(({ script, boxes }) => script === null && !isOwnEntry(boxes)))
     return { isOwn: false, scripts: [] };
   const scripts = [...new Set(within.flatMap(({ script }) => script ?? []))];
@@ -131,7 +136,9 @@ function foldedIn(stretches: readonly Stretch[], from: number, to: number): Fold
 
 export function boxAt(log: LogSummary | null, index: number, labelOf: LabelOf): Box {
   const cell = cellAt(log, index);
-  return { ...cell, label: labelOf(index, cell.term, log?.entries) };
+  const label = labelOf(index, cell.term, log?.entries);
+  const isCommitted = log !== null && index <= committedUpTo(log);
+  return { ...cell, label, changedNothing: isCommitted && label.changedNothing === true };
 }
 
 /** Whether two logs have entries of different terms at this index. */

@@ -1,6 +1,7 @@
 import { cellAt } from '../../model/cells.ts';
 import { isInPreVote, type ClientCall, type LiveNode } from '../../model/view.ts';
-import { leadersAmong, type Figure } from '../layout/figures.ts';
+import { leadersAmong } from '../../playback/members.ts';
+import type { Figure } from '../layout/figures.ts';
 
 /** A behaviour that the Raft paper does not have, and the member that shows it. */
 export interface Extension {

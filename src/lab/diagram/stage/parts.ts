@@ -1,8 +1,6 @@
 import { html, nothing } from 'lit';
-import { momentAt } from '../../playback/moment-at.ts';
-import { momentOf } from '../../playback/moments.ts';
+import { clusterAt } from '../../playback/cluster-at.ts';
 import { isCalm } from '../../common/look/reduced-motion.ts';
-import { verdictsAt } from '../../model/verdicts.ts';
 import { timeOf, type Picture } from '../../model/view.ts';
 import { withoutAbsentLearners } from '../layout/figures.ts';
 import { algorithmSwitch } from './client/algorithm-switch.ts';
@@ -10,13 +8,12 @@ import { below } from './below/below.ts';
 import { factsOf } from './rows/card-facts.ts';
 import { Choice } from './common/choice.ts';
 import { client, request } from './client/client.ts';
-import { footnotes } from './rows/footnotes.ts';
 import { handles } from './menus/handles.ts';
 import type { StageHost } from './common/host.ts';
 import { atMember } from './menus/member-menu.ts';
 import { Pulse } from './traffic/pulse.ts';
 import { rows } from './rows/rows.ts';
-import { callsUntil, sceneOf, type StageScene } from './common/scene.ts';
+import { sceneOf, type StageScene } from './common/scene.ts';
 import { SlowMotion } from './traffic/slow-motion.ts';
 import { top } from './top/top.ts';
 import { Traffic } from './traffic/traffic.ts';
@@ -71,10 +68,9 @@ export class Parts {
     const { playback, moments } = host;
     const isLive = playback === null || playback.mode === 'live';
     const held = isLive ? choice.heldPicture() : null;
-    const picture = isLive ? (held ?? view) : { ...view, live: verdictsAt(view.live, playback.at) };
-    const past = isLive || moments === null ? null : momentAt(moments, playback.at, view.live.events);
-    const moment = withoutAbsentLearners(past ?? momentOf(picture, timeOf(view)));
-    const calls = callsUntil(picture.live.calls ?? [], isLive ? Infinity : playback.at);
+    const cluster = clusterAt(held ?? view, moments, playback);
+    const { picture, calls } = cluster;
+    const moment = withoutAbsentLearners(cluster.moment);
     // Slow motion is only for real tabs: a simulation is already slow, and a lesson replays its own steps.
     // It would also show a new violation before the write that caused it.
     const isJustViolated = timeOf(view) < (view.live.marks?.at ?? -Infinity) + NEW_VIOLATION_MS;
@@ -97,7 +93,6 @@ export class Parts {
   readonly below = below;
   readonly client = client;
   readonly algorithmSwitch = algorithmSwitch;
-  readonly footnotes = footnotes;
   readonly factsOf = factsOf;
 
   onLinks(scene: StageScene): unknown {

@@ -111,7 +111,7 @@ export class Stage extends LitElement {
         ${places.slice(figures.length).map((place) => this.#seat(place, figures.length > 0))}
         ${scene && parts?.onLinks(scene)}
       </div>
-      <div class="logs">${scene && parts?.rows(scene)}${scene && parts?.footnotes(scene)}</div>
+      <div class="logs">${scene && parts?.rows(scene)}</div>
       ${scene && parts?.below(scene)}
     </div>`;
   }

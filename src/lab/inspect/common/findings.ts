@@ -26,12 +26,6 @@ export interface Latency {
   readonly worstMs: number;
 }
 
-/** The inclusive range of log indexes in one column. */
-export interface IndexRun {
-  readonly from: number;
-  readonly to: number;
-}
-
 /** How the logs that this page knows relate to each other. */
 export type Comparison =
   | { readonly kind: 'unknown' }

@@ -1,10 +1,10 @@
 import { cellAt } from '../../model/cells.ts';
 import type { LogSummary } from '../../node/contract.ts';
+import type { ShownMember } from '../../playback/members.ts';
 import type { Comparison } from '../common/findings.ts';
-import type { LogRow } from './grid.ts';
 
-export function compareLogs(rows: readonly LogRow[]): Comparison {
-  const known = rows.flatMap(({ name, log }) => (log === null ? [] : { name, log }));
+export function compareLogs(members: readonly ShownMember[]): Comparison {
+  const known = members.flatMap(({ name, live }) => (live === null ? [] : { name, log: live.detail.log }));
   if (known.length === 0) return { kind: 'unknown' };
   for (const { name, log } of known) {
     const rival = known.find((other) => conflict(log, other.log));

@@ -11,9 +11,10 @@ const SHOWN_ROWS = 8;
 const SHOWN_CHARACTERS = 600;
 
 /** The contents of an entry, in words. */
-export function entryContent({ kind, data }: LogEntryView): TemplateResult {
+export function entryContent({ kind, data, changedNothing }: LogEntryView): TemplateResult {
   if (kind === 'noop') return html`<p>${text.noop}</p>`;
-  if (kind === 'transaction' && Array.isArray(data)) return transaction(data as LabInstruction[]);
+  if (kind === 'transaction' && Array.isArray(data))
+    return html`${transaction(data as LabInstruction[])}${changedNothing && html`<p>${text.changedNothing}</p>`}`;
   const json = JSON.stringify(data);
   const shown = json.length > SHOWN_CHARACTERS ? `${json.slice(0, SHOWN_CHARACTERS)}…` : json;
   return html`<p>${kind} <span class="mono">${shown}</span></p>`;

@@ -1,189 +1,191 @@
-import { LitElement, css, html, type TemplateResult } from 'lit';
-import { customElement, property, state } from 'lit/decorators.js';
-import type { LogEntryView } from '../../model/api.ts';
-import { messageOf } from '../../../core/common/error-text.ts';
+import { css, html, nothing } from 'lit';
+import { customElement, property, query, state } from 'lit/decorators.js';
+import { keyed } from 'lit/directives/keyed.js';
+import { live as liveValue } from 'lit/directives/live.js';
 import { controls } from '../../common/look/controls.ts';
 import { label } from '../../common/look/label.ts';
-import { cellAt, type Cell } from '../../model/cells.ts';
-import { momentAt } from '../../playback/moment-at.ts';
-import type { Moments } from '../../playback/moments.ts';
-import type { PageView } from '../../model/view.ts';
 import { answerStyles, panelAnswer, panelHeading } from '../../common/panel-answer.ts';
+import { Resized } from '../../common/resized.ts';
+import type { Figure } from '../../diagram/layout/figures.ts';
+import { wordFor } from '../../diagram/stage/common/card.ts';
+import { factsOfRows, type RowScene } from '../../diagram/stage/common/scene.ts';
+import { note } from '../../diagram/stage/rows/footnotes.ts';
+import { entryText, indexesText, logCells, logLegend } from '../../diagram/stage/rows/logs.ts';
+import { NO_CARD, tableOf } from '../../diagram/stage/rows/rows.ts';
+import { cardStyles } from '../../diagram/stage/common/card-styles.ts';
+import { markStyles } from '../../diagram/stage/common/mark-styles.ts';
+import { tintStyles } from '../../diagram/stage/common/tint-styles.ts';
+import { boxStyles } from '../../diagram/stage/rows/box-styles.ts';
+import { rowStyles } from '../../diagram/stage/rows/rows-styles.ts';
+import { cellAt } from '../../model/cells.ts';
+import type { ShownCluster } from '../../playback/cluster-at.ts';
+import { ClusterView } from '../common/cluster-view.ts';
+import '../timeline/event-entry.ts';
 import { compareLogs } from './comparison.ts';
-import { entryContent, type ReadEntry } from './entry.ts';
-import { logRows, type LogRow } from './grid.ts';
-import './log-grid.ts';
-import type { OpenEntryEvent } from './log-grid.ts';
-import { cellStyles } from './styles.ts';
-import { cellText } from '../texts/logs/grid.ts';
+import type { ReadEntry } from './entry.ts';
 import * as text from '../texts/logs/logs.ts';
 import * as views from '../../common/texts/views.ts';
 
-type Reading =
-  | { readonly kind: 'running' }
-  | { readonly kind: 'read'; readonly entry: LogEntryView | null }
-  | { readonly kind: 'failed'; readonly reason: string };
-
-interface Opened {
-  readonly memberId: string;
-  readonly name: string;
+/** The selected index, and the last index that gets a column. */
+interface Selection {
   readonly index: number;
-  readonly cell: Cell;
-  /** The result of reading this index from this tab's own log. */
-  readonly reading: Reading;
+  readonly until: number;
 }
 
-/** Every member's log, entry by entry. */
+/** The stage's logs with every entry, and the details of a selected one. */
 @customElement('tabraft-logs')
-export class Logs extends LitElement {
-  @property({ attribute: false }) view: PageView | null = null;
-  @property({ attribute: false }) moments: Moments | null = null;
-  /** The past time that the diagram and the timeline show, or null for the present. */
-  @property({ attribute: false }) at: number | null = null;
+export class Logs extends ClusterView {
   /** Reads an entry of this tab's own log. */
   @property({ attribute: false }) read: ReadEntry | null = null;
-  @state() private isFollowing = true;
-  @state() private isDetailed = false;
-  @state() private opened: Opened | null = null;
+  /** Null while the rows follow the newest entries. */
+  @state() private selection: Selection | null = null;
+  /** The width of the rows, in em. */
+  @state() private width = 24;
+  @query('.stage') private readonly rows!: HTMLElement | null;
 
   static override readonly styles = [
     controls,
     answerStyles,
-    cellStyles,
+    cardStyles,
+    tintStyles,
+    rowStyles,
+    boxStyles,
+    markStyles,
     css`
+      .stage {
+        --em: 0.875rem;
+        --row: 2.25rem;
+        font-size: var(--em);
+        line-height: 1.25;
+      }
+      .place[data-index] {
+        cursor: pointer;
+      }
       .legend {
-        display: flex;
-        flex-wrap: wrap;
-        gap: var(--gap-1) var(--gap-4);
+        margin-block-start: var(--gap-2);
       }
-      .legend li {
-        display: flex;
-        align-items: center;
-        gap: var(--gap-2);
+      input {
+        flex: 1;
+        min-inline-size: 0;
+        block-size: 24px;
+        accent-color: var(--accent);
       }
-      .legend i {
-        --term: 1;
-        inline-size: 1.2rem;
-        block-size: 1.2rem;
-        font-size: 0.6875rem;
-      }
-      /* Reserves a few rows, so that opening an entry causes no layout shift. */
       .opened {
         display: grid;
-        gap: var(--gap-1);
-        align-content: start;
-        min-block-size: 5.5rem;
+        gap: var(--gap-2);
         overflow-wrap: anywhere;
       }
     `,
   ];
 
-  #shownView(): PageView | null {
-    const { view, moments, at } = this;
-    if (view === null || moments === null || at === null) return view;
-    const moment = momentAt(moments, at, view.live.events);
-    if (moment === null) return view;
-    const { nodes, members } = moment;
-    return { ...view, live: { ...view.live, nodes }, status: { ...view.status, members: [...members] } };
+  constructor() {
+    super();
+    new Resized(this, () => this.#measure());
   }
 
-  override render(): TemplateResult | null {
-    const view = this.#shownView();
-    if (view === null) return null;
-    const rows = logRows(view.status.members, view.live.nodes);
-    const silent = rows.flatMap(({ name, role }) => (role === null || role === 'stopped' ? name : []));
-    const comparison = compareLogs(rows);
+  #measure(): void {
+    const { rows } = this;
+    if (rows !== null && rows.clientWidth > 0)
+      this.width = rows.clientWidth / Number.parseFloat(getComputedStyle(rows).fontSize);
+  }
+
+  protected override renderCluster({ at, members, picture }: ShownCluster): unknown {
+    if (this.hidden) return nothing;
+    const figures = members.map((member) => ({ ...member, place: NO_CARD }));
+    const last = Math.max(0, ...members.map(({ live }) => live?.detail.log.last ?? 0));
+    const index = this.selection === null || last === 0 ? null : Math.min(last, this.selection.index);
+    const indexes = index === null ? [] : [index];
+    const scene: RowScene = {
+      ...factsOfRows(picture, figures, { entries: indexes }),
+      isPast: at !== null,
+      algorithm: 'raft',
+      named: { members: [], indexes, terms: [], writes: [], isClient: false, algorithm: null },
+      showsEveryEntry: true,
+    };
+    const { table, cells } = tableOf(scene, figures, this.width, (room) =>
+      logCells(scene, figures, room, this.selection?.until),
+    );
+    const comparison = compareLogs(members);
     const answer =
-      comparison.kind === 'unknown' && this.at !== null ? text.unobserved : text.comparison(comparison);
-    const detail = [this.at === null ? '' : text.isPast, silent.length === 0 ? '' : text.notHeard(silent)]
-      .join(' ')
-      .trim();
+      comparison.kind === 'unknown' && at !== null ? text.unobserved : text.comparison(comparison);
     return html`
       <section aria-labelledby="heading">
-        ${panelHeading(views.logs)} ${panelAnswer(answer, detail)}
-        ${rows.length === 0 ? html`<p class="soft">${text.noMembers}</p>` : this.#grid(rows, view)}
-        <ul class="legend small soft" aria-label=${text.legend}>
-          ${text.cells.map(([kind, word]) => html`<li><i class=${kind} aria-hidden="true">1</i>${word}</li>`)}
-          <li>${text.numbers}</li>
-          <li>${text.folded}</li>
-        </ul>
-        <div class="opened small" aria-live="polite">${this.#details(rows)}</div>
+        ${panelHeading(views.logs)}
+        ${panelAnswer(answer, at === null ? cells.note : `${text.isPast} ${cells.note}`)}
+        <div class="stage" @click=${(event: Event) => this.#onClick(event, last)}>
+          ${table}
+          <div class="legend soft">
+            ${logLegend()}${cells.signs.map(([sign, meaning]) => note(sign, meaning))}
+          </div>
+        </div>
+        ${this.#slider(index, last)}
+        <div class="opened small">
+          <ul>
+            ${figures.map((figure) => html`<li>${memberText(scene, figure, index)}</li>`)}
+          </ul>
+          <div aria-live="polite">
+            ${index === null ? html`<p class="soft">${text.choose}</p>` : this.#contents(figures, index)}
+          </div>
+        </div>
       </section>
     `;
   }
 
-  #grid(rows: readonly LogRow[], { live }: PageView): TemplateResult {
-    return html`
-      <div class="row">
-        <wa-button
-          appearance=${this.isFollowing ? 'filled' : 'plain'}
-          size="s"
-          @click=${() => (this.isFollowing = true)}
-          >${label(text.newest, this.isFollowing ? text.followOn : text.follow)}</wa-button
-        >
-        <label class="check"
-          ><input
-            type="checkbox"
-            .checked=${this.isDetailed}
-            @change=${() => (this.isDetailed = !this.isDetailed)}
-          />${text.everyEntry}</label
-        >
-      </div>
-      <tabraft-log-grid
-        .rows=${rows}
-        .entries=${live.entries}
-        .detailed=${this.isDetailed}
-        @tabraft-unfold=${() => (this.isDetailed = true)}
-        .following=${this.isFollowing}
-        @tabraft-following=${({ detail }: CustomEvent<boolean>) => (this.isFollowing = detail)}
-        @tabraft-open-entry=${this.#open}
-      ></tabraft-log-grid>
-    `;
+  #slider(index: number | null, last: number): unknown {
+    const onInput = ({ target }: Event): void => this.#goTo((target as HTMLInputElement).valueAsNumber);
+    return html`<div class="row">
+      <input
+        type="range"
+        aria-label=${text.entry}
+        min="1"
+        max=${Math.max(1, last)}
+        .valueAsNumber=${liveValue(index ?? Math.max(1, last))}
+        @input=${onInput}
+      />
+      <wa-button
+        appearance=${index === null ? 'filled' : 'plain'}
+        size="s"
+        @click=${() => (this.selection = null)}
+        >${label(text.newest, index === null ? text.followOn : text.follow)}</wa-button
+      >
+    </div>`;
   }
 
-  readonly #open = async ({ detail: { row, index } }: OpenEntryEvent): Promise<void> => {
-    const { id: memberId, name, log } = row;
-    const opened: Opened = { memberId, name, index, cell: cellAt(log, index), reading: { kind: 'running' } };
-    this.opened = opened;
-    const reading = await this.#readEntry(index);
-    // Discard the result if the user has opened another entry in the meantime.
-    if (this.opened === opened) this.opened = { ...opened, reading };
-  };
-
-  async #readEntry(index: number): Promise<Reading> {
-    try {
-      return { kind: 'read', entry: (await this.read?.(index)) ?? null };
-    } catch (error) {
-      return { kind: 'failed', reason: messageOf(error) };
-    }
+  /** Selects the clicked entry without moving the rows. A click on a collapsed range opens its nearer end. */
+  #onClick({ target }: Event, last: number): void {
+    const range = (target as Element).closest<HTMLElement>('[data-index]')?.dataset['index'];
+    if (range === undefined) return;
+    const [from = 1, to] = range.split('–').map(Number);
+    const until = this.selection?.until ?? last;
+    if (to === undefined && from <= until) this.selection = { index: from, until };
+    else this.#goTo(from > until ? from : (to ?? from));
   }
 
-  #details(rows: readonly LogRow[]): TemplateResult {
-    const { opened } = this;
-    if (opened === null) return html`<p class="soft">${text.choose}</p>`;
-    const { memberId, name, index, cell, reading } = opened;
-    const log = rows.find(({ id }) => id === memberId)?.log ?? null;
-    const now = log === null ? cell : cellAt(log, index);
-    return html`
-      <p><strong>${cellText(name, index, now)}</strong></p>
-      ${cell.term !== null && now.term !== null && now.term !== cell.term ? html`<p class="doubt">${text.replaced(cell.term)}</p>` : null}
-      ${contentOf(cell, reading)}
-    `;
+  #goTo(index: number): void {
+    this.selection = { index, until: index + 1 };
+  }
+
+  /** Only this tab's log can be read, but an entry of the same index and term is the same in every log (§5.3). */
+  #contents(figures: readonly Figure[], index: number): unknown {
+    const cells = figures.map(({ live }) => cellAt(live?.detail.log ?? null, index));
+    const terms = new Set(cells.flatMap(({ term }) => term ?? []));
+    // Read the entry again when its state changes, because its effect is known only after it was applied.
+    return keyed(
+      String(cells.map(({ kind }) => kind)),
+      [...terms].map(
+        (term) =>
+          html`<tabraft-event-entry .index=${index} .term=${term} .read=${this.read}></tabraft-event-entry>`,
+      ),
+    );
   }
 }
 
-/**
- * The contents of an entry. Only this tab's log can be read, but an entry of the same index and term is the same in
- * every log (§5.3).
- */
-function contentOf({ kind, term }: Cell, reading: Reading): TemplateResult {
-  if (kind === 'none') return html`<p class="soft">${text.noEntry}</p>`;
-  if (reading.kind === 'running') return html`<p class="soft">${text.reading}</p>`;
-  if (reading.kind === 'failed') return html`<p class="bad">${text.failed(reading.reason)}</p>`;
-  const { entry } = reading;
-  if (entry === null) return html`<p class="soft">${text.notHeld}</p>`;
-  if (term !== null && entry.term !== term) return html`<p class="soft">${text.otherHeld(entry.term)}</p>`;
-  return entryContent(entry);
+/** A member's role and indexes, and its entry at the selected index. */
+function memberText(scene: RowScene, figure: Figure, index: number | null): unknown {
+  const log = figure.live?.detail.log;
+  const entry = log === undefined || index === null ? '' : entryText(scene, figure, index, log);
+  return html`<b>${figure.name}: ${wordFor(figure, false)}.</b> ${entry}
+    <span class="soft number">${log === undefined ? text.unknown : indexesText(scene, figure, log)}</span>`;
 }
 
 declare global {

@@ -91,7 +91,7 @@ export const SECTIONS = [
         ?hidden=${isHidden}
         .view=${view}
         .moments=${moments}
-        .at=${playback.mode === 'live' || isHidden ? null : playback.at}
+        .playback=${playback}
         .read=${readEntry}
       ></tabraft-logs>`,
   },
@@ -132,13 +132,13 @@ export const SECTIONS = [
     inView: 'inspect',
     isList: true,
     load: loadInspect,
-    render: ({ id, isHidden, view }, { playback }) =>
+    render: ({ id, isHidden, view }, { playback, moments }) =>
       html`<tabraft-promises
         id=${id}
         ?hidden=${isHidden}
-        .live=${view.live}
-        .test=${view.test}
-        .at=${playback.mode === 'live' || isHidden ? null : playback.at}
+        .view=${view}
+        .moments=${moments}
+        .playback=${playback}
       ></tabraft-promises>`,
   },
   {

@@ -65,7 +65,7 @@ test.each<[string, Record<string, Member>, string, string[], string[]]>([
   ],
 ])('the diagram reports the latest write’s commit status: %s', (_, members, commit, stored, unseen) => {
   const claim = writeClaimOf(drawn(momentWith(members)).figures, observed, labelsOf(entries));
-  expect(claim).toEqual({ index: 3, term: 2, label: 'x=new', commit, stored, unseen });
+  expect(claim).toEqual({ index: 3, changedNothing: false, term: 2, label: 'x=new', commit, stored, unseen });
 });
 
 test('the simulator shows a stopped node’s stored state', () => {

@@ -3,6 +3,7 @@ import { FLIGHT_KINDS, type Flight } from '../../../playback/flights.ts';
 import { openerOf } from '../common/choice.ts';
 import './message-panel.ts';
 import type { StageScene } from '../common/scene.ts';
+import { logLegend } from '../rows/logs.ts';
 import * as text from '../../texts/ring/below.ts';
 import { flights } from '../../texts/ring/ring.ts';
 
@@ -28,16 +29,8 @@ function messagesButton({ choice, figures, isHeld }: StageScene): unknown {
 }
 
 function legend({ algorithm }: StageScene): unknown {
-  const sample = (look: string, meaning: string): unknown =>
-    html`<span><i class="box ${look}"></i>${meaning}</span>`;
-  const entries = [
-    sample('committed', text.committed),
-    sample('', text.pending),
-    sample('volatile', text.volatile),
-    sample('internal committed', text.ownEntry),
-  ];
   return html`<div class="legend soft">
-    ${algorithm === 'raft' ? entries : nothing}
+    ${algorithm === 'raft' ? logLegend() : nothing}
     ${FLIGHT_KINDS[algorithm].map((kind) => html`<span class="flight-${kind}">${flights[kind]}</span>`)}
   </div>`;
 }

@@ -1,9 +1,10 @@
 import type { Algorithm } from '../../../model/api.ts';
 import { busyAlgorithm } from '../../../common/busy-algorithm.ts';
 import { labelsOf, type LabelOf } from '../../../common/entry-label.ts';
+import { leadersAmong } from '../../../playback/members.ts';
 import type { Moment } from '../../../playback/moments.ts';
 import type { ClientCall, Picture, StageDetails } from '../../../model/view.ts';
-import { figuresOf, leadersAmong, type Figure } from '../../layout/figures.ts';
+import { figuresOf, type Figure } from '../../layout/figures.ts';
 import { drawnLinks, type DrawnLink } from '../../layout/links.ts';
 import { placesOf, type Place } from '../../layout/places.ts';
 import type { Choice } from './choice.ts';
@@ -35,20 +36,26 @@ interface Given {
   readonly isSlowed: boolean;
 }
 
-/** The view model that all parts of the stage render. */
-export interface StageScene extends Given {
-  /** One place per member, followed by the empty places. */
-  readonly places: readonly Place[];
+/** What the members' rows are drawn from, on the stage and under Logs. */
+export interface RowScene extends Pick<Given, 'picture' | 'isPast'> {
   readonly figures: readonly Figure[];
-  readonly links: readonly DrawnLink[];
   readonly algorithm: Algorithm;
-  /** The members, entries and other items that the current story or lesson sentence mentions. */
+  /** The members, entries and other items to highlight. */
   readonly named: Named;
   /** The details that are switched on. */
   readonly shows: Required<StageDetails>;
+  /** Whether internal entries and those of tests get columns too. */
+  readonly showsEveryEntry: boolean;
   /** The leader of the highest term. */
   readonly leader: Figure | null;
   readonly labelOf: LabelOf;
+}
+
+/** The view model that all parts of the stage render. */
+export interface StageScene extends Given, RowScene {
+  /** One place per member, followed by the empty places. */
+  readonly places: readonly Place[];
+  readonly links: readonly DrawnLink[];
 }
 
 export function sceneOf(given: Given): StageScene {
@@ -57,38 +64,44 @@ export function sceneOf(given: Given): StageScene {
   const figures = figuresOf(moment, places, picture.live.marks);
   const names = figures.map(({ name }) => name);
   const named = namedIn(host.sentence, names);
-  const shows = { ...NO_DETAILS, ...host.shows };
   const chosen = host.sentence === '' ? host.algorithm : named.algorithm;
   const inUse = chosen ?? calls.at(-1)?.algorithm ?? busyAlgorithm(picture.simulated?.setup);
+  const details = host.showsDetails && { votes: true, indexes: true, heartbeats: true };
   return {
     ...given,
+    ...factsOfRows(picture, figures, { ...host.shows, ...details }),
     places,
-    figures,
     links: drawnLinks(moment, figures),
     algorithm: choice.algorithmFor(inUse),
     named,
-    shows: {
-      ...shows,
-      votes: shows.votes || host.showsDetails || (picture.live.marks?.term ?? null) !== null,
-      indexes: shows.indexes || host.showsDetails,
-      heartbeats: shows.heartbeats || host.showsDetails,
-    },
-    leader: leadersAmong(figures)[0] ?? null,
-    labelOf: labelsOf(picture.live.entries),
+    showsEveryEntry: host.showsDetails,
   };
 }
 
-/** The calls that were made by `until`, with the answers that had come by then. */
-export function callsUntil(calls: readonly ClientCall[], until: number): ClientCall[] {
-  return calls
-    .filter(({ askedAt }) => askedAt <= until)
-    .map((call) => ((call.answer?.at ?? 0) > until ? { ...call, answer: null } : call));
+/** The part of a scene that follows from the cluster and the wanted details. */
+export function factsOfRows(
+  picture: Picture,
+  figures: readonly Figure[],
+  details: StageDetails,
+): Pick<RowScene, 'picture' | 'figures' | 'shows' | 'leader' | 'labelOf'> {
+  const { marks, entries } = picture.live;
+  const votes = details.votes === true || (marks?.term ?? null) !== null;
+  const leader = leadersAmong(figures)[0] ?? null;
+  return {
+    picture,
+    figures,
+    shows: { ...NO_DETAILS, ...details, votes },
+    leader,
+    labelOf: labelsOf(entries),
+  };
 }
 
 /** The content of the members' rows, with the note and heading above them. */
 export interface Cells {
   /** One sentence about what the rows show. */
   readonly note: string;
+  /** The words and symbols to explain below the rows, each with its meaning. */
+  readonly signs: readonly (readonly [sign: string, meaning: string])[];
   readonly heading: unknown;
   of(figure: Figure): unknown;
 }

@@ -1,6 +1,6 @@
 import { css } from 'lit';
 
-/** Each term has the same tint as in the log grid. An entry's border conveys the same state as its fill. */
+/** Each term has a tint. An entry's border conveys the same state as its fill. */
 export const tintStyles = css`
   .box,
   .band,

@@ -38,12 +38,15 @@ export const boxStyles = css`
   .box.fold {
     font-weight: 400;
   }
-  .box.script {
+  .box.worded {
     font-family: var(--font);
   }
   .box:is(.internal, .fold).committed {
     border-color: transparent;
     background-color: color-mix(in oklab, var(--tint) 60%, var(--surface));
+  }
+  .box.void bdi {
+    text-decoration: line-through;
   }
   /* An entry that a crash would lose never looks like a stored one, even if its member counts it as committed. */
   .box.box.volatile {
@@ -53,6 +56,23 @@ export const boxStyles = css`
       color-mix(in oklab, var(--doubt) 14%, var(--surface)) 0 0.3em,
       var(--surface) 0.3em 0.6em
     );
+  }
+  .legend,
+  .legend > * {
+    display: flex;
+    flex-wrap: wrap;
+    align-items: center;
+    gap: 0.1em 0.35em;
+  }
+  .legend {
+    flex: 1 1 20em;
+    column-gap: 1em;
+    font-size: 0.82em;
+  }
+  .legend .box {
+    --term: 2;
+    inline-size: 1.6em;
+    block-size: 1.2em;
   }
   .box.none {
     border: 1px solid var(--line);

@@ -10,7 +10,7 @@ import { copyClaimOf, type CopyClaim } from '../../findings/claims.ts';
 import { boxAt } from '../../findings/columns.ts';
 import { spokenLog } from './logs.ts';
 import { newestRegister, spokenRegisters, tagOnCard } from './registers.ts';
-import type { StageScene } from '../common/scene.ts';
+import type { RowScene, StageScene } from '../common/scene.ts';
 import { vote } from '../../texts/ring/node.ts';
 import * as reports from '../../texts/ring/reports.ts';
 import * as text from '../../texts/stage/card.ts';
@@ -64,7 +64,7 @@ function sourceOf(
 }
 
 /** The term, with a candidate's vote count, or with the member's vote if votes are shown. */
-export function termOf(scene: StageScene, { name }: Figure, { term, detail }: LiveNode): unknown {
+export function termOf(scene: RowScene, { name }: Figure, { term, detail }: LiveNode): unknown {
   const { picture, named, shows, figures } = scene;
   if (detail.votedFor !== null && term === picture.live.marks?.term)
     return html`<mark class="term">${vote(term, detail.votedFor)}</mark>`;

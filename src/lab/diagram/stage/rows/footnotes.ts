@@ -2,33 +2,34 @@ import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { LESSON_MARK } from '../../../common/entry-label.ts';
 import { scriptOf } from '../../../../shared/base/script-keys.ts';
-import { abd } from '../../../model/texts/algorithms.ts';
 import { extensionIn } from '../../findings/extensions.ts';
 import { isLeaderHeard, summaryOf } from '../../findings/summary.ts';
 import { transportOf, type LinkTransport } from '../../findings/transport.ts';
-import { FOLDED } from './logs.ts';
-import type { StageScene } from '../common/scene.ts';
+import type { Cells, StageScene } from '../common/scene.ts';
 import * as text from '../../texts/stage/footnotes.ts';
 
 type Remark = readonly [label: string, fact: string, reason: string];
 
 /** The line below the rows. It explains any surprising behaviour currently shown, and then the symbols. */
-export function footnotes(scene: StageScene): unknown {
-  const { algorithm, figures, calls, links, moment } = scene;
+export function footnotes(scene: StageScene, signs: Cells['signs']): unknown {
+  const { figures, calls, links, moment } = scene;
   const shown = [...calls.slice(-1), ...figures.flatMap(({ live }) => live?.detail.copy ?? [])];
   const hasLessonKey = shown.some(({ key }) => scriptOf(key) === 'lesson');
   const transport = transportOf(links, moment.states);
   const remark = aboutPaper(scene) ?? aboutTransport(transport);
-  const note = (sign: string, meaning: string): unknown => html`<span><b>${sign}</b> ${meaning}</span>`;
   return keyed(
-    String([hasLessonKey, remark]),
+    String([hasLessonKey, remark, signs]),
     html`<p class="footnotes">
       ${remark === null ? nothing : remarkView(remark)}
       ${hasLessonKey ? note(LESSON_MARK, text.lessonKey) : nothing}
-      ${algorithm === 'abd' ? [note(abd, text.aboutAbd), note(text.phases, text.aboutPhases)] : [note(FOLDED, text.folded), note(text.term, text.aboutTerm)]}
+      ${signs.map(([sign, meaning]) => note(sign, meaning))}
       ${transport?.kind === 'webrtc' ? note(text.links, text.overWebRtc) : nothing}
     </p>`,
   );
+}
+
+export function note(sign: string, meaning: string): unknown {
+  return html`<span><b>${sign}</b> ${meaning}</span>`;
 }
 
 function remarkView([label, fact, reason]: Remark): unknown {

@@ -19,9 +19,11 @@ import {
   widthOf,
   type LogColumn,
 } from '../../findings/columns.ts';
-import type { Cells, StageScene } from '../common/scene.ts';
+import type { Cells, RowScene } from '../common/scene.ts';
+import * as states from '../../texts/ring/below.ts';
 import * as reports from '../../texts/ring/reports.ts';
 import { term as termText } from '../../texts/stage/card.ts';
+import * as notes from '../../texts/stage/footnotes.ts';
 import * as text from '../../texts/stage/logs.ts';
 
 /** The minimum width of a number next to a log, and the width per digit, in em. */
@@ -32,10 +34,14 @@ const SPOKEN_ROOM = 30;
 const NOTED = { least: 14, perEm: 0.65 };
 /** The width of the note after a log, in em. */
 const NOTE_WIDTH = 7;
-export const FOLDED = '⋯';
+const SAMPLE_WRITE = 'x';
+const FOLDED = '⋯';
 
-/** Renders the logs below term and index headings, optionally with the commit, match and next indexes. */
-export function logCells(scene: StageScene, figures: readonly Figure[], room: number): Cells {
+/**
+ * Renders the logs below term and index headings, optionally with the commit, match and next indexes. The entries after
+ * `until` are collapsed.
+ */
+export function logCells(scene: RowScene, figures: readonly Figure[], room: number, until?: number): Cells {
   const { picture, named, labelOf, shows } = scene;
   const logs = figures.map(({ live }) => live?.detail.log ?? null);
   const marked = picture.live.marks?.index ?? null;
@@ -43,7 +49,7 @@ export function logCells(scene: StageScene, figures: readonly Figure[], room: nu
   const numberWidth = shows.indexes ? Math.max(NUMBER.least, (String(last).length + 1) * NUMBER.digit) : 0;
   const wanted = [...(marked === null ? [] : [marked]), ...shows.entries];
   const isShown = (label: EntryLabel): boolean => isUnfolded(scene, label);
-  const columns = columnsOf(logs, labelOf, { wanted, isShown }, room - 3 * numberWidth);
+  const columns = columnsOf(logs, labelOf, { wanted, isShown, until }, room - 3 * numberWidth);
   // Omit the commit, match and next indexes if the entries leave no space for them.
   const hasNumbers = shows.indexes && widthOf(columns) + 3 * numberWidth <= room;
   const numbers = (...all: readonly (string | number | undefined)[]): unknown =>
@@ -71,6 +77,11 @@ export function logCells(scene: StageScene, figures: readonly Figure[], room: nu
       figures.every(({ isUnobserved }) => isUnobserved === true) && scene.isPast
         ? ''
         : noteOf(scene, figures, room),
+    signs: [
+      ...(columns.some(isSetup) ? [[text.setup, notes.aboutSetup] as const] : []),
+      [FOLDED, notes.folded],
+      [notes.term, notes.aboutTerm],
+    ],
     heading: html`<div class="track">${bands}</div>
       <div class="track indexes">
         ${placed(columns, index)}${numbers(reports.commit, reports.match, reports.next)}
@@ -91,8 +102,8 @@ export function logCells(scene: StageScene, figures: readonly Figure[], room: nu
   };
 }
 
-function isUnfolded({ host, shows }: StageScene, { kind, text: label }: EntryLabel): boolean {
-  if (kind === 'write' || host.showsDetails) return true;
+function isUnfolded({ showsEveryEntry, shows }: RowScene, { kind, text: label }: EntryLabel): boolean {
+  if (kind === 'write' || showsEveryEntry) return true;
   return (shows.noOps && label === internal['noop']) || (shows.voters && label === internal['configuration']);
 }
 
@@ -111,12 +122,12 @@ function placed(columns: readonly LogColumn[], content: (column: LogColumn) => u
   );
 }
 
-function progressOf({ leader }: StageScene, { name }: Figure): ProgressView | undefined {
+function progressOf({ leader }: RowScene, { name }: Figure): ProgressView | undefined {
   return leader?.live?.detail.progress.find((one) => one.name === name);
 }
 
 /** A note on where the log comes from. Null if the log is current, or the card already has such a note. */
-function sourceOf({ picture }: StageScene, figure: Figure): string | null {
+function sourceOf({ picture }: RowScene, figure: Figure): string | null {
   if (knowledgeOf(figure, picture.live) === 'last-seen') return text.lastSeen;
   return figure.live?.detail.restored === undefined || isLarge(figure.place) ? null : text.fromDisk;
 }
@@ -136,6 +147,11 @@ function endNote(
     : html`<span class="memory" style="--left: ${left}">${text.inMemory}</span>`;
 }
 
+/** Whether the column holds the internal entries that precede the first write. */
+function isSetup(column: LogColumn): boolean {
+  return column.kind === 'fold' && column.isOwn && column.from === 1;
+}
+
 /** Draws a collapsed range, solid once this log has committed all of it. `term` is null if it spans several terms. */
 function foldOf(
   column: LogColumn & { kind: 'fold' },
@@ -146,17 +162,18 @@ function foldOf(
   if (log.last < column.from) return nothing;
   const isCommitted = committedUpTo(log) >= column.to;
   const isInMemory = log.durableIndex < Math.min(log.last, column.to);
-  const script = column.scripts.length === 0 ? null : text.entriesOf(column.scripts);
+  const word =
+    column.scripts.length > 0 ? text.entriesOf(column.scripts) : isSetup(column) ? text.setup : null;
   return html`<i
-    class="box fold ${script === null ? '' : 'script'} ${isInMemory ? 'volatile' : ''} ${isCommitted ? 'committed' : ''} ${term === null ? 'termless' : ''}"
+    class="box fold ${word === null ? '' : 'worded'} ${isInMemory ? 'volatile' : ''} ${isCommitted ? 'committed' : ''} ${term === null ? 'termless' : ''}"
     style="--term: ${term ?? 0}"
     title=${isCommitted || isKnown ? text.fold(column, log.last, isCommitted) : text.unconfirmedFold(column)}
-    >${log.last < column.to && !column.isOwn ? text.upTo(log.last) : (script ?? FOLDED)}</i
+    >${log.last < column.to && !column.isOwn ? text.upTo(log.last) : (word ?? FOLDED)}</i
   >`;
 }
 
 function boxOf(
-  scene: StageScene,
+  scene: RowScene,
   figure: Figure,
   log: LogSummary,
   column: LogColumn & { kind: 'entry' },
@@ -176,6 +193,7 @@ function boxOf(
     label.kind,
     kind === 'volatile' || kind === 'none' ? kind : '',
     kind !== 'none' && index <= committedUpTo(log) ? 'committed' : '',
+    box.changedNothing ? 'void' : '',
     term === null ? 'termless' : '',
     isMarked ? 'marked' : '',
     isNamed ? 'named' : '',
@@ -193,7 +211,12 @@ function boxOf(
   >`;
 }
 
-function entryText({ picture, labelOf }: StageScene, figure: Figure, index: number, log: LogSummary): string {
+export function entryText(
+  { picture, labelOf }: RowScene,
+  figure: Figure,
+  index: number,
+  log: LogSummary,
+): string {
   const box = boxAt(log, index, labelOf);
   if (box.kind === 'stored' && !isCommitKnown(figure, picture.live, index))
     return text.unconfirmedEntry(index, box.label.text);
@@ -202,11 +225,12 @@ function entryText({ picture, labelOf }: StageScene, figure: Figure, index: numb
 }
 
 /** Describes the replication status of the newest write. */
-function noteOf({ picture, labelOf }: StageScene, figures: readonly Figure[], room: number): string {
+function noteOf({ picture, labelOf }: RowScene, figures: readonly Figure[], room: number): string {
   const claim = writeClaimOf(figures, picture.live, labelOf);
   if (claim === null) return text.noWrites;
   const { commit, stored, unseen } = claim;
   const label = fitLabel(claim.label, Math.max(NOTED.least, Math.floor(NOTED.perEm * room)));
+  if (claim.changedNothing) return text.changedNothing(label);
   const where = { label, disks: stored.length, members: figures.length };
   if (unseen.length > 0 || commit === 'unknown')
     return text.partlySeenWrite({ ...where, commit, isExact: unseen.length === 0 });
@@ -214,11 +238,31 @@ function noteOf({ picture, labelOf }: StageScene, figures: readonly Figure[], ro
 }
 
 /** Screen reader text for a log: the marked entry (or else the newest write), followed by the indexes. */
-export function spokenLog(scene: StageScene, figure: Figure, log: LogSummary): string {
+export function spokenLog(scene: RowScene, figure: Figure, log: LogSummary): string {
   const marked = scene.picture.live.marks?.index ?? null;
   const writes = { wanted: [], isShown: ({ kind }: EntryLabel) => kind === 'write' };
   const columns = columnsOf([log], scene.labelOf, writes, SPOKEN_ROOM);
   const index = marked ?? columns.findLast(({ kind }) => kind === 'entry')?.from;
   const entry = index === undefined ? '' : entryText(scene, figure, index, log);
-  return `${entry} ${reports.indexes(log, progressOf(scene, figure))}`;
+  return `${entry} ${indexesText(scene, figure, log)}`;
+}
+
+export function indexesText(scene: RowScene, figure: Figure, log: LogSummary): string {
+  return reports.indexes(log, progressOf(scene, figure));
+}
+
+/** Explains how an entry's box shows its state. */
+export function logLegend(): unknown {
+  const sample = (look: string, meaning: string, label = ''): unknown =>
+    html`<span
+      ><i class="box ${look}" aria-hidden="true"><bdi>${label}</bdi></i
+      >${meaning}</span
+    >`;
+  return [
+    sample('committed', states.committed),
+    sample('', states.pending),
+    sample('volatile', states.volatile),
+    sample('internal committed', states.ownEntry),
+    sample('void committed', states.changedNothing, SAMPLE_WRITE),
+  ];
 }

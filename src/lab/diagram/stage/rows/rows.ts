@@ -6,9 +6,10 @@ import { shortWordFor } from '../common/card.ts';
 import type { Figure } from '../../layout/figures.ts';
 import { isLarge } from '../../layout/places.ts';
 import { termOf } from './card-facts.ts';
+import { footnotes } from './footnotes.ts';
 import { logCells } from './logs.ts';
 import { registerCells } from './registers.ts';
-import type { StageScene } from '../common/scene.ts';
+import type { Cells, RowScene, StageScene } from '../common/scene.ts';
 import * as reports from '../../texts/ring/reports.ts';
 import { voters } from '../../texts/stage/card.ts';
 import * as text from '../../texts/stage/logs.ts';
@@ -24,6 +25,9 @@ const UNKNOWN_ROW = html`<div class="track">
   <span class="unseen" style="--left: 0">${text.unknown}</span>
 </div>`;
 
+/** The place of a member without a card. Its row then shows its role and term. */
+export const NO_CARD = { x: 0, y: 0, width: 0, height: 0, card: 'dot' } as const;
+
 type Head = keyof typeof HEAD_WIDTH;
 
 /** One row per member, with its log or registers. Screen readers get this information from the member's card. */
@@ -38,20 +42,12 @@ export function rows(scene: StageScene): unknown {
     ...figures.filter((figure) => choice.showsAllRows || isShown(figure)),
     ...ownObserver(scene),
   ];
-  const head = headFor(scene, shown);
-  const room = host.room.width - FRAME_WIDTH - HEAD_WIDTH[head];
   const isAbd = algorithm === 'abd';
-  const cells = isAbd ? registerCells(scene, room, host.room.width >= WIDE) : logCells(scene, shown, room);
+  const { table, cells } = tableOf(scene, shown, host.room.width - FRAME_WIDTH, (room) =>
+    isAbd ? registerCells(scene, room, host.room.width >= WIDE) : logCells(scene, shown, room),
+  );
   return html`<p class="note"><b>${isAbd ? text.registers : text.logs}</b> ${cells.note}</p>
-    <div class="table" style="--head: ${HEAD_WIDTH[head]}" aria-hidden="true">
-      <div class="heading">${cells.heading}</div>
-      ${shown.map(
-        (figure) =>
-          html`<div class="member ${isAway(figure.state) ? 'off' : ''}" data-row=${figure.name}>
-            ${headOf(scene, figure, head)}${figure.live === null ? UNKNOWN_ROW : cells.of(figure)}
-          </div>`,
-      )}
-    </div>
+    ${table}
     ${
       figures.some(({ place }) => place.card === 'dot')
         ? html`<button
@@ -63,10 +59,32 @@ export function rows(scene: StageScene): unknown {
           </button>`
         : nothing
     }
-    ${picture.observers && html`<p class="note">${icon('observer')} ${reports.observers(picture.observers.count)}</p>`}`;
+    ${picture.observers && html`<p class="note">${icon('observer')} ${reports.observers(picture.observers.count)}</p>`}
+    ${footnotes(scene, cells.signs)}`;
 }
 
-function headFor({ shows, algorithm }: StageScene, shown: readonly Figure[]): Head {
+/** Draws a row for each of these members. `width` and the `room` that remains for the cells are in em. */
+export function tableOf(
+  scene: RowScene,
+  shown: readonly Figure[],
+  width: number,
+  cellsIn: (room: number) => Cells,
+): { readonly table: unknown; readonly cells: Cells } {
+  const head = headFor(scene, shown);
+  const cells = cellsIn(width - HEAD_WIDTH[head]);
+  const table = html`<div class="table" style="--head: ${HEAD_WIDTH[head]}" aria-hidden="true">
+    <div class="heading">${cells.heading}</div>
+    ${shown.map(
+      (figure) =>
+        html`<div class="member ${isAway(figure.state) ? 'off' : ''}" data-row=${figure.name}>
+          ${headOf(scene, figure, head)}${figure.live === null ? UNKNOWN_ROW : cells.of(figure)}
+        </div>`,
+    )}
+  </div>`;
+  return { table, cells };
+}
+
+function headFor({ shows, algorithm }: RowScene, shown: readonly Figure[]): Head {
   if (shows.voters && shown.some(({ live }) => live?.detail.voters !== undefined)) return 'voters';
   const isOnCard = ({ place }: Figure): boolean =>
     isLarge(place) || (algorithm === 'abd' && place.card === 'compact');
@@ -78,14 +96,22 @@ function headFor({ shows, algorithm }: StageScene, shown: readonly Figure[]): He
 function ownObserver({ picture, moment }: StageScene): Figure[] {
   const live = moment.nodes.find(({ memberId }) => memberId === picture.observers?.self);
   if (live === undefined) return [];
-  const place = { x: 0, y: 0, width: 0, height: 0, card: 'dot' } as const;
   const { memberId: id } = live;
   return [
-    { id, name: '·', kind: 'learner', place, state: 'running', role: 'observer', live, isMarked: false },
+    {
+      id,
+      name: '·',
+      kind: 'learner',
+      place: NO_CARD,
+      state: 'running',
+      role: 'observer',
+      live,
+      isMarked: false,
+    },
   ];
 }
 
-function headOf(scene: StageScene, figure: Figure, head: Head): unknown {
+function headOf(scene: RowScene, figure: Figure, head: Head): unknown {
   const { name, isMarked, live, place } = figure;
   const isAbd = scene.algorithm === 'abd';
   const hasFacts = head === 'term' || head === 'vote';

@@ -40,7 +40,7 @@ export function indexes({ last, commitIndex }: LogSummary, progress: ProgressVie
   return `Last index ${last}, commit index ${commitIndex}${known}.`;
 }
 
-export function entry(index: number, { kind, term, label }: Box, isMarked: boolean): string {
+export function entry(index: number, { kind, term, label, changedNothing }: Box, isMarked: boolean): string {
   const name = `${isMarked ? 'Highlighted entry' : 'Entry'} ${formatCount(index)}`;
   if (kind === 'none') return `${name} is not in this log.`;
   if (kind === 'compacted') return `${name} is in the snapshot.`;
@@ -52,5 +52,5 @@ export function entry(index: number, { kind, term, label }: Box, isMarked: boole
       : kind === 'volatile'
         ? 'not on disk yet'
         : 'not committed';
-  return `${name}${term === null ? '' : ` from term ${term}`}: ${content}, ${state}.${about}`;
+  return `${name}${term === null ? '' : ` from term ${term}`}: ${content}, ${state}${changedNothing ? ', but changed nothing' : ''}.${about}`;
 }

@@ -4,6 +4,8 @@ import { formatCount } from '../../../model/texts/format.ts';
 export const logs = 'Logs';
 export const registers = 'Registers';
 export const noWrites = 'Writes will appear in each member’s log.';
+/** Labels the collapsed internal entries at the start of a log. */
+export const setup = 'setup';
 export const unknown = 'unknown';
 export const lastSeen = 'last known';
 export const fromDisk = 'read from disk';
@@ -21,6 +23,10 @@ interface NewestWrite {
 export function newestWrite({ label, isCommitted, disks, members }: NewestWrite): string {
   const where = members === 1 ? (disks === 1 ? 'on disk' : 'not on disk') : `on ${disks} of ${members} disks`;
   return `${label} is ${where} ${isCommitted ? 'and committed' : 'but not committed yet'}.`;
+}
+
+export function changedNothing(label: string): string {
+  return `${label} is committed, but changed nothing.`;
 }
 
 interface PartlySeenWrite extends Omit<NewestWrite, 'isCommitted'> {

@@ -1,0 +1,60 @@
+import { expect, test } from 'vitest';
+import { firstRolesOf } from '../../../../src/lab/inspect/timeline/first-roles.ts';
+import { timelineModel } from '../../../../src/lab/inspect/timeline/model.ts';
+import { clusterAt } from '../../../../src/lab/playback/cluster-at.ts';
+import type { ShownMember } from '../../../../src/lab/playback/members.ts';
+import { Playback } from '../../../../src/lab/playback/playback.ts';
+import type { Act } from '../../../../src/sim/steered/script.ts';
+import { Played, write } from '../node/played.ts';
+
+const STEP_MS = 50;
+const ACTS: readonly Act[] = [
+  write('x', '1'),
+  ['crash', 'A'],
+  ['campaign', 'C'],
+  write('x', '2', 'C'),
+  ['restart', 'A'],
+  ['pause', 'B'],
+  ['resume', 'B'],
+];
+
+function factsOf(members: readonly ShownMember[]): string[] {
+  return members.map(
+    ({ name, state, role, live }) => `${name} ${state} ${role} ${live?.term} ${live?.detail.log.last}`,
+  );
+}
+
+test('a rewound moment equals what was shown live, and has the roles of the timeline’s lanes', async () => {
+  const played = await Played.start();
+  const shownLive = new Map<number, string[]>();
+  for (const act of ACTS) {
+    await played.play(1, act);
+    for (let step = 0; step < 10; step += 1) {
+      await played.play(STEP_MS);
+      shownLive.set(played.run.now(), factsOf(clusterAt(played.view.picture()).members));
+    }
+  }
+  expect(new Set([...shownLive.values()].map(String)).size).toBeGreaterThan(ACTS.length);
+
+  const view = played.view.picture();
+  const { events } = view.live;
+  const { moments } = played.view;
+  const { lanes } = timelineModel(events, firstRolesOf(events, moments), played.run.now() + 1);
+  const playback = new Playback(undefined, {
+    now: () => played.run.now(),
+    isPaused: () => true,
+    flights: () => [],
+  });
+  for (const [at, facts] of shownLive) {
+    playback.seek(at);
+    const { members } = clusterAt(view, moments, playback);
+    expect(factsOf(members)).toEqual(facts);
+    for (const [place, { roles, events: own }] of lanes.entries()) {
+      // A crash records no event, so a lane claims no role between a node's last event and its restart.
+      const isSilent = own.find(({ time }) => time > at)?.kind === 'start';
+      expect(roles.findLast(({ from }) => from <= at)?.role).toBe(
+        isSilent ? 'unknown' : members[place]?.role,
+      );
+    }
+  }
+});
