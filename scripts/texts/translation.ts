@@ -1,15 +1,12 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { dirname, join, posix, resolve } from 'node:path';
 import { normalizePath, parseSync, type Plugin } from 'vite';
-import { RELEASED_IMPORTS } from './released-imports.ts';
 import { ROOT } from '../setup/setup.mjs';
 
 const LAB = normalizePath(join(ROOT, 'src/lab'));
-const BANNERS = normalizePath(join(ROOT, 'src/lab/shell/banners/banners.ts'));
 const FALLBACK = normalizePath(join(ROOT, 'src/lab/translation/fallback.ts'));
 /** The ids of generated modules start with these. The path of a texts module follows `MERGED`. */
 const MERGED = '\0translated:';
-const FORMER_BANNERS = '\0translated-banners';
 
 /** The English modules, by their path below `texts`. A translation has the same paths in one folder. */
 export function englishModules(): [path: string, file: string][] {
@@ -26,7 +23,6 @@ export function translation(folder: string): Plugin {
   const english = new Map(englishModules());
   const paths = new Map([...english].map(([path, file]) => [file, path]));
   const has = (path: string): boolean => existsSync(`${root}/${path}`);
-  const hasBannerLogic = has('banners.ts') && exportsOf(`${root}/banners.ts`).has('bannersOf');
   const moduleAt = (path: string): string | undefined => {
     if (!has(path)) return english.get(path);
     return english.has(path) ? `${MERGED}${path}.js` : `${root}/${path}`;
@@ -37,9 +33,7 @@ export function translation(folder: string): Plugin {
     const target = posix.join(posix.dirname(path), source);
     if (!target.startsWith('../')) return moduleAt(target);
     const [, ofOtherFeature] = target.split('/texts/');
-    if (ofOtherFeature !== undefined) return moduleAt(ofOtherFeature);
-    const file = RELEASED_IMPORTS[target.replaceAll('../', '')];
-    return file === undefined ? undefined : normalizePath(join(ROOT, file));
+    return ofOtherFeature === undefined ? undefined : moduleAt(ofOtherFeature);
   };
 
   return {
@@ -53,15 +47,13 @@ export function translation(folder: string): Plugin {
       if (importer.startsWith(`${root}/`))
         return source.startsWith('.')
           ? importOf(posix.relative(root, importer), source)
-          : this.resolve(source, BANNERS);
+          : this.resolve(source, FALLBACK);
       if (!source.startsWith('.')) return null;
       const file = posix.join(dirname(importer), source);
-      if (file === BANNERS && hasBannerLogic) return FORMER_BANNERS;
       const path = paths.get(file);
       return path === undefined ? null : moduleAt(path);
     },
     load(id) {
-      if (id === FORMER_BANNERS) return formerBanners(`${root}/banners.ts`);
       if (!id.startsWith(MERGED)) return null;
       const path = id.slice(MERGED.length, -'.js'.length);
       return merged(english.get(path) ?? '', `${root}/${path}`);
@@ -98,16 +90,5 @@ function merged(englishFile: string, translatedFile: string): string {
         ? `export const ${name} = /* @__PURE__ */ withFallback($translated.${name}, $english.${name});`
         : `export { ${name} } from ${translated};`,
     ),
-  ].join('\n');
-}
-
-/** An older translation's `banners.ts` builds whole banners. The page still chooses which banners appear. */
-function formerBanners(translatedFile: string): string {
-  return [
-    `import * as english from ${JSON.stringify(BANNERS)};`,
-    `import { bannersOf as translated } from ${JSON.stringify(translatedFile)};`,
-    `import { withFormerBanners } from ${JSON.stringify(FALLBACK)};`,
-    'export const bannersOf = (view) => withFormerBanners(translated(view), english.bannersOf(view));',
-    'export const marksOf = (view) => withFormerBanners(translated(view), english.marksOf(view));',
   ].join('\n');
 }

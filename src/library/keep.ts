@@ -2,11 +2,9 @@
 
 export { isGuestLink } from './api/guest-link.ts';
 export { DAMAGED_LINK, parseFragment } from '../tab/net/fragment.ts';
-export { deriveKeys } from '../tab/net/secret.ts';
 export { KEEPER_HOOK, type KeeperHook, type RoomOpening } from './open/keeper-hook.ts';
 export { REQUEST_TOPIC, VERSION_KEY, type CallRequest } from './seam/action-protocol.ts';
 export { SEAM, type MemberSeam } from './seam/seam.ts';
 export { SILENT_NODE } from './status/diagnosis.ts';
 export { redact } from './status/logger.ts';
-export { lastSuccessor, type CatalogEntry } from '../tab/supervisor/platform.ts';
 export { NEWER_GUEST } from './status/problem.ts';

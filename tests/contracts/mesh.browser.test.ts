@@ -243,7 +243,7 @@ test('lossy messages are batched in order, and a burst drops the oldest without 
   const other = openPage();
   await connect(one, other);
   await vi.waitFor(() => expect(one.mesh.peers()).toMatchObject([{ link: { channel: 'worker' } }]), PATIENCE);
-  await vi.waitFor(() => expect(one.mesh.reads(other.mesh.self, 'topic')).toBe(true), PATIENCE);
+  await vi.waitFor(() => expect(one.mesh.hasGreeted(other.mesh.self)).toBe(true), PATIENCE);
   const send = (body: string, lossy: boolean): boolean =>
     one.mesh.send(other.mesh.self, { type: 'topic', topic: 'test', body, lossy });
   const expectToArrive = (bodies: string[]) =>
@@ -262,37 +262,4 @@ test('lossy messages are batched in order, and a burst drops the oldest without 
   for (const body of burst) send(body, true);
   send('urgent', false);
   await expectToArrive([...few, 'urgent', ...burst.slice(-62)]);
-});
-
-test('a page of release 0.0.1 is sent only messages that it supports', async () => {
-  const one = openPage();
-  const other = openPage();
-  const old = '-'.repeat(22); // the smallest id: the others open links to it
-  const channel = new BroadcastChannel(`tabraft/${keys.clusterId}/pages`);
-  const heard: { type: string; memberId?: string }[] = [];
-  const post = (message: object): void => channel.postMessage({ from: old, ...message });
-  channel.onmessage = ({ data }: MessageEvent<Record<string, string>>) => {
-    if (data['to'] !== old) return;
-    const { from: to, link } = data;
-    if (data['type'] === 'control') heard.push(JSON.parse(data['text'] ?? '') as { type: string });
-    if (data['type'] !== 'open') return;
-    post({ type: 'accept', to, link });
-    post({ type: 'control', to, link, text: JSON.stringify({ type: 'hello', memberId: old }) });
-  };
-  let leave: () => void = () => undefined;
-  const left = new Promise<void>((resolve) => (leave = resolve));
-  onTestFinished(() => {
-    leave();
-    channel.close();
-  });
-  void navigator.locks.request(`tabraft/page/${old}`, () => left);
-  post({ type: 'here', to: null });
-  for (const { mesh } of [one, other]) {
-    const greeted = (): boolean[] => mesh.peers().map(({ memberId }) => memberId !== null);
-    await vi.waitFor(() => expect(greeted()).toEqual([true, true]), PATIENCE);
-  }
-  one.mesh.send(old, { type: 'topic', topic: 'channel', body: null, lossy: true });
-  one.mesh.send(old, { type: 'last' });
-  await vi.waitFor(() => expect(heard.map(({ type }) => type)).toContain('last'), PATIENCE);
-  expect(heard.filter(({ type }) => !['hello', 'relay', 'last'].includes(type))).toEqual([]);
 });

@@ -1,10 +1,10 @@
 import { encoded } from '../../src/core/common/bytes.ts';
-import { beginFrame, FRAME_VERSIONS, FrameKind, writePartHeader } from '../../src/node/transport/framing.ts';
+import { beginFrame, FrameKind, writePartHeader } from '../../src/node/transport/framing.ts';
 import { MAX_FRAME_BYTES } from '../../src/node/transport/link.ts';
 
 function frame(kind: FrameKind, body: Uint8Array): Uint8Array<ArrayBuffer> {
   return encoded((writer) => {
-    beginFrame(writer, kind, FRAME_VERSIONS.newest);
+    beginFrame(writer, kind);
     writer.raw(body);
   });
 }
@@ -20,7 +20,7 @@ export function framesOf(message: Uint8Array, number: number): Uint8Array<ArrayB
   const count = Math.ceil(message.length / partBytes);
   return Array.from({ length: count }, (_, position) =>
     encoded((writer) => {
-      beginFrame(writer, position < count - 1 ? FrameKind.part : FrameKind.last, FRAME_VERSIONS.newest);
+      beginFrame(writer, position < count - 1 ? FrameKind.part : FrameKind.last);
       writePartHeader(writer, number, position);
       writer.raw(message.subarray(position * partBytes, (position + 1) * partBytes));
     }),

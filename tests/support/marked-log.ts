@@ -69,5 +69,6 @@ export class GuardedNode {
   meet(link: string, name: string, ...log: Parameters<typeof markedLog>): void {
     this.open(link, name);
     this.hear(link, new GuardedNode(name, ...log));
+    this.guard.onGreeted(link);
   }
 }

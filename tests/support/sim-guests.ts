@@ -54,7 +54,7 @@ export async function rawGuest(tabs: SimTabs, link: string, hello: object | null
   });
   const ids = { secret: tabs.time.createId(), tab: tabs.time.createId() };
   if (hello !== null) {
-    stream.send({ type: 'hello', version: GUEST_PROTOCOL, token, ...ids, ...hello });
+    stream.send({ type: 'hello', version: GUEST_PROTOCOL, token, connection: 1, ...ids, ...hello });
     await tabs.until(() => received.length > 0 || stream.isClosed);
   }
   return { stream, wire, received };

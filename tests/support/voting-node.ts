@@ -1,5 +1,4 @@
 import { expect } from 'vitest';
-import { VOTING_VERSION } from '../../src/core/common/cluster-version.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import type { Configuration } from '../../src/core/raft/log-entry.ts';
 import type { Operation, OperationResult } from '../../src/core/raft/message.ts';
@@ -67,10 +66,7 @@ export class VotingNode implements PlacerDeps {
     this.raft = createRaft(options('A'), { hardState, snapshot: null, entries });
     this.raft.appliedIndex = 1;
     this.raft.ticks = 1000;
-    for (const name of voters + learners) {
-      if (name !== 'A') this.raft.versions.ofMembers.set(id(name), VOTING_VERSION);
-      this.announce(name);
-    }
+    for (const name of voters + learners) this.announce(name);
     this.setLeader(leader);
   }
 
@@ -124,11 +120,6 @@ export class VotingNode implements PlacerDeps {
 
   setSilence(name: string, ms: number): void {
     this.progressOf(name).heardAtTick = this.raft.ticks - ms / this.raft.options.tickMs;
-  }
-
-  /** Gives the member a release that neither announces itself nor places votes. */
-  downgrade(name: string): void {
-    this.raft.versions.ofMembers.set(id(name), VOTING_VERSION - 1);
   }
 
   /** Appends an entry that no other member has. */

@@ -5,7 +5,6 @@ import {
   type ActionMap,
   type ActionScope,
   type ActionsOptions,
-  type NamedActionScope,
   type Timer,
 } from '../../src/library/actions/index.ts';
 import type { Cluster, Json, NoSchemas } from '../../src/library/index.ts';
@@ -34,9 +33,6 @@ export function acceptsSpreadActions(more: ActionMap, name: string, timer: Timer
         tx.schedule('t', { action: name, at: 1 });
         tx.schedule('t', timer);
       },
-      // oxlint-disable-next-line typescript/no-deprecated -- programs for 0.8.0 use it
-      round1: (tx: NamedActionScope<Json, NoSchemas, 'round1'>) =>
-        tx.schedule('t', { action: 'round2', at: 1 }),
     },
   });
   const args = { bid: [z.number()], other: [z.string()] } as const;

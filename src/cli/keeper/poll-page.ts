@@ -23,7 +23,7 @@ const PAUSE_MS = 250;
 /** The error for a page that is stuck, by its state. */
 const OVERDUE = {
   'no-room':
-    'The page did not open a room. It must call openCluster (tabraft 0.5.0 or newer) on load, without a click or a login, and not in a frame.',
+    'The page did not open a room. It must call openCluster (tabraft 1.0.0 or newer) on load, without a click or a login, and not in a frame.',
   'other-room':
     'The page opened a different room from the one in its link. It must pass the link to openCluster as `invitation`.',
   opening: 'The page’s openCluster call timed out.',

@@ -6,7 +6,7 @@ import { takeText } from './page/blob-text.ts';
 import type { CodeFile, LoadedPage, ServedFile } from './page/deploys.ts';
 import type { RoomLink } from './links.ts';
 import { installActionsAgent } from './page/page-actions.ts';
-import { installAgent, stopOlderLibrary, type AgentOptions, type PageState } from './page/page-agent.ts';
+import { installAgent, type AgentOptions, type PageState } from './page/page-agent.ts';
 import { PageCode } from './page/page-code.ts';
 import { collectGarbageIfDue, countDownloads, freeDebugData } from './page/page-memory.ts';
 import { withRollbacks, type PageRollback } from './page/page-rollbacks.ts';
@@ -133,7 +133,7 @@ export class ChromiumPage implements RoomPage {
       versionKey: VERSION_KEY,
       requestTopic: REQUEST_TOPIC,
     });
-    for (const script of [stopOlderLibrary, muteConsole, fakeServiceWorker, countDownloads])
+    for (const script of [muteConsole, fakeServiceWorker, countDownloads])
       await page.addInitScript<undefined>(script);
     const session = await page.context().newCDPSession(page);
     const code = new PageCode(session, options.origin, (message) => this.#onFailure(message));

@@ -42,7 +42,7 @@ interface Internals {
 /** Throws a `TypeError` if `room` is not a room, or comes from an incompatible release. */
 export function targetOf(room: unknown): Target {
   const { [SEAM]: seam, [TAB_PARTS]: parts, [INSPECTION]: inspection } = Object(room) as Internals;
-  if (seam === undefined || inspection === undefined || (seam.additions ?? 0) < SEAM_ADDITIONS)
+  if (seam === undefined || inspection === undefined || seam.additions < SEAM_ADDITIONS)
     throw new TypeError(
       'mountDevtools: expected the awaited result of openCluster or openGuest, of the same release',
     );

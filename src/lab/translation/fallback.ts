@@ -7,11 +7,6 @@ export function withFallback(translated: unknown, english: unknown): unknown {
   return Object.fromEntries(keys.map((key) => [key, withFallback(translated[key], english[key])]));
 }
 
-/** The English banners, each replaced by the translated one with its id. */
-export function withFormerBanners<B extends { readonly id: string }>(translated: B[], english: B[]): B[] {
-  return english.map((banner) => translated.find(({ id }) => id === banner.id) ?? banner);
-}
-
 /** Whether the value is a nested string table. Lit templates are plain objects too, but count as single strings. */
 function isTable(value: unknown): value is Record<string, unknown> {
   return value instanceof Object && value.constructor === Object && !('_$litType$' in value);

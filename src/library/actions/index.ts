@@ -24,12 +24,11 @@ interface Installed {
 /** A cluster or a guest, as the add-on sees it. */
 type Opening = MemberContext['cluster'] & { readonly [SEAM]: Seam; [INSTALLED]?: Installed };
 
-/* oxlint-disable no-unused-vars, typescript/no-unnecessary-type-parameters -- programs for 0.8.0 may pass the type argument `_N` */
 /**
  * Adds actions to a cluster or a guest. Call it in every tab, as soon as the cluster is open. A later call replaces the
  * options, and returns the same object. Throws a `TypeError` for invalid options.
  */
-export function withActions<V, S extends Schemas, A extends ActionMap<V, S>, const G, _N = unknown>(
+export function withActions<V, S extends Schemas, A extends ActionMap<V, S>, const G>(
   this: Unless<ActionsProblem<A, G>>,
   cluster: Cluster<V, S> | Guest<V, S>,
   options: ActionsOptions<A> & { readonly args: G & NoInfer<Record<Exclude<keyof G, keyof A>, never>> },
@@ -38,12 +37,11 @@ export function withActions<V, S extends Schemas, A extends ActionMap<V, S>, con
  * Adds actions to a cluster or a guest. Without `args`, argument types are inferred from the action functions. `args`
  * may name other actions than `A`, because an object's type omits those that were spread into it from an `ActionMap`.
  */
-export function withActions<V, S extends Schemas, A extends ActionMap<V, S>, const G = unknown, _N = unknown>(
+export function withActions<V, S extends Schemas, A extends ActionMap<V, S>, const G = unknown>(
   this: Unless<ActionsProblem<A, G>>,
   cluster: Cluster<V, S> | Guest<V, S>,
   options: ActionsOptions<A> & { readonly args?: G },
 ): Actions<A, V, S>;
-/* oxlint-enable no-unused-vars, typescript/no-unnecessary-type-parameters */
 export function withActions(cluster: unknown, options: AnyActionsOptions): unknown {
   if (!isOpening(cluster)) throw new TypeError('withActions: expected an open cluster of the same release');
   const problem = problemOf(options);
@@ -80,4 +78,3 @@ function install(cluster: Opening, options: AnyActionsOptions): Installed {
 
 export type * from './common/types.ts';
 export type * from './common/type-checks.ts';
-export type * from './common/deprecated-types.ts';

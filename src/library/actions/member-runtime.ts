@@ -103,7 +103,7 @@ export class MemberRuntime implements MemberContext {
 
   /**
    * Passes a request to this tab's `Executor`, but rejects a guest's request if all open members are outdated. This
-   * rejection is the only way to tell a guest that runs 0.4.0, or whose member has not called `withActions`.
+   * rejection is the only way to tell a guest whose member has not called `withActions`.
    */
   #onRequest(request: CallRequest, page: string): void {
     this.#newerGuests.onRequest(request);

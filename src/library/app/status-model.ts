@@ -211,6 +211,7 @@ export class StatusModel<V> {
       servesGuests: this.#servesGuests,
       unreadable: unreadableMembersOf(run),
       ...forkSourcesOf(run),
+      hasTooOldTab: peers.some(({ isTooOld }) => isTooOld),
       isLinked: peers.some(({ state }) => state === 'connected'),
       // Do not report the data as missing while another page has a quorum, or has yet to announce its state.
       findsNoCopy: run !== null && !run.mayFindLeader && this.findsNoCopy,

@@ -40,9 +40,8 @@ const Kind = v.pipe(v.string(), v.transform(toForkKind));
 const Text = v.pipe(v.string(), v.maxLength(64));
 const CONTENT = { digest: Text, lastWrite: Count };
 /**
- * Summarizes the data on one side of a fork, to decide which side should join the other. It is omitted if a tab on that
- * side runs 0.6.0 or older. Those releases compare only generations (the number of `startAnew()` calls that led to each
- * side).
+ * Summarizes the data on one side of a fork, to decide which side should join the other. If a side omits it, as 1.0.0
+ * can, only generations are compared (the number of `startAnew()` calls that led to each side).
  */
 const Fingerprint = v.optional(
   v.object({
@@ -117,19 +116,19 @@ const DepartureSchema = v.variant('type', [
     secret: Secret,
     base: Base,
     isLive: v.optional(v.boolean(), false),
+    /** Sent only with `isLive`. */
     generation: v.optional(Count),
     fingerprint: Fingerprint,
   }),
   /**
-   * Reports a fork: a related cluster also has a quorum. If that cluster sends the message itself, `from` identifies
-   * it. Within one cluster, this message is used only with tabs of 0.5.0 and older. If both sides are successors of the
-   * same room, `twin` is the other side's secret. `isOver` withdraws the report.
+   * Reports a fork: the sender's cluster, `from`, is related to the receiver's and also has a quorum. `isOver` and
+   * `twin` are constants that 1.0.0 requires.
    */
   v.object({
     type: v.literal('fork'),
-    isOver: v.boolean(),
-    twin: v.nullable(Secret),
-    from: v.optional(v.object({ secret: Secret, generation: Count, fingerprint: Fingerprint })),
+    isOver: v.literal(false),
+    twin: v.null(),
+    from: v.object({ secret: Secret, generation: Count, fingerprint: Fingerprint }),
   }),
   /**
    * The sender's stored record of forks and predecessors (`Lineage`), and the fork that it currently sees (`Forks`).
@@ -191,15 +190,12 @@ export function parsePredecessors(json: string | null): v.InferOutput<typeof Sto
   return parseHint(json, (value) => v.parse(StoredPredecessors, value)) ?? [];
 }
 
-/** Sends a message to one page. Returns false if the page is disconnected, or its release cannot read the message. */
+/** Sends a message to one page. Returns false if the page is disconnected, or its greeting has not arrived. */
 export function tell(mesh: PageMesh, page: string, message: DepartureMessage): boolean {
-  const { type } = message;
-  return (
-    mesh.reads(page, type === 'fork' || type === 'lineage' ? type : 'departures') && mesh.send(page, message)
-  );
+  return mesh.hasGreeted(page) && mesh.send(page, message);
 }
 
-/** Sends a message to all connected pages that can read it, and returns their ids. */
+/** Sends a message to all connected pages that have greeted, and returns their ids. */
 export function tellAll(mesh: PageMesh, message: DepartureMessage): string[] {
   return mesh.connectedPages().filter((page) => tell(mesh, page, message));
 }

@@ -6,10 +6,7 @@ import { REVISION_GAP, type BaseContent } from './fingerprint.ts';
  */
 export interface Ancestor {
   readonly secret: string;
-  /**
-   * Identifies the replica from which this ancestor's successor was created, or null if that is unknown. Tabs of
-   * release 0.6.0 and older compare these fields with their own replica.
-   */
+  /** Identifies the replica from which this ancestor's successor was created, or null if that is unknown. */
   readonly base: { readonly lastTerm: number; readonly lastIndex: number; readonly checksum: number } | null;
   /** The content with which the successor started. Absent if a tab of 0.6.0 or older created the successor. */
   readonly content?: BaseContent;

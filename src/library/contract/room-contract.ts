@@ -10,11 +10,8 @@ import type { DatedTerms } from './invitation-updates.ts';
 // The types that rooms add to the interface between a page and its worker.
 
 export interface RoomConfig extends NodeConfig {
-  /**
-   * The policy for reassigning votes as tabs join and leave. Its values are used only if this node creates the cluster.
-   * Without a policy, a voter is treated like an always-on server, and replaced only after `timing.replaceVoterMs`.
-   */
-  readonly voting?: VotingPolicy;
+  /** The policy for reassigning votes as tabs join and leave. It is used only if this node creates the cluster. */
+  readonly voting: VotingPolicy;
 }
 
 export interface RoomStatus extends NodeStatus {
@@ -223,7 +220,7 @@ export interface RoomApi extends NodeApi<RoomStatus, RoomConfig>, CopyCalls {
   backup(request: BackupRequest): Promise<Blob>;
   /**
    * Waits up to `timeoutMs` for the leader to move this member's vote and, for `leave`, to remove the member. Resolves
-   * with null for `yield`. Since 0.8.0, it also waits until a transfer that it needs has been stalled for `idleMs`.
+   * with null for `yield`. It also waits until a transfer that it needs has been stalled for `idleMs`.
    */
   handOver(intent: 'yield' | 'leave', timeoutMs: number, idleMs?: number): Promise<LeaveResult | null>;
   /** Resolves once another worker is waiting for this member's Web Lock. A stand-in then gives the member up. */

@@ -6,8 +6,9 @@ import { GUESTS, TRANSIENT } from '../../core/kv/reserved.ts';
 export const GUEST_KEYS_KEY = `${GUESTS}door`;
 
 /**
- * Returns the value of `GUEST_KEYS_KEY` without its `stamp`, which each update of an invitation changes. Releases up to
- * 0.7.0 do not notice updates, but they disconnect their guests when this value changes, and so apply the new terms.
+ * Returns the value of `GUEST_KEYS_KEY` without its `stamp`, which each update of an invitation changes. A member that
+ * is too old to notice updates can still get the log from a tab of 1.0.0. It disconnects its guests when this value
+ * changes, and so applies the new terms.
  */
 export function keyPairIn(value: string): string {
   return value.replace(/,"stamp":\d+/, '');

@@ -200,9 +200,8 @@ export class Announcements {
     if (lastVoters !== undefined && this.deps.lastVoters.learn(lastVoters)) this.#announce();
     if (log === null) this.#logs.delete(page);
     else this.#logs.set(page, { ...log, member });
-    // An announcement without a log means that the page has a quorum. The exception is release 0.2.0, which never sends
-    // a log, and is recognized by its lack of support for `fork` messages.
-    if (log === null && this.deps.mesh.reads(page, 'fork')) this.#withQuorum.set(page, member);
+    // An announcement without a log means that the page has a quorum.
+    if (log === null) this.#withQuorum.set(page, member);
     else this.#withQuorum.delete(page);
     // Do not forward an announcement for this tab's own member, because it would overwrite this tab's entry in the
     // node.

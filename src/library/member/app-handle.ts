@@ -54,12 +54,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   readonly revisions: MemberRevisions;
   /** Why `leave` could not delete the replica of its removed member. */
   wipeProblem: string | null = null;
-  /**
-   * The handlers for messages between pages. Null if there is no voting policy: members then behave like ordinary Raft
-   * servers, without handovers or goodbyes.
-   */
-  protected override readonly messages =
-    this.options.config.voting === undefined ? null : this.#createMessages();
+  protected override readonly messages = this.#createMessages();
   readonly #deletion: Pick<AppHandleOptions, 'isDeleted' | 'onCreated'> & { readonly locks: DeletionLocks };
   readonly #progress: TabProgress;
   readonly #unlistedRooms: UnlistedRooms;
@@ -75,7 +70,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     options: AppHandleOptions,
     private readonly isKeeper = false,
   ) {
-    super({ ...options, ...(options.config.voting && ROOM_OPTIONS) });
+    super({ ...options, ...ROOM_OPTIONS });
     this.#unlistedRooms = new UnlistedRooms(options.platform.browserStorage, options.app);
     const { isDeleted, onCreated } = options;
     this.#deletion = { isDeleted, onCreated, locks: new DeletionLocks(options.platform, options.app) };
@@ -195,7 +190,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
    * stand-in is running. Does nothing without a voting policy.
    */
   depart(): void {
-    if (this.hasDeparted || this.messages === null) return;
+    if (this.hasDeparted) return;
     this.#hasDeparted = true;
     this.abortLocks();
     // Leave the signaling room, or a frozen page would stay listed. This also sends the goodbye through the server.

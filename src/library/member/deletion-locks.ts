@@ -126,7 +126,6 @@ export class DeletionLocks {
 
 type RoomFilter = (clusterId: string) => boolean | Promise<boolean>;
 
-/** It has the room's prefix, so that tabs of release 0.9.0 also take the room for open. */
 function startingLock(clusterId: string): string {
   return `${roomPrefix(clusterId)}starting`;
 }

@@ -1,12 +1,12 @@
 import { STORAGE_KEYS, type BrowserKey } from '../../shared/base/storage-keys.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
-import type { MemberTab } from '../../tab/member-tab.ts';
 import { electionTimeoutOf } from '../common/votes.ts';
 import { SharedClock, type StepBack } from '../topics/shared-clock.ts';
+import type { RoomTab } from './room-tab.ts';
 
-type Tab = Pick<MemberTab, 'topics' | 'listeners' | 'bootstrap'> & {
+type Tab = Pick<RoomTab<unknown>, 'topics' | 'listeners' | 'bootstrap'> & {
   readonly setup: { readonly platform: RoomPlatform };
-  readonly supervisor: Pick<MemberTab['supervisor'], 'run' | 'keys' | 'isClosed'>;
+  readonly supervisor: Pick<RoomTab<unknown>['supervisor'], 'run' | 'keys' | 'isClosed'>;
 };
 
 /**
@@ -103,37 +103,33 @@ export class Identity {
     }
     if (keys.clusterId !== this.#clusterId) this.#store();
     const leaderPage = this.#leaderPage();
-    if (!clock.isSet) this.#fallBackToDeviceDate(run, leaderPage);
-    // Build a string that changes when the time sources do. It includes whether each page supports `topic` messages,
-    // which carry time requests, so that the request is repeated once that support becomes known.
+    if (!clock.isSet) this.#fallBackToDeviceDate(run);
+    // Build a string that changes when the time sources do. It includes whether each page has greeted, because a
+    // request is dropped until then, and must be repeated.
     const asked =
       clock.isSet && (leaderPage !== null || !clock.isGuess)
         ? (leaderPage ?? '')
-        : topics.peers.map(({ page }) => `${page}${run?.mesh?.reads(page, 'topic')}`).join();
+        : topics.peers.map(({ page }) => `${page}${run?.mesh?.hasGreeted(page)}`).join();
     if (asked !== this.#askedPages) clock.ask();
     this.#askedPages = asked;
   }
 
   /**
    * Sets the cluster time from the device clock if the tab has a quorum but no other tab supplies the time. This
-   * happens immediately if its sources run a release without a shared clock or it leads alone, and otherwise after a
-   * timeout. A leader waits too, because a new member can be elected before the first response arrives.
+   * happens immediately if it leads alone, and otherwise after a timeout. A leader waits too, because a new member can
+   * be elected before the first response arrives.
    */
-  #fallBackToDeviceDate(run: Tab['supervisor']['run'], leaderPage: string | null): void {
+  #fallBackToDeviceDate(run: Tab['supervisor']['run']): void {
     const isLeader = run?.status?.role === 'leader';
     if (run?.status?.hasQuorum !== true || this.#wait?.isLeader !== isLeader) {
       this.#wait?.cancel();
       this.#wait = null;
     }
     if (run?.status?.hasQuorum !== true) return;
-    const isTooOld = (page: string | null): boolean =>
-      page !== null &&
-      run.peers().some((peer) => peer.page === page && peer.memberId !== null) &&
-      run.mesh?.reads(page, 'topic') === false;
     const useDeviceDate = (): void => {
       if (!this.clock.isSet) this.clock.set(0);
     };
-    if (isLeader ? this.tab.topics.peers.every(({ page }) => isTooOld(page)) : isTooOld(leaderPage)) {
+    if (isLeader && this.tab.topics.peers.length === 0) {
       useDeviceDate();
       return;
     }

@@ -24,8 +24,6 @@ export type RoomTab<V> = MemberTab<AppHandle, RoomConfig, V, RoomSetup<V>>;
 
 /** Calls `MemberTab.open` with the settings of a room. */
 export function openRoomTab<T, V>(setup: RoomSetup<V>, start: (tab: RoomTab<V>) => Promise<T>): Promise<T> {
-  // Do not wipe a removed member's replica immediately. The next node deletes it after downloading the room's data.
-  const keepsRemoved = setup.config.voting !== undefined;
   const listCatalog = (catalog: Catalog): Promise<CatalogEntry[]> =>
     new Redirects(catalog, setup.platform.browserStorage).list();
   const trackJoin = (secret: string, write: Promise<void>): Promise<void> =>
@@ -33,7 +31,8 @@ export function openRoomTab<T, V>(setup: RoomSetup<V>, start: (tab: RoomTab<V>) 
   const onListed = ({ clusterId }: ClusterKeys): void => {
     if (setup.app !== null) new UnlistedRooms(setup.platform.browserStorage, setup.app).remove(clusterId);
   };
-  const complete = { ...setup, keepsRemoved, listCatalog, trackJoin, onListed };
+  // Do not wipe a removed member's replica immediately. The next node deletes it after downloading the room's data.
+  const complete = { ...setup, keepsRemoved: true, listCatalog, trackJoin, onListed };
   return setup.from === undefined ? MemberTab.open(complete, start) : openRestored(complete, start);
 }
 

@@ -20,9 +20,9 @@ export interface RoomOpening<V> {
    * Creates a new room from a backup. The returned instance serves no guests, so it cannot acknowledge guest writes.
    */
   restore(from: Blob): Promise<Cluster<V>>;
-  /** `list` and `erase` run `listClusters` and `deleteCluster` for this app. Both are missing in release 0.5.0. */
-  list?(): Promise<KnownCluster[]>;
-  erase?(secret: string): Promise<void>;
+  /** `list` and `erase` run `listClusters` and `deleteCluster` for this app. */
+  list(): Promise<KnownCluster[]>;
+  erase(secret: string): Promise<void>;
 }
 
 export interface KeeperHook {

@@ -45,10 +45,7 @@ async function compareRoom<V>(
   const { browserStorage, rollbacks } = setup.platform;
   const { target } = run.replica;
   const inUse: string[] = [];
-  const members = await run.node.storedMembers(clusterId);
-  // The worker of 0.7.0 cannot read other rooms, and lists its own room's members instead.
-  if (members.some((member) => member === run.memberId)) return [];
-  for (const member of members) {
+  for (const member of await run.node.storedMembers(clusterId)) {
     const key = STORAGE_KEYS.comparedMember.key(target.clusterId, member);
     const lastWrite = String(readSeenWrite(browserStorage, clusterId, member)?.index ?? 0);
     if (browserStorage.getItem(key) === lastWrite) continue;

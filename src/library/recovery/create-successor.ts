@@ -73,12 +73,10 @@ async function findRelative<V>({ tab, run, visits }: RecoveryDeps<V>): Promise<v
   const rooms = [...new Set(related.flat().map(({ secret }) => secret))].map(
     (secret) =>
       new RoomVisit(visits, secret, {
-        onMessage: (page, message, mesh) => {
+        onMessage: (_page, message) => {
           if (message.type === 'successor' && message.isLive) onFound(message.secret);
-          // A page that announces itself without a log has a quorum. The `reads` check excludes release 0.2.0, which
-          // never sends a log.
-          if (message.type === 'presence' && message.log === null && mesh.reads(page, 'fork'))
-            onFound(secret);
+          // A page that announces itself without a log has a quorum.
+          if (message.type === 'presence' && message.log === null) onFound(secret);
         },
       }),
   );

@@ -64,7 +64,7 @@ export interface RequestHeader {
   readonly grant?: unknown;
   /** The version of the caller's app. */
   readonly version: number;
-  /** The `epochOf` the caller's mirror. Releases up to 0.7.0 omit it. */
+  /** The `epochOf` the caller's mirror. If absent, the request is valid in any epoch. */
   readonly epoch?: number | undefined;
   /** The number of the oldest pending call. The executor must not start a call with a lower number. */
   readonly first: number;
@@ -88,9 +88,9 @@ export interface ExecutorResponse {
   readonly error?: StoredError;
   /** The number of the last call to which `error` applies. If absent, the error applies to all pending calls. */
   readonly last?: number;
-  /** The number of the caller's oldest pending call, if the executor has that call. Releases before 0.7.0 omit it. */
+  /** The number of the caller's oldest pending call, if the executor has that call. */
   readonly received?: number;
-  /** Accompanies `received` since 0.8.0. True if the executor's commits wait for a transfer that is making progress. */
+  /** May accompany `received`. True if the executor's commits wait for a transfer that is making progress. */
   readonly isTransferring?: boolean;
 }
 

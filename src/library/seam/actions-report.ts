@@ -10,7 +10,7 @@ export class ActionsReport {
   diagnose: () => ActionsDiagnosis | null = () => null;
   /** Called after a change of `health`, `hasNewerGuest` or `remedy`. */
   onChange: () => void = () => undefined;
-  /** The advice last passed to `setRemedy`. Always null with the 0.5.0 add-on, which does not report any. */
+  /** The advice last passed to `setRemedy`. */
   #remedy: Remedy | null = null;
 
   /** Advice on how the user can update this tab's outdated actions, or null if they are not outdated. */

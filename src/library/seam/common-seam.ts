@@ -2,11 +2,9 @@ import { checkValue } from '../../shared/base/text-checks.ts';
 import { RESERVED } from '../../core/kv/reserved.ts';
 import { ScopeIndex } from '../../node/contract/scope-index.ts';
 import { parseSchemas } from '../api/options.ts';
-import { invalid } from '../../tab/api/cluster-error.ts';
 import { validate } from '../../tab/api/schemas.ts';
 import { toJson } from '../../tab/api/to-json.ts';
 import { Mirror } from '../data/views/mirror.ts';
-import { PredictedItems } from '../data/views/predicted-items.ts';
 import type { ReadableData } from '../../tab/data/reads/readable-data.ts';
 import { createViewItems } from '../data/views/view-items.ts';
 import { viewScopeOf, withSpareKeys } from '../data/views/view-scope.ts';
@@ -59,13 +57,10 @@ export function createCommonSeam(
       data.untilShown(keys?.map((key) => ({ key })) ?? ALL_KEYS, revision, deadline),
     createView(options, source) {
       const { scope, range } = withSpareKeys(viewScopeOf(data, options));
-      if (range !== null && source === undefined)
-        throw invalid('live: ranges require a newer tabraft/actions');
       const view = startView(data, { ...options, predict: true });
       return {
         scope,
-        items: source === undefined ? new PredictedItems() : createViewItems({ scope, range }, source),
-        decode: (items) => view.entries.replace(items),
+        items: createViewItems({ scope, range }, source),
         ...view,
       };
     },

@@ -12,7 +12,7 @@ import type { KeyScope } from '../../node/contract/key-scope.ts';
 import type { ScopeIndex } from '../../node/contract/scope-index.ts';
 import type { WindowScope } from '../../node/contract/windows.ts';
 import type { ClusterError } from '../../tab/api/cluster-error.ts';
-import type { LiveOptions, ReadOptions, Snapshot, TransactionResult } from '../../tab/api/types.ts';
+import type { LiveOptions, ReadOptions, TransactionResult } from '../../tab/api/types.ts';
 import type { Claim } from '../../tab/data/calls/claims.ts';
 import type { OpenWrites } from '../../tab/data/calls/open-writes.ts';
 import type { Mirror, MirrorListener } from '../data/views/mirror.ts';
@@ -43,8 +43,8 @@ export type Seam = MemberSeam | GuestSeam;
 
 /** The part of the seam that members and guests share. */
 export interface CommonSeam {
-  /** The library's `SEAM_ADDITIONS`. Absent in release 0.4.0. */
-  readonly additions?: number;
+  /** The library's `SEAM_ADDITIONS`. */
+  readonly additions: number;
   readonly clock: DeviceClock;
   readonly limits: PageLimits;
   /** Returns an estimate of the cluster time, or 0 if the time is not known yet. */
@@ -57,8 +57,8 @@ export interface CommonSeam {
   defaultTimeoutMs(): number;
   /** Returns the monotonic time at which this tab's data transfers last made progress. Progress extends timeouts. */
   transferAdvancedAt(): number;
-  /** Restarts the default timeouts that started at or after `since`, such as that of `close`. Absent in 0.7.0. */
-  extendTimeouts?(since: number): void;
+  /** Restarts the default timeouts that started at or after `since`, such as that of `close`. */
+  extendTimeouts(since: number): void;
   /** The writes that `close` waits for. */
   readonly openWrites: Pick<OpenWrites, 'begin' | 'beginSeries' | 'untilIdle'>;
   /** Registers a wait for the executor, so that the status can report a long one. Call the result to end the wait. */
@@ -95,11 +95,8 @@ export interface CommonSeam {
    * `deadline`, which is a monotonic time.
    */
   untilShown(revision: number, deadline?: number, keys?: readonly string[]): Promise<void>;
-  /**
-   * Creates the components from which the add-on builds a live view. Throws if the scope is invalid. Range options
-   * require `source`, which the add-on of 0.7.0 does not pass.
-   */
-  createView(options: LiveOptions, source?: WindowSource): ViewParts;
+  /** Creates the components from which the add-on builds a live view. Throws if the scope is invalid. */
+  createView(options: LiveOptions, source: WindowSource): ViewParts;
   /** Creates an empty index for looking up the views whose scope contains a given key. */
   createScopeIndex<T>(): ScopeIndex<T>;
 
@@ -114,8 +111,8 @@ export interface CommonSeam {
   layer(below: Source, writes?: Map<string, Write>): WriteOverlay;
   /** Creates a `tx` object like the one that `runTransaction` provides, using the app's codec and schemas. */
   openScope(source: Source, options?: ScopeOptions): OpenScope<unknown>;
-  /** Logs a warning, unless the same text has been logged before. Absent in release 0.8.0. */
-  warnOnce?(problem: string): void;
+  /** Logs a warning, unless the same text has been logged before. */
+  warnOnce(problem: string): void;
   /** Serializes a value. Throws if the value would not survive a round trip through JSON. */
   toJson(value: unknown): string;
   /** Returns why a string cannot be stored, or null if it can. `maxBytes` defaults to the size limit for values. */
@@ -125,8 +122,6 @@ export interface CommonSeam {
 export interface ViewParts extends StartedView<unknown> {
   readonly scope: WindowScope;
   readonly items: ViewItems;
-  /** Replaces the view's entries by decoding all `items`. Kept for compatibility with the 0.4.0 add-on. */
-  decode(items: readonly ItemView[]): Pick<Snapshot<unknown>, 'entries' | 'error'>;
 }
 
 /** The seam of a member. Unlike a guest, a member can write, so it can also execute actions. */
@@ -186,10 +181,10 @@ export interface MemberSeam extends CommonSeam {
   routeGuestCalls(executor: () => string | null): void;
   /** Asks the other members to check the executor, and to replace it if it does not respond. */
   askForExecutor(): void;
-  /** Tells the other members that a guest has reported this higher version. Absent in release 0.8.0. */
-  announceNewerGuest?(version: number): void;
-  /** Sets whether the status mentions a guest with a higher version. Absent in release 0.8.0. */
-  setNewerGuest?(hasNewerGuest: boolean): void;
+  /** Tells the other members that a guest has reported this higher version. */
+  announceNewerGuest(version: number): void;
+  /** Sets whether the status mentions a guest with a higher version. */
+  setNewerGuest(hasNewerGuest: boolean): void;
 
   /** Reports the health of actions to the status and to this member's guests. */
   setHealth(health: ActionsHealth): void;

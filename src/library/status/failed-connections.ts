@@ -4,8 +4,8 @@ import type { PeerView } from '../../tab/mesh/mesh.ts';
 const GRACE_MS = 10_000;
 
 const ADVICE =
-  'The signaling server shows a peer, but neither WebRTC nor the relay connects to it. The relay needs tabraft 0.3 in the ' +
-  'server and both pages, without relay: false or --no-relay. For WebRTC, check the option iceServers, and links[].ice in diagnose().';
+  'The signaling server shows a peer, but neither WebRTC nor the relay connects to it. The relay is off with ' +
+  'relay: false or --no-relay. For WebRTC, check the option iceServers, and links[].ice in diagnose().';
 
 /** Counts the pages that the signaling server lists, but that this tab has not connected to within `GRACE_MS`. */
 export class FailedConnections {
@@ -27,7 +27,9 @@ export class FailedConnections {
    * before and is ignored, because its problem is a network partition, which no ICE server can fix.
    */
   update(peers: readonly PeerView[]): void {
-    const pages = peers.filter((peer) => peer.memberId === null && !peer.isLocal).map(({ page }) => page);
+    const pages = peers
+      .filter((peer) => peer.memberId === null && !peer.isLocal && !peer.isTooOld)
+      .map(({ page }) => page);
     for (const [page, cancel] of this.#pages) {
       if (pages.includes(page)) continue;
       cancel?.();

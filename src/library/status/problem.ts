@@ -20,6 +20,7 @@ import { hasUnreadableVoter } from './unreadable.ts';
 
 const NO_CONNECTION =
   'Another tab is open, but this tab cannot connect to it. The network may block connections between devices.';
+const TOO_OLD = 'Another tab runs a much older version of the app and cannot connect. Reload that tab.';
 const NO_SIGNALING = 'This page has no signaling server, so it cannot find tabs in other browsers.';
 const SILENT_SIBLING = 'Another tab in this browser is not responding. Switch to that tab once, or close it.';
 const PERMISSION = {
@@ -204,7 +205,8 @@ export function outdatedProblem({ text, advice }: Remedy): Problem {
   return { message: `This page runs an older version of the app and cannot make changes. ${text}`, advice };
 }
 
-function whyUnconnected({ permission, failedConnections }: StatusSources): string | null {
+function whyUnconnected({ hasTooOldTab, permission, failedConnections }: StatusSources): string | null {
+  if (hasTooOldTab) return TOO_OLD;
   if (permission) return PERMISSION[permission];
   return failedConnections > 0 ? NO_CONNECTION : null;
 }

@@ -40,6 +40,8 @@ export interface StatusSources extends Surroundings, ForkSources {
   /** The members of this browser whose replicas are corrupt. */
   readonly unreadable: readonly string[];
   readonly failedConnections: number;
+  /** True if an open tab was refused, because it runs an unsupported release. */
+  readonly hasTooOldTab: boolean;
   /** True if this tab is connected to another tab. */
   readonly isLinked: boolean;
   /** True if this tab has reached all open tabs, and none has the room's data. */

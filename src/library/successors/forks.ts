@@ -18,11 +18,6 @@ const OTHER_ORIGIN_TIMEOUTS = 3;
  * Without a quorum, the election timeout does not reflect latency, so this fixed value allows for the slowest network.
  */
 const OTHER_ORIGIN_IN_OUTAGE_MS = 30_000;
-/**
- * The rank (see `Forks.weight`) assumed for a tab whose release does not send one. It is higher than that of a side
- * without a quorum, and lower than that of a side with one.
- */
-const UNKNOWN_WEIGHT = '1';
 
 /** The other side of a fork, as seen by this tab or a peer. `prevails` is true if this side should join it. */
 export type OtherSide = NonNullable<MessageOf<'lineage'>['otherSide']>;
@@ -64,7 +59,7 @@ export class Forks {
    * The description of this cluster that is announced to related clusters. `generation` is the number of `startAnew()`
    * calls that led to it. It can be derived from the last log index, because each call skips `REVISION_GAP` indexes.
    */
-  get self(): OpenSide & { readonly secret: string; readonly generation: number } {
+  get self(): OpenSide {
     const generation = Math.floor((this.deps.run.status?.lastIndex ?? 0) / REVISION_GAP);
     return { secret: this.deps.secret, base: null, generation, isSuccessor: false };
   }
@@ -96,7 +91,9 @@ export class Forks {
     const { run } = this.deps;
     if (run.status?.copies?.isForked === true) {
       const { weight } = this;
-      const prevails = weight !== '' && run.replica.forkedPages.some((page) => this.#weightOf(page) > weight);
+      const prevails =
+        weight !== '' &&
+        run.replica.forkedPages.some((page) => (this.#pages.get(page)?.weight ?? '') > weight);
       return { kind: 'copied-browser', cluster: null, prevails };
     }
     const prevailing = this.#prevailing;
@@ -106,11 +103,10 @@ export class Forks {
     if (best === undefined)
       return this.#cancelOtherOrigin && { kind: 'restored-backup', cluster: null, prevails: false };
     const { secret, base } = best;
-    const cluster = secret === null ? null : { secret, base };
     // An empty replica cannot be ranked, because its generation is derived from its log. It should join the other
     // cluster only if that cluster announces itself as this one's successor.
     const prevails = run.status?.lastIndex === 0 ? best.isSuccessor : prevailing !== null;
-    return { kind: 'started-anew', cluster, prevails };
+    return { kind: 'started-anew', cluster: { secret, base }, prevails };
   }
 
   /** The open cluster to which this one should move. Null: there is none, or the sides are still being compared. */
@@ -127,8 +123,8 @@ export class Forks {
   }
 
   /**
-   * True if some side of the fork has no fingerprint (data summary), for example because a tab runs 0.6.0 or older. The
-   * winning side is then chosen by generation, regardless of which side has new writes.
+   * True if some side of the fork has no fingerprint (data summary). The winning side is then chosen by generation,
+   * regardless of which side has new writes.
    */
   get ranksByGeneration(): boolean {
     return (
@@ -221,7 +217,7 @@ export class Forks {
    */
   onTwin(
     page: string,
-    { secret, generation, fingerprint }: MessageOf<'successor'>,
+    { secret, generation = 0, fingerprint }: MessageOf<'successor'>,
     isOpen: () => boolean,
   ): void {
     const { lineage } = this.deps.run;
@@ -281,9 +277,5 @@ export class Forks {
   get #seenFork(): ForkKind | null {
     const kind = this.seen?.kind ?? null;
     return kind === 'copied-browser' || this.deps.run.status?.hasQuorum === true ? kind : null;
-  }
-
-  #weightOf(page: string): string {
-    return this.deps.mesh.reads(page, 'lineage') ? (this.#pages.get(page)?.weight ?? '') : UNKNOWN_WEIGHT;
   }
 }

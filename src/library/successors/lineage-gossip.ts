@@ -37,7 +37,7 @@ export class LineageGossip {
   onGreeted(page: string): void {
     const { mesh, run } = this.deps;
     const { successor } = run.lineage;
-    if (this.#told !== null) this.#tell(page);
+    if (this.#told !== null) tell(mesh, page, this.#message);
     if (successor !== null) tell(mesh, page, { type: 'successor', ...successor, isLive: false });
   }
 
@@ -51,14 +51,16 @@ export class LineageGossip {
     const told = JSON.stringify([record.stamp, predecessors.map(({ secret }) => secret), otherSide, weight]);
     if (told === this.#told) return;
     this.#told = told;
-    for (const page of this.deps.mesh.connectedPages()) this.#tell(page);
+    tellAll(this.deps.mesh, this.#message);
   }
 
   /** Merges what another page reports into this browser's lineage, and into this tab's view of the forks. */
   onMessage(page: string, message: MessageOf<'lineage' | 'successor' | 'fork'>): void {
     const { run, secret } = this.deps;
     if (message.type === 'successor') this.#onSuccessor(page, message);
-    else if (message.type === 'fork') this.#onFork(page, message);
+    // The sender gets `NO_BASE`, because it is not known to be created from this cluster's data.
+    else if (message.type === 'fork')
+      this.forks.onAnnouncer(page, { ...message.from, base: NO_BASE, isSuccessor: false });
     else {
       run.lineage.mergeRecord(message.record);
       // Filter out this cluster. As its own predecessor, it would announce itself as a successor to its own tabs.
@@ -73,47 +75,13 @@ export class LineageGossip {
   }
 
   /**
-   * Sends the lineage to a page. Tabs of 0.5.0 and older understand only `fork` messages, and treat each one as a new
-   * fork. They are therefore notified only while the other side is open, or once the report has ended. `twin` is set if
-   * the other side was not created from this cluster (its base is empty), as with two successors of one room.
-   */
-  #tell(page: string): void {
-    const { mesh, run } = this.deps;
-    const { isForked, hasEndedFork, fork } = run.lineage;
-    if (mesh.reads(page, 'lineage')) tell(mesh, page, this.#message);
-    else if (hasEndedFork) tell(mesh, page, { type: 'fork', isOver: true, twin: null });
-    else if (isForked && this.forks.seen !== null)
-      tell(mesh, page, {
-        type: 'fork',
-        isOver: false,
-        twin: fork?.base?.lastIndex === 0 ? fork.secret : null,
-      });
-  }
-
-  /**
-   * Handles a `fork` message, in which a related cluster (`from`) announces that it has a quorum. That cluster gets
-   * `NO_BASE`, because it is not known to be created from this cluster's data. Older tabs also send this message to
-   * share the secret of a second successor (`twin`), or to end a fork report (`isOver`).
-   */
-  #onFork(page: string, { isOver, twin, from }: MessageOf<'fork'>): void {
-    const { lineage } = this.deps.run;
-    if (!isOver) this.forks.onAnnouncer(page, { secret: null, ...from, base: NO_BASE, isSuccessor: false });
-    if (twin !== null) lineage.setTwin(twin);
-    // A message without `from` is the fork state of a tab of 0.5.0 or older. Adopt that state if it differs from this
-    // browser's.
-    if (from !== undefined || isOver !== lineage.isForked) return;
-    if (isOver) lineage.endFork();
-    else lineage.reportFork('unknown');
-  }
-
-  /**
    * Stores and forwards news of a successor. If `isLive` is true, the message comes directly from a successor with a
    * quorum, and replaces any known successor. Forwarded news is accepted only if no successor is known, and this
    * browser has not already failed to find a leader in that cluster.
    */
   #onSuccessor(
     page: string,
-    { secret, base, isLive, generation, fingerprint }: MessageOf<'successor'>,
+    { secret, base, isLive, generation = 0, fingerprint }: MessageOf<'successor'>,
   ): void {
     const { lineage } = this.deps.run;
     const { successor, fork } = lineage;

@@ -3,11 +3,9 @@ import { parsePredecessors, toForkKind, type ForkKind } from '../common/departur
 import type { Platform } from '../../tab/supervisor/platform.ts';
 import type { ReportedLogEnd } from '../common/votes.ts';
 
-/**
- * Identifies the replica from which a successor was created, by its last log position. Tabs of 0.6.0 and older also
- * compare the checksum.
- */
+/** Identifies the replica from which a successor was created, by its last log position. */
 export interface Base extends ReportedLogEnd {
+  /** Unused, but 1.0.0 requires it in messages and in storage. */
   readonly checksum: number;
 }
 
@@ -17,7 +15,7 @@ export const NO_BASE: Base = { lastTerm: 0, lastIndex: 0, checksum: 0 };
 /** A cluster that `startAnew()` created from this one, or any other cluster that this one's tabs can join. */
 export interface Successor {
   readonly secret: string;
-  /** The replica from which the cluster was created. Null if its creator runs release 0.2.0, which does not send it. */
+  /** The replica from which the cluster was created. Null if it is unknown, as in records of release 0.2.0. */
   readonly base: Base | null;
 }
 

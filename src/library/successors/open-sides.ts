@@ -9,12 +9,11 @@ const MAX_KEPT = 100;
 
 /** A cluster that is related to this one through `startAnew()`, and currently has a quorum. */
 export interface OpenSide {
-  /** The cluster's secret. Null if its tabs run release 0.5.0 or older and did not send it. */
-  readonly secret: string | null;
+  readonly secret: string;
   readonly base: Base | null;
-  /** The number of `startAnew()` calls in this side's ancestry. Undefined if its tabs run 0.5.0 or older. */
-  readonly generation?: number | undefined;
-  /** A summary of the side's data, for comparing writes. Undefined if one of its tabs runs release 0.6.0 or older. */
+  /** The number of `startAnew()` calls in this side's ancestry. */
+  readonly generation: number;
+  /** A summary of the side's data, for comparing writes. Undefined if it has no quorum, or has sent none. */
   readonly fingerprint?: Fingerprint | undefined;
   /**
    * True if the side announces itself as this cluster's successor, meaning that tabs have moved there from this one.
@@ -47,11 +46,11 @@ export class OpenSides {
    */
   get all(): OpenSide[] {
     const clusters = new Map<string, OpenSide>();
-    for (const [page, { side, isOpen }] of this.#sides) {
+    for (const { side, isOpen } of this.#sides.values()) {
       if (!isOpen()) continue;
-      const earlier = clusters.get(side.secret ?? page);
+      const earlier = clusters.get(side.secret);
       const { isSuccessor, base } = earlier?.isSuccessor === true ? earlier : side;
-      clusters.set(side.secret ?? page, { ...side, isSuccessor, base });
+      clusters.set(side.secret, { ...side, isSuccessor, base });
     }
     return [...clusters.values()];
   }
@@ -60,7 +59,7 @@ export class OpenSides {
 /**
  * Chooses the side of a fork that the others should join, with the same result in every tab. Sides that are merely
  * behind another side are excluded, and `compareSides` ranks the rest. If any side has no fingerprint, none is
- * excluded, which matches the behavior of 0.6.0 and older.
+ * excluded.
  */
 export function survivorOf(sides: readonly OpenSide[]): OpenSide | undefined {
   const ranked = sides.toSorted((one, other) => compareSides(other, one));
@@ -71,12 +70,7 @@ export function survivorOf(sides: readonly OpenSide[]): OpenSide | undefined {
   );
 }
 
-/**
- * Positive if `one` ranks higher. Sides are ranked by generation, with the secret as a tiebreaker. If either generation
- * is unknown, a successor ranks higher.
- */
+/** Positive if `one` ranks higher. Sides are ranked by generation, with the secret as a tiebreaker. */
 function compareSides(one: OpenSide, other: OpenSide): number {
-  if (one.generation === undefined || other.generation === undefined)
-    return Number(one.isSuccessor) - Number(other.isSuccessor);
-  return one.generation - other.generation || ((one.secret ?? '') > (other.secret ?? '') ? 1 : -1);
+  return one.generation - other.generation || (one.secret > other.secret ? 1 : -1);
 }

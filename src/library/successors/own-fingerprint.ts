@@ -21,20 +21,17 @@ export class OwnFingerprint {
   constructor(private readonly deps: SurvivorDeps) {}
 
   /**
-   * The latest fingerprint, or `pending` until one is computed. Undefined if this side has no quorum or has a tab of
-   * 0.6.0 or older, in which case it is ranked without a fingerprint.
+   * The latest fingerprint, or `pending` until one is computed. Undefined if this side has no quorum, in which case it
+   * is ranked without a fingerprint.
    */
   get current(): Fingerprint | 'pending' | undefined {
-    if (this.deps.run.status?.hasQuorum !== true || this.#hasOlderTab) return undefined;
+    if (this.deps.run.status?.hasQuorum !== true) return undefined;
     return this.#watch?.last ?? 'pending';
   }
 
-  /**
-   * Computes a fresh fingerprint for an announcement. Returns undefined if a connected member runs 0.6.0 or older, and
-   * null if the node has stopped.
-   */
-  async take(): Promise<Fingerprint | undefined | null> {
-    return this.#hasOlderTab ? undefined : this.deps.run.node.fingerprint().catch(nullIfGone);
+  /** Computes a fresh fingerprint for an announcement. Returns null if the node has stopped. */
+  async take(): Promise<Fingerprint | null> {
+    return this.deps.run.node.fingerprint().catch(nullIfGone);
   }
 
   setWatching(isWatching: boolean): void {
@@ -58,21 +55,5 @@ export class OwnFingerprint {
     watch.cancel?.();
     watch.cancel = clock.after(pauseMs, () => void this.refresh());
     if (hasChanged) onChange();
-  }
-
-  /**
-   * Whether a connected member runs 0.6.0 or older, and so ranks sides by generation alone. This side must then omit
-   * its fingerprint, so that all tabs use that ranking. Otherwise each side could be told to join the other.
-   */
-  get #hasOlderTab(): boolean {
-    const { mesh, run } = this.deps;
-    const isMember = (memberId: string | null): boolean =>
-      run.status?.members.some(({ id }) => id === memberId) === true;
-    return mesh
-      .peers()
-      .some(
-        ({ page, memberId, state }) =>
-          state === 'connected' && isMember(memberId) && !mesh.reads(page, 'fingerprint'),
-      );
   }
 }

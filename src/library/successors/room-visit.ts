@@ -6,7 +6,7 @@ import type { PageNetworkOptions } from '../../tab/supervisor/connections.ts';
 
 /**
  * How long a visit stays connected to a page after sending its greeting. Members disconnect as soon as they receive the
- * goodbye, so this matters only for other visitors and earlier releases. It must be long enough for both sides'
+ * goodbye, so this matters only for other visitors. It must be long enough for both sides'
  * greetings to arrive on the slowest network.
  */
 export const HANG_UP_MS = 20_000;
@@ -22,7 +22,7 @@ export interface VisitDeps {
 interface RoomVisitor {
   /** Returns the message to send to a page before disconnecting from it. If omitted, the visit only listens. */
   greeting?(room: ClusterKeys, page: string): Promise<DepartureMessage | null>;
-  onMessage(page: string, message: DepartureMessage, mesh: PageMesh): void;
+  onMessage(page: string, message: DepartureMessage): void;
   /** Called when a page joins or leaves. */
   onChange?(): void;
 }
@@ -81,7 +81,7 @@ export class RoomVisit {
     const { signalingUrl, reconnectMs, iceServers, relay } = network;
     const memberId = platform.createSecret();
     // Called both when the connection opens and when the page's first message arrives. `tell` sends nothing until both
-    // have happened, because that first message says which message types the page supports.
+    // have happened.
     const greet = async (page: string): Promise<void> => {
       const greeting = await visitor.greeting?.(keys, page);
       if (!greeting || this.#isClosed) return;
@@ -104,7 +104,7 @@ export class RoomVisit {
           if (visitor.greeting === undefined) this.#heard.add(page);
           const message = parseDeparture(value);
           // Ignore unknown and damaged messages, for which `parseDeparture` returns a string.
-          if (typeof message === 'object') visitor.onMessage(page, message, mesh);
+          if (typeof message === 'object') visitor.onMessage(page, message);
           // Mark every message as handled, so that the mesh does not report unknown message types.
           return true;
         },

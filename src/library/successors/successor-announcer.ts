@@ -24,7 +24,7 @@ interface Announcement {
    * The fingerprints that were sent to each page in the room. A page is greeted more than once, and disconnects after
    * the first greeting that arrives, so it may have any of them.
    */
-  readonly told: Map<string, readonly (Fingerprint | undefined)[]>;
+  readonly told: Map<string, readonly Fingerprint[]>;
   /**
    * The previous visit to this room. It stays open for `HANG_UP_MS` while the new visit connects, so that this cluster
    * never appears closed.
@@ -130,13 +130,9 @@ export class SuccessorAnnouncer {
   /**
    * Builds the announcement for the pages of `room`. A predecessor's tabs receive a `successor` message, so that they
    * can move here; `isLive` marks it as first-hand. The other side of a fork receives a `fork` message, which only says
-   * that this cluster is also running. `isOver` and `twin` are used only with tabs of 0.5.0 and older.
+   * that this cluster is also running.
    */
-  #greeting(
-    room: ClusterKeys,
-    { lineage, forks }: Speaker,
-    fingerprint: Fingerprint | undefined,
-  ): DepartureMessage {
+  #greeting(room: ClusterKeys, { lineage, forks }: Speaker, fingerprint: Fingerprint): DepartureMessage {
     const { secret, generation } = forks.self;
     const from = { secret, generation, fingerprint };
     const predecessor = lineage.earlierRooms.find((each) => each.secret === room.secret);
@@ -161,7 +157,7 @@ function roomsOf({ lineage, forks }: Speaker): string[] {
     ...(isForked && fork ? [fork] : []),
     ...forks.sides.all,
   ];
-  return rooms.flatMap(({ secret }) => secret ?? []);
+  return rooms.map(({ secret }) => secret);
 }
 
 /**

@@ -14,7 +14,7 @@ export interface ChannelPacket {
   readonly count: number;
   /**
    * The revision up to which the sender knew of all revocations. A member forwards the value to its guests only after
-   * reaching this revision. Absent if the sender knew of no revocations, or runs 0.7.0 or older.
+   * reaching this revision. Absent if the sender knew of no revocations.
    */
   readonly grantsRevision?: number | undefined;
 }

@@ -43,7 +43,7 @@ export interface StepBack {
 
 /**
  * A time request or response. A request contains the requester's monotonic time (`askedAt`) and wall-clock time
- * (`askedOn`). The response echoes both, and adds the responder's shared time. Releases after 0.5.0 also add `isGuess`.
+ * (`askedOn`). The response echoes both, and adds the responder's shared time. A response to a member also has `isGuess`.
  */
 type Message = readonly [askedAt: number, askedOn: number, time?: number, isGuess?: boolean];
 

@@ -86,7 +86,6 @@ export function createRoomWorker(platform: RoomWorkerPlatform, kind: AppKind = A
  * The second records the voting policy, and is omitted for the default policy.
  */
 function firstPayloads({ voting, servers }: RoomConfig): Payload[] {
-  if (voting === undefined) return [];
   const version: Payload = { kind: 'level', level: RANGE_VERSION };
   if (voting.quorum === 'fixed' && voting.voters === servers.length) return [version];
   return [

@@ -61,35 +61,30 @@ export class RoomNode implements HostedReplica<RoomStatus> {
   readonly core: Replica;
   readonly operations: NodeOperations;
   readonly subscriptions: Subscriptions;
-  readonly #copyCalls: CopyCalls | null;
+  readonly copyCalls: CopyCalls;
 
   /** Only the test kits pass `instruments`. */
   static async start<S>(parts: RoomParts, instruments: Instrumentation<S> | null = null): Promise<RoomNode> {
-    const extension = parts.config.voting === undefined ? null : new RoomExtension(parts);
+    const extension = new RoomExtension(parts);
     const node = await NetworkedReplica.start(parts, instruments, extension);
-    return new RoomNode(node, extension?.hooks ?? null, extension?.unreadableSiblings ?? [], parts.platform);
+    assert(extension.hooks !== null, 'a node that has started has attached its extension');
+    return new RoomNode(node, extension.hooks, extension.unreadableSiblings, parts.platform);
   }
 
   private constructor(
     private readonly node: NetworkedReplica<unknown>,
-    /** Null if the node has no voting policy. Tests omit the policy to simulate tabs of release 0.1.0. */
-    private readonly hooks: RoomHooks | null,
+    private readonly hooks: RoomHooks,
     private readonly unreadableSiblings: readonly string[],
     platform: RoomWorkerPlatform,
   ) {
     this.core = node.core;
     this.operations = node.operations;
     this.subscriptions = node.subscriptions;
-    this.#copyCalls = hooks && createCopyCalls(node, hooks.guard, hooks.copies, platform);
-  }
-
-  get copyCalls(): CopyCalls {
-    assert(this.#copyCalls !== null, 'only a node with a voting policy compares replicas');
-    return this.#copyCalls;
+    this.copyCalls = createCopyCalls(node, hooks.guard, hooks.copies, platform);
   }
 
   get urgentStatusKey(): string {
-    return `${this.node.urgentStatusKey} ${this.hooks?.departures.version} ${this.#hasGuestKeys}`;
+    return `${this.node.urgentStatusKey} ${this.hooks.departures.version} ${this.#hasGuestKeys}`;
   }
 
   get stateBytes(): number {
@@ -105,18 +100,17 @@ export class RoomNode implements HostedReplica<RoomStatus> {
     const { unreadableSiblings } = this;
     const ancestors = this.core.values.get(ANCESTORS_KEY);
     return {
-      ...(this.hooks?.extend(status) ?? status),
+      ...this.hooks.extend(status),
       ...(unreadableSiblings.length > 0 && { unreadableSiblings }),
       ...(ancestors !== null && { ancestors }),
       ...(this.#hasGuestKeys && { hasGuestKeys: true }),
     };
   }
 
-  readonly handOver: RoomApi['handOver'] = async (...given) =>
-    this.hooks?.departures.handOver(...given) ?? null;
+  readonly handOver: RoomApi['handOver'] = (...given) => this.hooks.departures.handOver(...given);
 
   get checkedCopies(): readonly string[] {
-    return this.hooks?.departures.checkedCopies ?? [];
+    return this.hooks.departures.checkedCopies;
   }
 
   bootstrapState(): BootstrapState | null {

@@ -15,8 +15,8 @@ import { MessageGate } from './message-gate.ts';
  */
 export interface LinkGuard {
   onOpen(link: string, member: MemberId, send: (summary: Uint8Array) => boolean): void;
-  /** Records whether the node at the other end has a guard too. */
-  setCompares(link: string, compares: boolean): void;
+  /** Called when this node's page has accepted the greeting of the page at the other end. */
+  onGreeted(link: string): void;
   onSummary(link: string, summary: Uint8Array): void;
   /** Whether the guard has blocked the link, so that it carries summaries but no messages. */
   isApart(link: string): boolean;
@@ -74,12 +74,6 @@ export class LinkTable<S = never> {
   readonly #byMember = new Map<MemberId, string>();
   /** The peers' capabilities, by link id. They can arrive before the page has passed the link to this worker. */
   readonly #capabilities = new Map<string, Capabilities>();
-  /**
-   * Join requests that arrived before the sender's capabilities, which are slower because they pass through both pages.
-   * The leader ignores such a request, so it is delivered again once the capabilities are known. That saves waiting
-   * half a second for the sender's retry.
-   */
-  readonly #earlyJoins = new Map<string, Received<S>>();
   /** The links with an unanswered probe, each with a function that cancels the probe's timeout. */
   readonly #probed = new Map<string, () => void>();
   #lastOpenedAt = -Infinity;
@@ -209,7 +203,7 @@ export class LinkTable<S = never> {
       {
         ...(guard && { onSummary: (summary: Uint8Array) => guard.onSummary(link, summary) }),
         onOpen: (member) => {
-          if (!this.#capabilities.has(link)) session.awaitVersion(RULES_TIMEOUT_MS);
+          if (!this.#capabilities.has(link)) session.awaitGreeting(RULES_TIMEOUT_MS);
           guard?.onOpen(link, member, (summary) => session.sendSummary(summary));
           if (this.#withheld.has(link)) this.platform.clock.after(RULES_TIMEOUT_MS, () => this.#use(link));
           else this.#onOpen(link, member);
@@ -222,8 +216,7 @@ export class LinkTable<S = never> {
       },
     );
     this.#sessions.set(link, session);
-    const capabilities = this.#capabilities.get(link);
-    if (capabilities !== undefined) session.setNewestVersion(capabilities.frames);
+    if (this.#capabilities.has(link)) session.onGreeted();
     this.#tell(link, 'taken');
   }
 
@@ -239,13 +232,10 @@ export class LinkTable<S = never> {
   #onCapabilities(link: string, capabilities: Capabilities): void {
     this.#capabilities.set(link, capabilities);
     const session = this.#sessions.get(link);
-    session?.setNewestVersion(capabilities.frames);
+    session?.onGreeted();
     const member = session?.member ?? null;
     if (member !== null) this.handlers.onCapabilities(member, capabilities);
-    this.guard?.setCompares(link, capabilities.copies === true);
-    const join = this.#earlyJoins.get(link);
-    this.#earlyJoins.delete(link);
-    if (join !== undefined) this.#deliver(link, ...join);
+    this.guard?.onGreeted(link);
   }
 
   #onOpen(link: string, member: MemberId): void {
@@ -300,20 +290,13 @@ export class LinkTable<S = never> {
 
   #deliver(link: string, message: Message, stamp: S | null): void {
     if (this.guard === null) this.handlers.onMessage(message, stamp);
-    else this.guard.receive(link, message, () => this.#onAdmitted(link, message, stamp));
-  }
-
-  #onAdmitted(link: string, message: Message, stamp: S | null): void {
-    if (message.type === 'joinRequest' && !this.#capabilities.has(link))
-      this.#earlyJoins.set(link, [message, stamp]);
-    this.handlers.onMessage(message, stamp);
+    else this.guard.receive(link, message, () => this.handlers.onMessage(message, stamp));
   }
 
   #onClosed(link: string, { member }: MemberLink<S>): void {
     this.#sessions.delete(link);
     this.#withheld.delete(link);
     this.#capabilities.delete(link);
-    this.#earlyJoins.delete(link);
     this.#endProbe(link);
     this.#tell(link, 'closed');
     this.guard?.onClosed(link);

@@ -122,7 +122,6 @@ export class NetworkedReplica<S = never> {
       ...flow,
       sessions: [core.session, core.sideSession],
       admission: this.#admission,
-      capabilitiesOf: (member) => this.#links.capabilitiesOf(member),
       onMemberProgress: (member, since) => this.#hooks?.onProgress(member, since) === true,
       onProgress: (since) => this.subscriptions.onProgress(since),
     });

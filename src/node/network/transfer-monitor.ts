@@ -2,7 +2,6 @@ import type { Clock } from '../../shared/base/clock.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { findMember, isVoter } from '../../core/raft/configuration.ts';
 import { configurationInForce, type Raft } from '../../core/raft/state.ts';
-import type { Capabilities } from '../contract/contract.ts';
 import type { Driver } from '../driver/driver.ts';
 import type { Pinger } from '../round-trips/pinger.ts';
 import type { NodeSession } from '../session/session.ts';
@@ -23,7 +22,7 @@ const MAX_ATTEMPTS = 4;
 /** How often a leader tells its followers that the transfer which blocks its log is making progress. */
 const BLOCKED_REPORT_MS = 1000;
 
-type ByteCounts = Pick<MemberLink, 'deliveredBytes' | 'receivedBytes' | 'unawaitedBytes'>;
+type ByteCounts = Pick<MemberLink, 'deliveredBytes' | 'receivedBytes'>;
 type Link = ByteCounts &
   Pick<MemberLink, 'isTransferring' | 'isDelivering' | 'isPreloadingOwn' | 'hasFlowControl' | 'preloads'>;
 
@@ -42,9 +41,8 @@ export interface MonitorDeps {
   readonly driver: Pick<Driver, 'noteDelivering'>;
   readonly pinger: Pick<Pinger, 'silentMs' | 'isReachable'>;
   readonly sessions: readonly Pick<NodeSession, 'resent' | 'respondedIndex' | 'sentBytes'>[];
-  readonly admission: { readonly hasOwnWrite: boolean; readonly isIdle: boolean };
+  readonly admission: { readonly hasOwnWrite: boolean };
   linkTo(member: MemberId): Link | undefined;
-  capabilitiesOf(member: MemberId): Pick<Capabilities, 'progress'> | undefined;
   /** Reports progress with one member to the node's extension. Returns true if the extension is waiting for it. */
   onMemberProgress(member: MemberId, since: number): boolean;
   /** Called when a transfer that this tab waits for has made progress. It extends the calls made from `since` on. */
@@ -102,14 +100,13 @@ export class TransferMonitor {
   /** Whether bytes have reached a follower, or have passed between this node and its leader, since the last report. */
   #takeProgress(member: MemberId, link: Link): boolean {
     const { raft, pinger, admission } = this.deps;
-    const { deliveredBytes, receivedBytes, unawaitedBytes } = link;
-    const before = this.#reported.get(link) ?? { deliveredBytes: 0, receivedBytes: 0, unawaitedBytes: 0 };
-    this.#reported.set(link, { deliveredBytes, receivedBytes, unawaitedBytes });
+    const { deliveredBytes, receivedBytes } = link;
+    const before = this.#reported.get(link) ?? { deliveredBytes: 0, receivedBytes: 0 };
+    this.#reported.set(link, { deliveredBytes, receivedBytes });
     const hasDelivered = deliveredBytes > before.deliveredBytes;
     // A leader that has stepped down keeps preloading its writes, because it may be re-elected.
     if (raft.leadership !== null || admission.hasOwnWrite) return hasDelivered;
     if (member !== raft.leader) return false;
-    if (unawaitedBytes > before.unawaitedBytes && this.#hasOlderPeer()) return true;
     // Only the leader sees the acks for a write that it is preloading. They use the same links as heartbeat responses,
     // so it steps down if they stop.
     const isDistributing = link.isPreloadingOwn && pinger.isReachable(member);
@@ -135,8 +132,7 @@ export class TransferMonitor {
   /** A leader's calls wait for its own unadmitted writes, and for the voters that delay the next commit. */
   #callsDependOn(member: MemberId): boolean {
     const { raft, admission } = this.deps;
-    if (raft.leadership === null || admission.hasOwnWrite) return true;
-    return (!admission.isIdle && this.#hasOlderPeer()) || this.#delaysCommit(member);
+    return raft.leadership === null || admission.hasOwnWrite || this.#delaysCommit(member);
   }
 
   #delaysCommit(member: MemberId): boolean {
@@ -161,17 +157,6 @@ export class TransferMonitor {
       const link = this.deps.linkTo(member);
       if (link?.hasFlowControl === true && !this.#delaysCommit(member)) link.preloads.reportProgress();
     }
-  }
-
-  /**
-   * Whether a peer predates 0.8.0. As the leader or the executor of actions, it does not say which preloads this tab is
-   * waiting for, so all of them must count as progress.
-   */
-  #hasOlderPeer(): boolean {
-    return this.deps.raft.membership.linked.some((member) => {
-      const capabilities = this.deps.capabilitiesOf(member);
-      return capabilities !== undefined && capabilities.progress !== true;
-    });
   }
 
   #forgetFormerMembers(): void {

@@ -3,13 +3,12 @@ import { MAX_FRAME_BYTES } from './link.ts';
 
 /**
  * The frame versions that this release reads. A frame's first byte is its version, which covers both its layout and its
- * messages. Two tabs use the highest version that both support. Release 0.0.1 reads only version 2.
+ * messages. This release sends the newest. Release 1.0.0 sends version 2 in each hello,
+ * and until a greeting has arrived.
  */
 export const FRAME_VERSIONS = { oldest: 2, newest: 4 };
 /** From this frame version on, messages omit the sender and receiver ids, which make up most of a heartbeat's size. */
 export const COMPACT_VERSION = 3;
-/** From this version on, a link has flow control: acks, and preloaded commands. */
-export const FLOW_CONTROL_VERSION = 4;
 const HEADER_BYTES = 2;
 /** The header of a part: the number of its message (4 bytes) and its position in the message (2 bytes). */
 const PART_HEADER_BYTES = 6;
@@ -39,21 +38,13 @@ export const FrameKind = {
 } as const;
 export type FrameKind = (typeof FrameKind)[keyof typeof FrameKind];
 
-/** Returns the frame version to send to a peer whose newest supported version is `theirs`. */
-export function commonVersion({ oldest, newest }: typeof FRAME_VERSIONS, theirs: number): number {
-  return Math.max(oldest, Math.min(newest, theirs));
-}
-
 /** Starts a frame. The caller writes the body after it, and checks that the frame is not too large. */
-export function beginFrame(writer: Writer, kind: FrameKind, version: number): void {
-  writer.byte(version);
+export function beginFrame(writer: Writer, kind: FrameKind): void {
+  writer.byte(FRAME_VERSIONS.newest);
   writer.byte(kind);
 }
 
-/**
- * The bit in a frame's second byte that requests an `ack`. It can also appear in a frame of a version without flow
- * control, if the message was queued before the peer's version was known.
- */
+/** The bit in a frame's second byte that requests an `ack`. */
 const WANTS_ACK = 0x80;
 
 export function requestAck(frame: Uint8Array): void {
@@ -83,8 +74,6 @@ export class Assembler {
   #parts: Uint8Array[] = [];
   #bytes = 0;
 
-  constructor(private readonly versions = FRAME_VERSIONS) {}
-
   /** True if some, but not all, parts of a message have arrived. */
   get isIncomplete(): boolean {
     return this.#parts.length > 0;
@@ -97,11 +86,9 @@ export class Assembler {
   receive(bytes: Uint8Array): Received | null {
     if (bytes.length > MAX_FRAME_BYTES) this.#fail(`a frame has more than ${MAX_FRAME_BYTES} bytes`);
     const [version = 0] = bytes;
-    const { oldest, newest } = this.versions;
+    const { oldest, newest } = FRAME_VERSIONS;
     if (version < oldest || version > newest)
-      this.#fail(
-        `a frame has version ${version}, and this tab reads ${oldest === newest ? newest : `${oldest} to ${newest}`}`,
-      );
+      this.#fail(`a frame has version ${version}, and this tab reads ${oldest} to ${newest}`);
     const kind = wantsAck(bytes) ? (bytes[1] ?? 0) - WANTS_ACK : bytes[1];
     const body = bytes.subarray(HEADER_BYTES);
     switch (kind) {

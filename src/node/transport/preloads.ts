@@ -4,7 +4,7 @@ import { integer, list, record } from '../../core/common/fields.ts';
 import type { Message } from '../../core/message.ts';
 import { MAX_COMMAND_BYTES, type LogEntry } from '../../core/raft/log-entry.ts';
 import { BulkData, type BulkQueue } from './bulk-queue.ts';
-import { beginFrame, FLOW_CONTROL_VERSION, FrameKind } from './framing.ts';
+import { beginFrame, FrameKind } from './framing.ts';
 
 /**
  * A preload sends commands to a member before the leader appends them to its log. The later append message carries
@@ -95,7 +95,7 @@ export class SentPreloads {
     if (this.heldBytes + bytes.length > MAX_PRELOADED_BYTES) return false;
     const id = (this.#lastId += 1);
     const data: BulkData = new BulkData(bytes, (writer) => {
-      beginFrame(writer, FrameKind.preload, FLOW_CONTROL_VERSION);
+      beginFrame(writer, FrameKind.preload);
       writer.integer(id);
       writer.integer(bytes.length);
       writer.bool(isOrigin || (data.isOrdered && data.sentBytes > 0));
@@ -140,7 +140,7 @@ export class SentPreloads {
     this.queue.removePreload(sent.data);
     const frame = new BulkData(
       encoded((writer) => writer.integer(sent.id)),
-      (writer) => beginFrame(writer, FrameKind.discard, FLOW_CONTROL_VERSION),
+      (writer) => beginFrame(writer, FrameKind.discard),
     );
     this.#discards.push({ frame, bytes: preload.bytes.length });
     this.queue.addInOrder(frame);

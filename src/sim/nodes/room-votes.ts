@@ -69,7 +69,6 @@ export class RoomVotes {
       attendance: this.#attendanceOf(id, raft, leadership),
       wish: id === this.#move?.yielding ? 'yield' : 'stay',
       isCaughtUp: id === raft.id || isCaughtUp(raft, leadership, id),
-      placesVotes: true,
       isSteady: true,
       isKeeper: false,
     }));

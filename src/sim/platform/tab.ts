@@ -54,8 +54,6 @@ export interface SimTabOptions {
   readonly limits?: Partial<PageLimits & WorkerLimits>;
   /** Called for each node that starts. */
   readonly onReplica?: (replica: Replica, worker: Thread, clusterId: string, browser: SimBrowser) => void;
-  /** The tabs treat each other as servers, as those of release 0.1.0 do: no goodbyes, stand-ins or placement. */
-  readonly ignoresDepartures?: boolean;
 }
 
 /** The state shared by all tabs of a run. */
@@ -175,15 +173,14 @@ export class SimTab {
   }
 
   protected adjust<V>(setup: AppSetup<V>, { voters, storage }: ClusterOptions): AppSetup<V> {
-    const { ignoresDepartures = false } = this.world.options;
     const config = { ...this.world.options.config, ...(storage && { storage: { kind: storage } }) };
     const voting = {
-      quorum: setup.config.voting?.quorum ?? 'fixed',
+      quorum: setup.config.voting.quorum,
       voters: voters ?? config.servers.length,
     };
     return {
       ...setup,
-      config: ignoresDepartures ? config : { ...config, voting },
+      config: { ...config, voting },
       onNotice: ({ text }) => this.notices.push(text),
     };
   }

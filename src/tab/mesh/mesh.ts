@@ -11,7 +11,6 @@ import {
   parseSignal,
   type ControlMessage,
   type MeshMessage,
-  type Readable,
   type SignalMessage,
   type TopicMessage,
 } from './messages/messages.ts';
@@ -69,6 +68,8 @@ export interface PeerView {
   readonly page: string;
   readonly memberId: string | null;
   readonly state: 'connecting' | 'connected' | 'failed';
+  /** True if the page was refused, because it runs an unsupported release. Its `state` stays `failed`. */
+  readonly isTooOld: boolean;
   /** How many attempts to connect have failed in a row. */
   readonly failures: number;
   readonly link: Remote['link'];
@@ -178,7 +179,8 @@ export class Mesh {
       sendCircuit: (page, payload) => this.#signaling?.sendCircuit(page, payload),
       onControl: (page, message) => this.#onControl(page, message),
       onOther: (page, message, link) => {
-        if (handlers.onMessage?.(page, message, link) !== true) this.#respondToUnknown(page, message.type);
+        if (handlers.onMessage?.(page, message, link) !== true)
+          this.send(page, { type: 'unknown', what: String(message.type).slice(0, 32) });
         handlers.onChange();
       },
       onRejected: (what, reason) => handlers.onRejected(what, reason),
@@ -209,6 +211,7 @@ export class Mesh {
         page: remote.page,
         memberId: remote.memberId,
         state: remote.isConnected ? 'connected' : remote.hasFailed ? 'failed' : 'connecting',
+        isTooOld: remote.isTooOld,
         failures: remote.failures,
         link: remote.link,
         isLocal: remote.isLocal,
@@ -227,12 +230,12 @@ export class Mesh {
       return true;
     }
     if (remote?.isConnected !== true) return this.#router.forward(page, message);
-    return (!isTopicMessage(message) || remote.reads('topic')) && remote.send(message);
+    return (!isTopicMessage(message) || remote.memberId !== null) && remote.send(message);
   }
 
-  /** Whether `page` has announced support for the message type `what`. Older releases lack some types. */
-  reads(page: string, what: Readable): boolean {
-    return this.#remotes.get(page)?.reads(what) === true;
+  /** Whether `page` has sent this page a greeting that was accepted. */
+  hasGreeted(page: string): boolean {
+    return typeof this.#remotes.get(page)?.memberId === 'string';
   }
 
   /** Closes the connection to a page that has left, and prevents reconnecting to it. */
@@ -567,8 +570,8 @@ export class Mesh {
     this.#sealing = this.#next(this.#sealing, async () => {
       const payload = await seal(this.options.keys, envelope, message);
       if (this.#listed.has(page) && this.#signaling?.relay(page, payload) === true) return;
-      // Send the signal through another tab. That tab may be unable to reach `page`, because old releases do not
-      // announce their connections. Choose randomly, so that a retry is likely to use a different tab.
+      // Send the signal through another tab. That tab may be unable to reach `page`, so choose randomly: a retry
+      // is then likely to use a different tab.
       const relays = this.#relays(page);
       const [random = 0] = this.web.crypto.getRandomValues(new Uint8Array(1));
       const relay = relays[random % relays.length];
@@ -634,12 +637,6 @@ export class Mesh {
     }
     this.handlers.onMessage?.(page, message, null);
     this.handlers.onChange();
-  }
-
-  /** Reports an unknown message type to the sender, if its release understands the report. */
-  #respondToUnknown(page: string, type: unknown): void {
-    const what = String(type).slice(0, 32);
-    if (this.#remotes.get(page)?.reads('unknown') === true) this.send(page, { type: 'unknown', what });
   }
 
   /**

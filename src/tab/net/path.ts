@@ -31,12 +31,10 @@ export abstract class Path {
   /** How frames reach the worker, or null if there is no worker. */
   abstract readonly channel: LinkChannel | null;
   abstract readonly isOpen: boolean;
-  /** The largest message that the other page accepts. */
-  abstract readonly maxMessageBytes: number;
   /** Bytes that wait to be sent. */
   abstract readonly bufferedBytes: number;
 
-  /** Sends a control message, which must not exceed `maxMessageBytes`. Returns false if it was not sent. */
+  /** Sends a control message, which `ControlSender` has split if necessary. Returns false if it was not sent. */
   abstract sendControl(text: string): boolean;
   abstract close(): void;
 }

@@ -62,7 +62,7 @@ export type PageMesh = Pick<
   | 'self'
   | 'peers'
   | 'send'
-  | 'reads'
+  | 'hasGreeted'
   | 'dismiss'
   | 'whenGone'
   | 'setLastWords'

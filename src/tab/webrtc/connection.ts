@@ -30,9 +30,6 @@ const ANSWERED_MS = 5000;
  * prevents an unresponsive STUN or TURN server from blocking that signal.
  */
 const GATHER_TIMEOUT_MS = 2000;
-/** The message size that every browser accepts. It applies if a browser announces no limit. */
-const MESSAGE_BYTES = 64 * 1024;
-
 /**
  * Connects the Raft data channel to the worker, or returns null if there is no worker. The function must transfer the
  * channel or attach handlers synchronously, because browsers allow a transfer only in the task that created the
@@ -171,10 +168,6 @@ export class Connection extends Path {
     } catch {
       this.close();
     }
-  }
-
-  get maxMessageBytes(): number {
-    return withFields(this.#peer)._pc?.sctp?.maxMessageSize ?? MESSAGE_BYTES;
   }
 
   get bufferedBytes(): number {

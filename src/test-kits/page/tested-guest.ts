@@ -2,9 +2,6 @@ import { TAB_PARTS, type GuestData } from '../../library/platform.ts';
 import type { Guest, GuestOptions } from '../../library/guest.ts';
 import { DIGEST, type OpeningStatus } from '../contract/contract.ts';
 
-/** The symbol that release 0.3.0 uses for `TAB_PARTS`. The page under test may run that release. */
-const PARTS_OF_0_3_0 = Symbol.for('tabraft/seam/1');
-
 /** A guest that a page under test has opened. */
 export class TestedGuest {
   readonly data: GuestData<unknown>;
@@ -15,7 +12,7 @@ export class TestedGuest {
     private readonly guest: Pick<Guest, 'status'>,
     private readonly options: unknown,
   ) {
-    const parts: unknown = Reflect.get(guest, TAB_PARTS) ?? Reflect.get(guest, PARTS_OF_0_3_0);
+    const parts: unknown = Reflect.get(guest, TAB_PARTS);
     const { data } = parts as { data: GuestData<unknown> };
     const onWelcome = data.onWelcome.bind(data);
     data.onWelcome = (permit, history, early) => {

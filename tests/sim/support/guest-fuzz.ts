@@ -126,7 +126,7 @@ export class GuestFuzz {
         response: this.pick<unknown>('more', 'now', 'end', [scope()]),
       },
       { type: 'presence', id, name: name('lobby', 'staff'), text: this.pick(null, 'fuzz'), tab: victim },
-      { type: 'channel', body: [name('chat', 'chat', 'radio'), victim, '"fuzz"'] },
+      { type: 'channel', body: [name('chat', 'chat', 'radio'), victim, '"fuzz"', victim, id] },
       { type: 'clock', body: [id, this.pick(0, -1e300)] },
       {
         type: 'actions',

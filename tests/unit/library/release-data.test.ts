@@ -70,7 +70,7 @@ describe.runIf(hasReleases()).each(['0.5.0', '0.6.0', '0.7.0', '0.8.0', '0.9.0',
     it(
       'a guest keeps its id, and shows its cache while no member is open',
       inTabs(async (tabs) => {
-        const host = await tabs.open();
+        const host = await openEarlier(tabs);
         await host.cluster.put('dish', 'soup');
         const options = { ...APP, invitation: await host.cluster.invite({ read: ['dish'] }), cache: true };
         const tab: OpenTab['tab'] = new ReleaseTab(earlier, tabs);

@@ -7,9 +7,7 @@ import { build, normalizePath, type Plugin } from 'vite';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/setup/setup.mjs';
 import { englishModules, translation } from '../../../scripts/texts/translation.ts';
-import { NewerVersionError } from '../../../src/core/common/cluster-version.ts';
 import { hasReleases, withSources } from '../../support/release-sources.ts';
-import { RELEASE_COMMITS, type Version } from '../../support/releases.ts';
 import { readyView } from '../../ui/fake-controller.ts';
 
 /** The exports of each module, by its path below `texts`. */
@@ -55,15 +53,6 @@ function signaturesOf(texts: Texts, names: Texts): string[] {
   );
 }
 
-/** 0.0.1 had no translations. */
-const RELEASES = (Object.keys(RELEASE_COMMITS) as Version[]).filter((version) => version !== '0.0.1');
-
-/** These texts have got further parameters, for values that they computed themselves up to 0.4.0. */
-const FORMER_SIGNATURES: Record<string, string> = {
-  'ring/link.ts linkText: 5 parameters': 'ring/link.ts linkText: 3 parameters',
-  'status.ts statusText: 2 parameters': 'status.ts statusText: 1 parameters',
-};
-
 let english: Texts;
 
 beforeAll(async () => {
@@ -75,15 +64,14 @@ function call(texts: Texts, path: string, name: string, ...args: unknown[]): unk
   return text(...args);
 }
 
-describe.skipIf(!hasReleases()).each(RELEASES)('a translation copied from the strings of %s', (release) => {
+describe.skipIf(!hasReleases())('a translation copied from the strings of 1.0.0', () => {
   let folder: string;
   let translated: Texts;
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'tabraft-texts-'));
-    await withSources(release, async (root) => {
-      // 0.1.0 has one folder of texts.
-      for (const feature of ['.', ...(await readdir(join(root, 'src/lab')))]) {
+    await withSources('1.0.0', async (root) => {
+      for (const feature of await readdir(join(root, 'src/lab'))) {
         const texts = join(root, 'src/lab', feature, 'texts');
         if (existsSync(texts)) await cp(texts, folder, { recursive: true });
       }
@@ -94,10 +82,7 @@ describe.skipIf(!hasReleases()).each(RELEASES)('a translation copied from the st
   afterAll(() => rm(folder, { recursive: true }));
 
   test('provides each string with the type and parameters that the page expects', () => {
-    const former = release < '0.5.0' ? FORMER_SIGNATURES : {};
-    expect(signaturesOf(translated, english)).toEqual(
-      signaturesOf(english, english).map((line) => former[line] ?? line),
-    );
+    expect(signaturesOf(translated, english)).toEqual(signaturesOf(english, english));
   });
 
   test('can still resolve its imports from the source code', () => {
@@ -121,46 +106,11 @@ describe.skipIf(!hasReleases()).each(RELEASES)('a translation copied from the st
       ),
       call(texts, 'ring/registers.ts', 'register', { key: '†x', value: '1', counter: 1, writer: 'A' }),
     ];
-    const isReworded = release >= '0.7.0';
     expect(said(translated)).toEqual([
       '12:34:56',
-      ...(isReworded
-        ? [
-            'No Raft leader: this tab is waiting for one',
-            'The link from A to B is cut, and the reverse direction is healthy',
-          ]
-        : ['No leader heard: this tab waits for one', 'From A to B the link is cut, and back it works']),
-      // A text that a release lacks falls back to today's.
-      release < '0.3.0' || isReworded ? '†x is 1, with tag 1·A' : '†x is 1, with the tag 1·A',
+      'No Raft leader: this tab is waiting for one',
+      'The link from A to B is cut, and the reverse direction is healthy',
+      '†x is 1, with tag 1·A',
     ]);
-    // From 0.5.0 on, the page inserts the version.
-    const footer = release < '0.5.0' ? /^tabraft \d+\.\d+/ : /^tabraft \{version\}$/;
-    expect(translated['footer.ts']?.['release']).toMatch(footer);
-  });
-
-  if (release === '0.1.0')
-    test.each([
-      ['outdated', { phase: 'stopped', phaseDetail: new NewerVersionError().message }],
-      ['stopped', { phase: 'stopped', phaseDetail: 'The disk has failed.' }],
-      ['joining', { phase: 'joining' }],
-      ['no-quorum', { phase: 'no-quorum', rules: [{ id: 'lesson:x', kind: 'drop' }] }],
-      ['signaling-lost', { signaling: { state: 'lost', url: 'wss://table.test/', detail: null } }],
-    ])('builds its banner "%s" from the current view model', (id, change) => {
-      expect(call(translated, 'banners.ts', 'bannersOf', { ...readyView(), ...change })).toMatchObject([
-        { id },
-      ]);
-    });
-
-  // Only 0.3.0 has these texts in another wording than today's.
-  if (release !== '0.3.0') return;
-
-  test('shows its own strings, and falls back to English for missing ones', () => {
-    const opening = translated['plots/opening.ts'];
-    expect(opening?.['oneServer']).toEqual({
-      tell: expect.stringContaining('two pale entries') as unknown,
-    });
-    expect(translated['safety-rules.ts']?.['rules']).toMatchObject({
-      'leader-votes-again': { also: expect.stringContaining('§5.4.1') as unknown },
-    });
   });
 });

@@ -6,23 +6,11 @@ import { build } from 'vite';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/setup/setup.mjs';
 import { englishModules, translation } from '../../../scripts/texts/translation.ts';
-import { readyView } from '../../ui/fake-controller.ts';
 
 const TRANSLATION = {
   'actions.ts': `export const resume = 'Fortsetzen';`,
   'roles.ts': `export const roles = { leader: 'Anführer' };`,
   'format.ts': `export const plural = (count: number, one: string, many: string) => count === 1 ? one : many;`,
-  // These two import as modules did when all texts had one folder.
-  'lessons/hindrance.ts': `
-    import type { Action } from '../../components/action.ts';
-    import { hasEnded } from '../../view.ts';
-    import { plural, sentence } from '../format.ts';
-    export const broken = sentence(plural(2, 'Fehler', 'Viele Fehler') + ' ' + typeof hasEnded);`,
-  'banners.ts': `
-    import { isOfLesson } from '../lessons/rule-prefix.ts';
-    import { hasEnded } from '../view.ts';
-    export const bannersOf = (view) =>
-      hasEnded(view.phase) || view.rules.some(isOfLesson) ? [] : [{ id: 'paused', title: 'Angehalten' }, { id: 'replaced', title: 'Ersetzt' }];`,
   // This one imports as its English original does.
   'announcer.ts': `
     import { plural } from '../../common/texts/format.ts';
@@ -32,16 +20,11 @@ const TRANSLATION = {
 const PAGE = `
   export * as actions from './model/texts/actions.ts';
   export * as announcer from './shell/texts/announcer.ts';
-  export * as hindrance from './lessons/texts/lessons/hindrance.ts';
   export * as views from './common/texts/views.ts';
-  export { roles } from './common/texts/roles.ts';
-  export { bannersOf, marksOf } from './shell/banners/banners.ts';`;
+  export { roles } from './common/texts/roles.ts';`;
 
 let folder: string;
-let page: Record<'actions' | 'announcer' | 'hindrance' | 'views' | 'roles', Record<string, unknown>> & {
-  bannersOf(view: unknown): { title: string }[];
-  marksOf(view: unknown): { title: string }[];
-};
+let page: Record<'actions' | 'announcer' | 'views' | 'roles', Record<string, unknown>>;
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'tabraft-texts-'));
@@ -76,9 +59,8 @@ beforeAll(async () => {
 
 afterAll(() => rm(folder, { recursive: true }));
 
-test('a translation works with imports from either the old or the current folder layout', () => {
+test('a translation replaces strings, and imports as the English modules do', () => {
   expect(page.actions['resume']).toBe('Fortsetzen');
-  expect(page.hindrance['broken']).toBe('Viele Fehler function.');
   expect(page.announcer['noRules']).toBe('Keine Regeln');
 });
 
@@ -90,13 +72,6 @@ test('a missing module, string or table key falls back to English', () => {
 
 test('an English sentence does not use the grammar of the translation', () => {
   expect((page.announcer['rules'] as (count: number) => string)(2)).toBe('2 fault rules active.');
-});
-
-test('an older translation that builds whole banners still shows the banners that it defines', () => {
-  const status = { ...readyView().status, members: [] };
-  const view = { ...readyView(), status, paused: true, isReplaced: true, wasDiscarded: true };
-  expect(page.bannersOf(view).map(({ title }) => title)).toEqual(['Angehalten']);
-  expect(page.marksOf(view).map(({ title }) => title)).toEqual(['Ersetzt', 'This tab was asleep']);
 });
 
 test('no two features have string files at the same path, because a translation is a single folder', () => {

@@ -33,8 +33,6 @@ export type PageState =
   | OpenRoom;
 
 export interface KeeperAgent {
-  /** True once the app's library has called the hook, which shows `stopOlderLibrary` that it supports keepers. */
-  isHookCalled: boolean;
   /**
    * Sets the state `failed`, and returns the error to throw at the app. The page must not join as an ordinary member
    * instead, which might take a vote and then close.
@@ -43,10 +41,7 @@ export interface KeeperAgent {
   /** Returns the page's state once it has changed since the last poll, or after `waitMs`. */
   poll(waitMs: number): Promise<PageState>;
   /** Throws if the page has not opened the room, or has closed it. */
-  room(): Pick<Cluster, 'invitation' | 'export' | 'leave' | 'close'> & {
-    /** Absent in release 0.6.0 and older. */
-    rollbacks?(): Promise<{ readonly savedAt: number; readonly backup: Blob }[]>;
-  };
+  room(): Pick<Cluster, 'invitation' | 'export' | 'leave' | 'close' | 'rollbacks'>;
   /** The app's call for the room, which stays pending with the purpose `restore` or `leave`. Throws if there is none. */
   pendingOpening(): RoomOpening<unknown>;
 }
@@ -62,7 +57,10 @@ declare global {
 // oxlint-disable-next-line max-lines-per-function -- it cannot call functions outside itself
 export function installAgent({ hook, origin, secret, purpose }: AgentOptions, scope = globalThis): void {
   let pageState: PageState = { kind: 'no-room' };
-  let rooms: Pick<Cluster, 'invitation' | 'status' | 'diagnose' | 'export' | 'leave' | 'close'>[] = [];
+  let rooms: Pick<
+    Cluster,
+    'invitation' | 'status' | 'diagnose' | 'export' | 'leave' | 'close' | 'rollbacks'
+  >[] = [];
   let pendingOpening: RoomOpening<unknown> | null = null;
   let unfinishedOpenings = 0;
   let hasChanged = false;
@@ -90,7 +88,6 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
      * room is the one with `secret`. `asAsked` opens a room as if there were no hook.
      */
     async open(opening) {
-      agent.isHookCalled = true;
       if (scope.location.origin !== origin)
         throw agent.refuse(`The link redirects to another site. Use the final URL: ${scope.location.origin}`);
       // The app may open other rooms. They get no keeper, and are reported only while the wanted room is missing.
@@ -126,7 +123,6 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
   Reflect.set(scope, Symbol.for(hook), keeperHook);
 
   const agent: KeeperAgent = {
-    isHookCalled: false,
     refuse(reason) {
       page.set({ kind: 'failed', reason });
       return new Error(reason);
@@ -161,21 +157,4 @@ export function installAgent({ hook, origin, secret, purpose }: AgentOptions, sc
     },
   };
   scope.tabraftKeeper = agent;
-}
-
-/**
- * Keeps a library before 0.5.0, which calls no hook, from joining as an ordinary member. Such a library opens a certain
- * `BroadcastChannel` before it joins, so that constructor throws. Playwright injects this function after
- * `installAgent`.
- */
-export function stopOlderLibrary(scope = globalThis): void {
-  scope.BroadcastChannel = new Proxy(scope.BroadcastChannel, {
-    construct(target, args: [string], newTarget) {
-      if (!scope.tabraftKeeper.isHookCalled && /^tabraft\/.*\/pages$/.test(args[0]))
-        throw scope.tabraftKeeper.refuse(
-          'The app is built with an older tabraft. Deploy it with 0.5.0 or newer.',
-        );
-      return Reflect.construct(target, args, newTarget) as BroadcastChannel;
-    },
-  });
 }

@@ -10,12 +10,12 @@ export interface PageRollback {
   text(): Promise<string>;
 }
 
-/** Passes the open room's rollbacks to `use`, and frees them in the page afterwards. A page of 0.6.0 or older has none. */
+/** Passes the open room's rollbacks to `use`, and frees them in the page afterwards. */
 export async function withRollbacks<T>(
   page: Page,
   use: (rollbacks: PageRollback[]) => Promise<T>,
 ): Promise<T> {
-  const handle = await page.evaluateHandle(async () => (await tabraftKeeper.room().rollbacks?.()) ?? []);
+  const handle = await page.evaluateHandle(() => tabraftKeeper.room().rollbacks());
   try {
     const found = await handle.evaluate((all) =>
       Promise.all(

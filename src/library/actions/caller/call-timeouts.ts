@@ -45,6 +45,6 @@ export class CallTimeouts {
 
   #onTransfer(): void {
     this.#progress.extend(-Infinity);
-    this.seam.extendTimeouts?.(this.waitingSince());
+    this.seam.extendTimeouts(this.waitingSince());
   }
 }

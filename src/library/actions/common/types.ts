@@ -47,10 +47,6 @@ export interface ActionScope<V = Json, S extends Schemas = NoSchemas> extends Om
   readonly isPrediction: boolean;
 }
 
-/** @deprecated Use `ActionScope`. */
-// oxlint-disable-next-line no-unused-vars -- programs for 0.8.0 pass this argument
-export type NamedActionScope<V, S extends Schemas, _N extends string> = ActionScope<V, S>;
-
 /** An app's actions by name. */
 export type ActionMap<V = Json, S extends Schemas = NoSchemas, Scope = ActionScope<V, S>> = Readonly<
   // oxlint-disable-next-line typescript/no-explicit-any -- with `never`, a parameter with a default value would have no values

@@ -26,10 +26,10 @@ export class NewerGuests {
 
   tick(): void {
     const { seam, options } = this.context;
-    if (this.#unsent !== null) seam.announceNewerGuest?.(this.#unsent);
+    if (this.#unsent !== null) seam.announceNewerGuest(this.#unsent);
     this.#unsent = null;
     const report = this.#report;
-    seam.setNewerGuest?.(
+    seam.setNewerGuest(
       report !== null && report.version > options.version && seam.clock.now() < report.until,
     );
   }

@@ -11,7 +11,7 @@ export function watchStrayErrors({ seam }: MemberContext, actions: ReadonlySet<s
   if (page.addEventListener === undefined) return () => undefined;
   function warn(): void {
     for (const action of actions)
-      seam.warnOnce?.(
+      seam.warnOnce(
         `A promise was rejected without a handler while the action "${action}" ran. If the action started it, ` +
           'an `await` is missing. Such an error cannot stop a commit.',
       );

@@ -40,8 +40,8 @@ export interface StartedView<V> extends ViewStore<V, PredictedSnapshot<V>> {
   readonly entries: ViewEntries<V>;
   /**
    * Whether a loading view must keep its entries, because an unconfirmed state at `revision` would undo a change that
-   * it or a replaced view has shown (docs/decisions/views.md). `getItems` returns that state's items. The add-on of
-   * 0.9.0 omits it.
+   * it or a replaced view has shown (docs/decisions/views.md). `getItems` returns that state's items, if they are
+   * known.
    *
    * Do not call this for a confirmed state. That always wins, because the room may have been restored from a backup.
    */

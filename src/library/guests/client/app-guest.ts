@@ -18,7 +18,7 @@ import { SharedClock } from '../../topics/shared-clock.ts';
 import type { CacheStore } from '../cache/cache-store.ts';
 import { GuestCache } from '../cache/guest-cache.ts';
 import type { MemberSearch } from '../network/network.ts';
-import { completeTerms, tabOf, type Grant } from '../protocol/grants.ts';
+import { tabOf, type Grant } from '../protocol/grants.ts';
 import {
   GUEST_PROTOCOL,
   PROBLEMS_TOPIC,
@@ -153,7 +153,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     );
     this.#topics = topics;
     topics.on(PROBLEMS_TOPIC, (problems: RoomProblem[]) => {
-      this.#problems = lastSighting.onProblems(problems);
+      this.#problems = problems;
       this.#onChange();
     });
     topics.on(SIGHTING_TOPIC, (sighting: Sighting) => lastSighting.save(sighting));
@@ -308,21 +308,19 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
 
   /** Switches to the member that sent `welcome`. Resolves once that member has written the guest's presence entries. */
   #onWelcome(welcome: Welcome, early: readonly EarlyRequest[]): Promise<unknown> {
-    const { terms, grantsOwnKeys, history, origin, time, problems = [] } = welcome;
+    const { terms, history, origin, time, problems, sighting } = welcome;
     const last = this.#lastWelcome ?? welcome;
-    // Detect a move to or from a restored cluster. A different `origin` is not enough, because a 0.4.0 member of the
-    // same cluster omits that field, so `history` must differ too.
+    // Detect a move to or from a restored cluster.
     const isOtherOrigin = history !== last.history && origin !== last.origin;
     this.#lastWelcome = welcome;
-    this.#setup.lastSighting.onWelcome(welcome);
-    this.#problems = this.#setup.lastSighting.onProblems(problems);
-    this.#adoptTerms(completeTerms(terms), time);
+    this.#setup.lastSighting.save(sighting);
+    this.#problems = problems;
+    this.#adoptTerms(terms, time);
     // `time` is behind by the message's latency. The response to `ask` corrects that.
     if (!this.#sharedClock.isSet) this.#sharedClock.set(time - this.#clock.deviceNow());
     this.#sharedClock.ask();
-    const rights = grantsOwnKeys ? terms : { ...terms, readOwn: [] };
     this.#setup.revisions.onWelcome(history, origin);
-    this.#data.onWelcome(new Permit(rights, this.#tab), history, early);
+    this.#data.onWelcome(new Permit(terms, this.#tab), history, early);
     const writes = [...this.#presences.values()].map((presence) => presence.writeAgain());
     for (const listener of this.#welcomeListeners) listener(isOtherOrigin);
     this.#onChange();

@@ -58,7 +58,7 @@ interface Candidate extends MeasuredMember {
 
 interface DialerDeps {
   readonly clock: DeviceClock;
-  hello(): Hello;
+  hello(): Omit<Hello, 'connection'>;
   /** Returns a random number from 0 to 1. */
   random(): number;
   search(onChange: () => void): MemberSearch;
@@ -309,7 +309,9 @@ export class Dialer {
   }
 
   #onMessage(candidate: Candidate, message: MemberMessage, early: readonly EarlyRequest[]): void {
-    if (message.type === 'welcome') this.#onWelcome(candidate, message, early);
+    // A `welcome` without a sighting comes from a member that is too old.
+    if (message.type === 'welcome' && !Object.hasOwn(message, 'sighting')) this.#onLost(candidate, 'version');
+    else if (message.type === 'welcome') this.#onWelcome(candidate, message, early);
     else if (message.type !== 'refused') this.deps.onMessage(message);
     else if (message.reason === 'revoked') this.deps.onLockedOut(message.isRemoved ? 'removed' : 'revoked');
     else this.#onLost(candidate, message.reason);
@@ -318,7 +320,7 @@ export class Dialer {
   #onWelcome(candidate: Candidate, welcome: Welcome, early: readonly EarlyRequest[]): void {
     if (this.#hangUpAfterSleep()) return;
     // Check for a fork explicitly, because both of its sides may report the same history id.
-    const isForked = welcome.problems?.includes('forked') === true;
+    const isForked = welcome.problems.includes('forked');
     const mayDiffer = isForked || welcome.history !== this.#history;
     // Never switch to the other side of a fork while the serving member may still be alive.
     if (this.#serving !== null && mayDiffer) {
@@ -326,7 +328,7 @@ export class Dialer {
       return;
     }
     candidate.admissionMs = this.deps.clock.now() - candidate.changedAt;
-    candidate.clusterTripMs = welcome.roundTripMs ?? 0;
+    candidate.clusterTripMs = welcome.roundTripMs;
     if (this.#responsive !== null && !isBetter(candidate, this.#responsive)) {
       candidate.rejections += 1;
       this.#drop(candidate);

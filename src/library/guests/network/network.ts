@@ -81,8 +81,8 @@ export interface Wire {
   /** Called when `path` changes. */
   onPath: () => void;
   /**
-   * Called at the guest's end after the handshake, if requests may be sent before admission. Not called if the member
-   * runs 0.4.0 or older, or if either end forbids data on this path.
+   * Called at the guest's end after the handshake, if requests may be sent before admission. Not called if either
+   * end forbids data on this path.
    */
   onEarlyData: () => void;
   /** Called when either end may have switched networks, which may have broken the path. */

@@ -61,7 +61,7 @@ export class CallRouter<V> {
     if (response.error === undefined && response.received === undefined) return;
     const session = this.sessions.get(response.opening);
     void session?.send({ type: 'topic', topic: RESPONSE_TOPIC, body: response });
-    // A guest of 0.7.0 ignores `isTransferring`.
+    // The guest's other calls wait for the same transfer.
     if (response.isTransferring === true)
       session?.sendLossy({ type: 'topic', topic: PROGRESS_TOPIC, body: null });
   }

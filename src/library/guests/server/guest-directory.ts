@@ -11,7 +11,7 @@ const FORGET_MS = 3.5 * REPEAT_MS;
 /** Limits the rate of announcements when many guests join at once. */
 const LISTS = { perSecond: 4, burst: 10 };
 
-/** A guest's connection. Members of 0.9.0 and older omit `tab`, so each of their connections counts as a tab. */
+/** A guest's connection. Without `tab`, which a member older than 1.0.0 omits, each connection counts as a tab. */
 interface ListedGrant extends Grant {
   readonly tab?: string;
 }

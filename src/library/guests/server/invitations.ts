@@ -6,7 +6,7 @@ import { GUESTS, HIDES_KEYS } from '../../../core/kv/reserved.ts';
 import { GUEST_ID } from '../../contract/invitation-terms.ts';
 import { GUEST_KEYS_KEY, NAMES_PREFIX } from '../../contract/room-keys.ts';
 import { byKey, unchangedIn, type ItemView } from '../../../node/contract/item-view.ts';
-import { badInvitation, ClusterError, invalid } from '../../../tab/api/cluster-error.ts';
+import { badInvitation, invalid, type ClusterError } from '../../../tab/api/cluster-error.ts';
 import type { ReadOptions } from '../../../tab/api/types.ts';
 import { linkOf, parseGuestLink } from '../../api/guest-link.ts';
 import type { Invitation, InvitationsView, InviteOptions, RevokeOptions } from '../../api/types.ts';
@@ -29,8 +29,6 @@ import { UpdateOrder } from './update-order.ts';
 /** The maximum number of expired invitations that are deleted when a new one is created. */
 const MAX_EXPIRED = 50;
 const INVITATION_ID = /^[\w-]{22}$/;
-const OLDER_MEMBER =
-  'An invitation cannot be updated while a member runs tabraft 0.7.0 or older. Reload that tab.';
 
 /**
  * Implements `invite`, `invitations`, `liveInvitations` and `revoke`. Their writes are not delayed by the claims of
@@ -162,8 +160,6 @@ export class Invitations<V> {
     timeout: Timeout,
   ): Promise<boolean> {
     const { data, sharedClock, channelGate } = this.server;
-    // Such a member could neither revoke the updated invitation nor store its guests' presence.
-    if (this.#hasOlderMember) throw new ClusterError('older-tabs', 'failed', OLDER_MEMBER);
     const { terms, token, updatedAt: formerTime = 0 } = invitationIn(item);
     const updatedAt = Math.max(Math.round(sharedClock.estimate()), formerTime + 1);
     const updated: StoredInvitation = {
@@ -179,18 +175,6 @@ export class Invitations<V> {
     channelGate.onRevoked(revision);
     if (applied) this.server.updates.add([updated]);
     return applied;
-  }
-
-  get #hasOlderMember(): boolean {
-    const mesh = this.server.tab.supervisor.run?.mesh;
-    if (!mesh) return false;
-    // Every release with guests announces topics. A page whose greeting has not arrived announces nothing.
-    return mesh
-      .peers()
-      .some(
-        ({ page, state }) =>
-          state === 'connected' && mesh.reads(page, 'topic') && !mesh.reads(page, 'updates'),
-      );
   }
 
   #checkSize(invitation: StoredInvitation): void {

@@ -26,7 +26,7 @@ interface ProbeDeps {
 interface AskedMember {
   readonly stream: MessageStream;
   readonly askedAt: number;
-  /** True if the member need not be asked again: it has the same origin, or its release cannot answer. */
+  /** True if the member need not be asked again, because it has the same origin. */
   isSettled: boolean;
 }
 
@@ -87,8 +87,8 @@ export class OriginProbe {
 
   #onAnswer(asked: AskedMember, answer: OriginAnswer | Refused): void {
     asked.stream.close();
-    if (answer.type === 'refused') asked.isSettled = answer.reason === 'version';
-    else if (answer.isSame) asked.isSettled = true;
+    if (answer.type === 'refused') return;
+    if (answer.isSame) asked.isSettled = true;
     else this.deps.onFork();
   }
 }

@@ -4,8 +4,6 @@ import type { Sighting } from '../protocol/messages.ts';
 
 /** The minimum interval at which connected guests get a new sighting. */
 const RENEWAL_MS = 10_000;
-/** How many of the latest ancestors a sighting lists. */
-const MAX_REPLACED = 8;
 /** The room's history id, the cluster time, and the signature of both. */
 const TOKEN = /^([\w-]{22})\.(\d{1,15})\.[\w-]{22}$/;
 
@@ -29,12 +27,11 @@ export class Sightings<V> {
   /** Creates a sighting with the current time. Give it to a guest only once the room is known to have a quorum. */
   async issue(): Promise<Sighting> {
     const { tab, sharedClock } = this.deps;
-    const { keys, run } = tab.supervisor;
+    const { keys } = tab.supervisor;
     const time = Math.floor(sharedClock.estimate());
-    const ancestors = run?.lineage.ancestors().slice(-MAX_REPLACED) ?? [];
     return {
       token: await this.#sign(await this.#historyOf(keys), time),
-      replaced: await Promise.all(ancestors.map((room) => this.#historyOf(room))),
+      replaced: [],
     };
   }
 

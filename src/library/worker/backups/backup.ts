@@ -111,7 +111,7 @@ class BackupReader {
     private readonly config: RoomConfig,
   ) {
     this.#machine.upgrade(CLUSTER_VERSION, 1);
-    this.#machine.voting = config.voting ?? null;
+    this.#machine.voting = config.voting;
   }
 
   /** Processes the next record. Returns an error message, or null if the record is valid. */

@@ -9,8 +9,8 @@ import { encodeSummary } from './summary-codec.ts';
  * entry of each leader, which identifies that leader's run. `CopyGuard` compares the summaries, and sets `verdict`.
  */
 export class ComparedLink {
-  /** True if the peer's release compares copies. Null until that is known. */
-  compares: boolean | null = null;
+  /** True once this node's page has accepted the peer's greeting. It never is for a tab that is too old. */
+  isGreeted = false;
   /** The other node's newest summary. */
   summary: CopySummary | null = null;
   verdict: CopyVerdict = 'shared';
@@ -26,9 +26,9 @@ export class ComparedLink {
     private readonly send: (summary: Uint8Array) => boolean,
   ) {}
 
-  /** True while the peer's first summary is still expected. Its Raft messages are held back until then. */
-  get awaitsSummary(): boolean {
-    return this.summary === null && this.compares !== false;
+  /** True until the peer's greeting and first summary have arrived. Its Raft messages are held back until then. */
+  get isPending(): boolean {
+    return !this.isGreeted || this.summary === null;
   }
 
   /**
@@ -60,11 +60,11 @@ export class ComparedLink {
   }
 
   /**
-   * Sends a summary, and returns false if the link rejects it. Nothing is sent unless the peer is known to compare
-   * copies, because it may run an earlier release. The result is then true, so that Raft messages are still sent.
+   * Sends a summary, and returns false if the link rejects it. Nothing is sent before the peer's greeting. The result
+   * is then true, so that Raft messages are still sent.
    */
   #sendSummary(isAbandoned: boolean): boolean {
-    if (this.compares !== true) return true;
+    if (!this.isGreeted) return true;
     const summary = this.own.summaryFor(this.member, isAbandoned);
     if (!this.send(encodeSummary(summary))) return false;
     this.#lastSent = summary;

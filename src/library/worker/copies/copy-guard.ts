@@ -89,18 +89,11 @@ export class CopyGuard {
     this.#updateStatus();
   }
 
-  /**
-   * Records whether the peer compares copies, which earlier releases do not. This is known from the peer's announced
-   * capabilities or its first summary, whichever arrives first. If the peer does compare, this node sends it a summary.
-   * Buffered messages are then processed, unless the peer's summary is still expected.
-   */
-  setCompares(id: string, compares: boolean): void {
+  onGreeted(id: string): void {
     const link = this.#links.get(id);
     if (link === undefined) return;
-    link.compares ??= compares;
-    link.sendIfMarksChanged(this.isAbandoned);
-    this.#updateStatus();
-    if (!link.awaitsSummary) for (const deliver of link.early.splice(0)) deliver();
+    link.isGreeted = true;
+    this.#resume(link);
   }
 
   /**
@@ -111,8 +104,15 @@ export class CopyGuard {
     const link = this.#links.get(id);
     if (link === undefined) return;
     link.summary = decodeSummary(bytes);
+    this.#resume(link);
+  }
+
+  /** Judges the link, sends a summary if one is due, and processes the buffered messages, as far as it can yet. */
+  #resume(link: ComparedLink): void {
     this.#judge(link);
-    this.setCompares(id, true);
+    link.sendIfMarksChanged(this.isAbandoned);
+    this.#updateStatus();
+    if (!link.isPending) for (const deliver of link.early.splice(0)) deliver();
   }
 
   /**
@@ -133,24 +133,20 @@ export class CopyGuard {
 
   /**
    * Call it for each incoming Raft message. It calls `deliver` only if the sender shares this node's history. `deliver`
-   * is a callback because a message that precedes the link's first summary must wait for it. A sender of an earlier
-   * release has no summary, and is assumed to share the history. If the message shows that this node has lost entries,
-   * the node withdraws from Raft instead.
+   * is a callback because a message that precedes the link's first summary must wait for it. If the message shows that
+   * this node has lost entries, the node withdraws from Raft instead.
    */
   receive(id: string, message: Message, deliver: () => void): void {
     const link = this.#links.get(id);
     if (link === undefined) return;
-    if (link.awaitsSummary) {
+    if (link.isPending) {
       if (link.early.length < MAX_EARLY) link.early.push(() => this.receive(id, message, deliver));
       return;
     }
     this.#judge(link);
     if (this.isApart(id)) return;
-    if (!this.hasForgotten(link, message)) deliver();
-    // The leader runs an earlier release, so it cannot supply a replacement copy. Just withdraw from Raft, which makes
-    // the page wipe this member as if it had been removed.
-    else if (link.summary === null) this.deps.driver.withdraw();
-    else this.abandon('behind');
+    if (this.hasForgotten(link, message)) this.abandon('behind');
+    else deliver();
   }
 
   /**
@@ -183,7 +179,7 @@ export class CopyGuard {
    */
   #judge(link: ComparedLink): void {
     const { summary, member, verdict: before } = link;
-    if (summary === null) return;
+    if (summary === null || link.isPending) return;
     const { own } = this;
     const difference = link.differenceFrom(summary);
     const verdict = judgeCopy(own, summary, difference, member === this.deps.raft.id);
@@ -223,11 +219,11 @@ export class CopyGuard {
 
   /**
    * Recomputes `status`, and calls `onChange` only if it differs. The page reads it to report a fork or fetch a copy. A
-   * link that awaits its first summary has not been judged, so it is not listed as apart.
+   * pending link is not listed as apart.
    */
   #updateStatus(): void {
-    const apart = [...this.#links].flatMap(([id, { awaitsSummary }]) =>
-      !awaitsSummary && this.isApart(id) ? id : [],
+    const apart = [...this.#links].flatMap(([id, { isPending }]) =>
+      !isPending && this.isApart(id) ? id : [],
     );
     const { isAbandoned } = this;
     const isForked = !isAbandoned && [...this.#links.values()].some(({ verdict }) => verdict === 'forked');

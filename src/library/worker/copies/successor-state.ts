@@ -1,9 +1,6 @@
 import { RANGE_VERSION } from '../../../core/common/cluster-version.ts';
 import { encodeTransaction } from '../../../core/kv/instruction.ts';
-import type { KeyValueMachine } from '../../../core/kv/machine.ts';
-import { TRANSIENT } from '../../../core/kv/reserved.ts';
 import { ANCESTORS_KEY } from '../../contract/room-keys.ts';
-import { crc32 } from '../../../core/raft/checksum.ts';
 import { parseAncestors } from '../../contract/ancestors.ts';
 import { REVISION_GAP } from '../../contract/fingerprint.ts';
 import type { SuccessorState } from '../../contract/room-contract.ts';
@@ -23,7 +20,7 @@ export async function successorStateOf(
   const replica = stateOfBootstrap(source);
   const { machine, values, index, term } = replica;
   const fingerprint = await fingerprinter.take(replica);
-  const base = { lastTerm: term, lastIndex: index, checksum: checksumOf(values) };
+  const base = { lastTerm: term, lastIndex: index, checksum: 0 };
   const content = { id, digest: fingerprint.digest, lastWrite: fingerprint.lastWrite };
   const val = JSON.stringify([...parseAncestors(values.get(ANCESTORS_KEY)), { secret, base, content }]);
   const { clusterVersion } = machine;
@@ -34,19 +31,4 @@ export async function successorStateOf(
     values.apply(encodeTransaction([{ op: 'SET', key: ANCESTORS_KEY, val }]), at);
   }
   return { state: { ...source, index: index + REVISION_GAP, data: machine.snapshot() }, base, fingerprint };
-}
-
-/**
- * Computes the checksum that tabs of release 0.6.0 and older compare with their own data before they join a successor.
- * Collisions are possible, so it is used for nothing else.
- */
-function checksumOf(values: KeyValueMachine): number {
-  const encoder = new TextEncoder();
-  let checksum = 0;
-  for (const [key, read] of values.view().items()) {
-    const { value, owner } = read();
-    if (owner === 0 && !key.startsWith(TRANSIENT))
-      checksum = (checksum + crc32(encoder.encode(JSON.stringify([key, value])))) % 2 ** 48;
-  }
-  return checksum;
 }

@@ -140,7 +140,6 @@ export class Departures {
     }
     this.#siblings.onTurn();
     this.#placer.onTurn();
-    this.keepers.claimVotes();
     this.#leases.onTurn();
   }
 

@@ -6,7 +6,7 @@ import { nextStep, wantedVoters, type PlacedMember } from './placement.ts';
 import { configurationInForce } from '../../../core/raft/state.ts';
 import { sleep } from '../../../shared/base/clock.ts';
 import { leftMsOf, type SlidingDeadline } from '../../../shared/base/deadline.ts';
-import { placesVotes, type PlacerDeps, type VotePlacer } from './vote-placer.ts';
+import type { PlacerDeps, VotePlacer } from './vote-placer.ts';
 
 const POLL_MS = 10;
 /** The delay before retrying a removal, which the leader rejects while another change is in progress. */
@@ -72,19 +72,14 @@ export class HandOver {
         await this.#catchUp(deadline);
         continue;
       }
-      const hasVote = isVoter(configuration, raft.id);
       // Before requesting the removal, take this browser's closed members off the keeper list. Afterwards, no tab would
       // know that this browser has left.
       const { listsStaleCopy } = keepers;
       if (listsStaleCopy) keepers.store();
-      // Normally, wait until the leader has moved this member's vote. A leader of an earlier release moves it only when
-      // asked to remove the voter, so in that case ask immediately.
-      const mayRequestRemoval =
-        raft.leader !== null && !listsStaleCopy && (!hasVote || !placesVotes(raft, raft.leader));
+      const mayRequestRemoval = raft.leader !== null && !listsStaleCopy && !isVoter(configuration, raft.id);
       if (mayRequestRemoval) {
         const outcome = await this.#requestRemoval(deadline.at);
-        // A voter keeps running until it is removed, because a joint configuration may still need its vote.
-        if (outcome === 'ok' && !hasVote) return 'removed';
+        if (outcome === 'ok') return 'removed';
         if (outcome !== 'failed') result = 'unknown';
       }
       await sleep(clock, mayRequestRemoval ? RETRY_MS : POLL_MS);
@@ -165,14 +160,13 @@ export class HandOver {
 
   /**
    * Whether a change is in progress, or the leader is expected to move this member's vote or leadership. False if
-   * waiting is useless: no quorum is reachable, or the leader's release does not place votes.
+   * waiting is useless, because no quorum is reachable.
    */
   #hasSomethingToHandOver(): boolean {
     const { raft, pinger } = this.deps;
     const { index, configuration } = configurationInForce(raft);
     const reaches = (id: MemberId): boolean => id === raft.id || pinger.isReachable(id);
     if (!isQuorum(electorates(configuration), reaches)) return false;
-    if (raft.leader !== null && !placesVotes(raft, raft.leader)) return false;
     if (raft.transfer !== null || configuration.outgoing !== null || index > raft.commitIndex) return true;
     if (!isVoter(configuration, raft.id)) return false;
     // Passing null skips the check of the members' logs, because a follower or a new leader does not know their

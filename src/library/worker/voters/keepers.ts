@@ -4,8 +4,7 @@ import { encodeTransaction } from '../../../core/kv/instruction.ts';
 import type { KeyValueMachine } from '../../../core/kv/machine.ts';
 import { KEEPERS_KEY } from '../../contract/room-keys.ts';
 import { versionInForce } from '../../../core/raft/cluster-versions.ts';
-import { allMembers, voters } from '../../../core/raft/configuration.ts';
-import type { ConfigurationChange } from '../../../core/raft/message.ts';
+import { allMembers } from '../../../core/raft/configuration.ts';
 import { configurationInForce, type Raft } from '../../../core/raft/state.ts';
 import { encodeEnvelope } from '../../../core/session/envelope.ts';
 import type { Clock } from '../../../shared/base/clock.ts';
@@ -16,8 +15,6 @@ import type { Roster } from './roster.ts';
  * In a room with keepers, the time that a learner may be absent is multiplied by this factor, from an hour to 30 days.
  */
 const ABSENCE_FACTOR = 30 * 24;
-/** The number of election timeouts that a keeper waits for the leader to give it the votes, before it requests them. */
-const CLAIM_TIMEOUTS = 3;
 const REQUEST_TIMEOUT_MS = 2000;
 const RETRY_MS = 1000;
 
@@ -36,8 +33,6 @@ interface KeepersDeps {
  */
 export class Keepers {
   #isStoring = false;
-  /** The time since which this keeper's leader has let non-keepers vote, or null if that is not the case. */
-  #ignoredSince: number | null = null;
 
   constructor(private readonly deps: KeepersDeps) {}
 
@@ -113,36 +108,5 @@ export class Keepers {
     request({ kind: 'command', command, repeatable: true }, REQUEST_TIMEOUT_MS, ({ outcome }) => {
       clock.after(outcome === 'ok' ? 0 : RETRY_MS, () => (this.#isStoring = false));
     });
-  }
-
-  /**
-   * Asks to make this keeper the only voter if the leader has let non-keepers vote for too long. The keeper then
-   * becomes leader and assigns the votes itself. This is needed when the leader runs release 0.4.0, which does not
-   * support keepers and would undo a simple promotion. Runs after each batch of inputs.
-   */
-  claimVotes(): void {
-    const { raft, clock, request } = this.deps;
-    if (!this.#isIgnored()) {
-      this.#ignoredSince = null;
-      return;
-    }
-    this.#ignoredSince ??= clock.now();
-    const timeoutMs = CLAIM_TIMEOUTS * raft.election.timeoutRange[0] * raft.options.tickMs;
-    if (clock.now() - this.#ignoredSince < timeoutMs) return;
-    this.#ignoredSince = null;
-    // Promote this member if it is a learner, and demote all other voters. If that fails, the wait starts again.
-    const changes = configurationInForce(raft)
-      .configuration.members.filter(({ id, kind }) => (kind === 'voter') !== (id === raft.id))
-      .map(({ id }): ConfigurationChange => ({ kind: id === raft.id ? 'promote' : 'demote', id }));
-    request({ kind: 'change', changes }, REQUEST_TIMEOUT_MS, () => undefined);
-  }
-
-  /** Whether this tab is a keeper, and follows a leader that still lets members vote which are not keepers. */
-  #isIgnored(): boolean {
-    const { raft, roster } = this.deps;
-    if (!roster.asksToKeep(raft.id) || raft.leader === null || raft.leader === raft.id) return false;
-    const keepers = this.list();
-    const { configuration } = configurationInForce(raft);
-    return keepers.includes(raft.id) && voters(configuration).some((id) => !keepers.includes(id));
   }
 }

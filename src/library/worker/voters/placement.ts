@@ -30,8 +30,6 @@ export interface PlacedMember {
   readonly attendance: 'here' | 'quiet' | 'silent' | 'gone';
   readonly wish: DepartureIntent;
   readonly isCaughtUp: boolean;
-  /** False if the member runs an earlier release, which would not reassign votes as leader. */
-  readonly placesVotes: boolean;
   /** False if the member has reconnected several times recently. It is then promoted only to replace another voter. */
   readonly isSteady: boolean;
   /**
@@ -204,8 +202,6 @@ export function nextStep(
     .map(({ id, isVoter }): ConfigurationChange => ({ kind: isVoter ? 'demote' : 'promote', id }));
   if (changes.length > 0) return { kind: 'change', changes };
   const isClosing = wanted.some(({ isLeader, wish }) => isLeader && wish !== 'stay');
-  const nextLeader = isClosing
-    ? wanted.find((member) => canTakeOver(member) && member.placesVotes)
-    : undefined;
+  const nextLeader = isClosing ? wanted.find(canTakeOver) : undefined;
   return nextLeader === undefined ? null : { kind: 'transfer', to: nextLeader.id };
 }

@@ -150,7 +150,7 @@ export class Roster {
     return known.page === known.awayPage;
   }
 
-  /** Returns the member's departure intent, or null if its tab has not announced one. Earlier releases never do. */
+  /** Returns the member's departure intent, or null if its tab has not announced one. */
   intentOf(member: string): DepartureIntent | null {
     return this.#known.get(member)?.announcement?.wish ?? null;
   }

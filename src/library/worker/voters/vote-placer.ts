@@ -1,6 +1,4 @@
 import type { MemberId } from '../../../core/common/ids.ts';
-import { VOTING_VERSION } from '../../../core/common/cluster-version.ts';
-import { versionOf } from '../../../core/raft/cluster-versions.ts';
 import type { Member } from '../../../core/raft/log-entry.ts';
 import { settledVoters } from '../../../core/raft/membership.ts';
 import type { LeaderOperation } from '../../../core/raft/message.ts';
@@ -186,11 +184,9 @@ export class VotePlacer {
   #placed({ id, kind }: Member, leadership: Leadership | null, keepers: readonly MemberId[]): PlacedMember {
     const { raft, roster, admission } = this.deps;
     const attendance = this.#attendanceOf(id, leadership);
-    const canPlaceVotes = placesVotes(raft, id);
-    // Tabs of earlier releases send no announcements, so assume that they are staying instead of waiting for one.
-    const intent = canPlaceVotes ? roster.intentOf(id) : null;
+    const intent = roster.intentOf(id);
     // A tab gets no vote before its announcement, because a browser's second tab would be mistaken for another browser.
-    const isKnown = intent !== null || !canPlaceVotes;
+    const isKnown = intent !== null;
     const hasLog =
       leadership === null || id === raft.id || (isCaughtUp(raft, leadership, id) && admission.keepsUp(id));
     return {
@@ -201,7 +197,6 @@ export class VotePlacer {
       attendance,
       wish: intent ?? 'stay',
       isCaughtUp: isKnown && hasLog,
-      placesVotes: canPlaceVotes,
       isSteady: roster.isSteady(id),
       isKeeper: keepers.includes(id),
     };
@@ -249,9 +244,4 @@ export class VotePlacer {
     const knownForMs = (raft.ticks - (progress.get(id)?.sinceTick ?? raft.ticks)) * raft.options.tickMs;
     return !isVoter && !isReady && knownForMs < ARRIVAL_MS + this.#extraWaitMs && pinger.isReachable(id);
   }
-}
-
-/** Whether a member runs a release that sends announcements, and places votes when it leads. */
-export function placesVotes(raft: Raft, id: MemberId): boolean {
-  return id === raft.id || versionOf(raft, id) >= VOTING_VERSION;
 }

@@ -27,6 +27,6 @@ export async function createRawGuest(
   return {
     id: `guest-${await guestNetwork.digest(secret)}`,
     search: guestNetwork.search(address, options, () => undefined),
-    hello: { type: 'hello', version: GUEST_PROTOCOL, token, secret, tab },
+    hello: { type: 'hello', version: GUEST_PROTOCOL, token, secret, tab, connection: 1 },
   };
 }

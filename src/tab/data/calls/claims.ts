@@ -17,7 +17,7 @@ const RENEW_MS = 1000;
  */
 const ATTEMPT_ROUND_TRIPS = 6;
 
-/** The message that announces a claim. An empty `keys` list releases the claim. Release 0.5.0 omits `roundTripMs`. */
+/** The message that announces a claim. An empty `keys` list releases the claim. */
 type Message = readonly [id: string, ticket: number, keys: readonly Bounds[], roundTripMs?: number];
 
 interface Known {

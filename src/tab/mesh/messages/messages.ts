@@ -1,6 +1,6 @@
 import type { SignalData } from 'simple-peer';
 import * as v from 'valibot';
-import { FIRST_CLUSTER_VERSION, CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
 import type { Capabilities } from '../../../node/contract/contract.ts';
 import { FRAME_VERSIONS } from '../../../node/transport/framing.ts';
 
@@ -62,24 +62,21 @@ export function laneOf(message: object): string | null {
 const ControlSchema = v.variant('type', [
   /**
    * The greeting, which is the first message on every connection. `memberId` is the member that the sender runs, and
-   * `node` holds its node's `Capabilities`. `reads` lists the message types added since 0.0.1 that the sender supports.
-   * Peers must not send it unlisted new types, which it would report as invalid.
+   * `node` holds its node's `Capabilities`. `reads` is its `CAPABILITIES`.
    */
   v.object({
     type: v.literal('hello'),
     memberId: Id,
-    reads: v.exactOptional(v.pipe(v.array(v.pipe(v.string(), v.maxLength(32))), v.maxLength(64))),
-    node: v.exactOptional(
-      v.object({
-        level: Version,
-        frames: Version,
-        observers: v.exactOptional(v.boolean()),
-        batches: v.exactOptional(v.boolean()),
-        copies: v.exactOptional(v.boolean()),
-        progress: v.exactOptional(v.boolean()),
-        rests: v.exactOptional(v.boolean()),
-      }),
-    ),
+    reads: v.pipe(v.array(v.pipe(v.string(), v.maxLength(32))), v.maxLength(64)),
+    node: v.object({
+      level: Version,
+      frames: Version,
+      observers: v.exactOptional(v.boolean()),
+      batches: v.exactOptional(v.boolean()),
+      copies: v.exactOptional(v.boolean()),
+      progress: v.exactOptional(v.boolean()),
+      rests: v.exactOptional(v.boolean()),
+    }),
   }),
   /** A signal that a third tab relays while the server is unreachable. `payload` is encrypted. */
   v.object({ type: v.literal('relay'), from: Id, to: Id, payload: Payload }),
@@ -101,8 +98,8 @@ const ControlSchema = v.variant('type', [
   v.object({
     type: v.literal('pages'),
     pages: v.pipe(v.array(Id), v.maxLength(MAX_PAGES)),
-    members: v.exactOptional(v.pipe(v.array(v.nullable(Id)), v.maxLength(MAX_PAGES))),
-    unheard: v.exactOptional(v.pipe(v.array(Id), v.maxLength(MAX_PAGES))),
+    members: v.pipe(v.array(v.nullable(Id)), v.maxLength(MAX_PAGES)),
+    unheard: v.pipe(v.array(Id), v.maxLength(MAX_PAGES)),
   }),
   /** A message between two pages that are connected only through a third one. */
   v.object({ type: v.literal('forward'), from: Id, to: Id, message: v.record(v.string(), v.unknown()) }),
@@ -111,9 +108,7 @@ const ControlSchema = v.variant('type', [
   /** Whether the sender no longer needs this connection. It is closed once neither page needs it. */
   v.object({ type: v.literal('spare'), isSpare: v.boolean() }),
   TopicSchema,
-  /**
-   * Flow control for lossy messages (`lossy-queue.ts`). Pages that support topics answer each `probe` with an `echo`.
-   */
+  /** Flow control for lossy messages (`lossy-queue.ts`). The receiver answers each `probe` with an `echo`. */
   v.object({ type: v.literal('probe') }),
   v.object({ type: v.literal('echo') }),
   /**
@@ -131,20 +126,8 @@ export type MeshMessage = Exclude<
 >;
 
 const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
-/**
- * A message or signal type for which a page can announce support. `departures` stands for the messages that release
- * 0.2.0 added in `library/common/departure-messages.ts`, and `updates` for the updated invitations of 0.8.0.
- */
-export type Readable =
-  | ControlMessage['type']
-  | 'departures'
-  | 'fork'
-  | 'lineage'
-  | 'last-words'
-  | 'fingerprint'
-  | 'updates';
-/** The message types added since release 0.0.1. A page lists them in its greeting to announce that it supports them. */
-export const CAPABILITIES: readonly Readable[] = [
+/** The features that a page lists in its greeting. Keep them all, because 1.0.0 uses only those that are listed. */
+export const CAPABILITIES: readonly string[] = [
   'part',
   'pages',
   'unknown',
@@ -161,11 +144,14 @@ export const CAPABILITIES: readonly Readable[] = [
   'updates',
 ];
 
-/** The capabilities that are assumed if a page announces none, as in release 0.0.1. */
-export const FIRST_CAPABILITIES: Capabilities = {
-  level: FIRST_CLUSTER_VERSION,
-  frames: FRAME_VERSIONS.oldest,
-};
+/**
+ * Every greeting of 1.0.0 or later lists `updates`. A page whose greeting does not is refused
+ * (docs/internals/compatibility.md).
+ */
+const SupportedGreeting = v.object({
+  reads: v.pipe(v.array(v.unknown()), v.includes<unknown[], unknown>('updates')),
+});
+
 /** The capabilities of this page's node. */
 export const OWN_CAPABILITIES: Capabilities = {
   level: CLUSTER_VERSION,
@@ -178,7 +164,7 @@ export const OWN_CAPABILITIES: Capabilities = {
 const SignalSchema = v.variant('type', [
   /**
    * A part of one WebRTC handshake. The dialling side chooses the id `attempt`. `startedAt` is when the sender began that
-   * attempt, by its own clock. Releases before 0.5.0 omit it.
+   * attempt, by its own clock. It is optional, so that a page that is too old gets as far as its greeting.
    */
   v.object({
     type: v.literal('signal'),
@@ -209,11 +195,13 @@ export type LocalMessage = v.InferOutput<typeof LocalSchema>;
 
 /**
  * The result of parsing a control message. The kind is `own` for a type in `ControlSchema`, and `other` for a type that
- * is handled outside the mesh, such as by the lab. The result is null if the message is malformed.
+ * is handled outside the mesh, such as by the lab. It is `too-old` for the greeting of an unsupported release.
+ * The result is null if the message is malformed.
  */
 export type ParsedControl =
   | { readonly kind: 'own'; readonly message: ControlMessage }
   | { readonly kind: 'other'; readonly message: { readonly type: unknown } }
+  | { readonly kind: 'too-old' }
   | null;
 
 export function parseControl(text: string): ParsedControl {
@@ -225,6 +213,7 @@ export function parseControl(text: string): ParsedControl {
   }
   if (typeof json !== 'object' || json === null || !('type' in json)) return null;
   if (!OWN_TYPES.includes(json.type)) return { kind: 'other', message: json };
+  if (json.type === 'hello' && !v.is(SupportedGreeting, json)) return { kind: 'too-old' };
   const result = v.safeParse(ControlSchema, json, { abortEarly: true });
   return result.success ? { kind: 'own', message: result.output } : null;
 }

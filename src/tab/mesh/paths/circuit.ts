@@ -2,7 +2,6 @@ import { assert } from '../../../core/common/assert.ts';
 import { concatenate } from '../../../core/common/bytes.ts';
 import { createId } from '../../../shared/base/base64url.ts';
 import { MAX_BUFFERED_BYTES } from '../../../node/transport/data-channel.ts';
-import { MAX_FRAME_BYTES } from '../../../node/transport/link.ts';
 import type { PortMessage } from '../../../node/transport/port.ts';
 import type { Web } from '../../net/web.ts';
 import { CreditWindow } from '../../../node/transport/credit-window.ts';
@@ -69,7 +68,6 @@ export function isOpening(payload: Bytes): boolean {
 export class Circuit extends Path {
   readonly link: string;
   readonly kind = 'server';
-  readonly maxMessageBytes = MAX_FRAME_BYTES;
   channel: 'relay' | null = null;
   isOpen = false;
   bufferedBytes = 0;
@@ -200,14 +198,13 @@ export class Circuit extends Path {
     const body = plain.slice(1);
     switch (header % WANTS_ACK) {
       case Record.ack:
-        // Acks from releases before 0.7.0 have no timestamp.
+        // A page that is too old sends no timestamp, and must still get as far as its greeting.
         this.#window.onAck(body.byteLength === TIME_BYTES ? new DataView(body).getFloat64(0) : undefined);
         this.#drain();
         return;
       case Record.frame:
         this.#port?.postMessage(body, [body]);
         return;
-      // Releases that do not know `preview` records ignore them.
       case Record.preview:
         if (this.isOpen) this.options.onPreview?.(this.link, new TextDecoder().decode(body));
         return;

@@ -5,7 +5,6 @@ import { Path } from '../../net/path.ts';
 export class LocalPath extends Path {
   readonly kind = 'local';
   readonly channel = 'local';
-  readonly maxMessageBytes = Number.POSITIVE_INFINITY;
   readonly bufferedBytes = 0;
   isOpen = true;
 

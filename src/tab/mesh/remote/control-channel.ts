@@ -2,15 +2,7 @@ import type { Capabilities } from '../../../node/contract/contract.ts';
 import { ControlSender } from '../messages/control-sender.ts';
 import { EarlyMessages } from '../messages/early-messages.ts';
 import { LossyQueue } from '../messages/lossy-queue.ts';
-import {
-  FIRST_CAPABILITIES,
-  isLossy,
-  laneOf,
-  OWN_CAPABILITIES,
-  parseControl,
-  CAPABILITIES,
-  type Readable,
-} from '../messages/messages.ts';
+import { isLossy, laneOf, OWN_CAPABILITIES, parseControl, CAPABILITIES } from '../messages/messages.ts';
 import { PacedQueue } from '../messages/paced-queue.ts';
 import { PartJoiner } from '../messages/parts.ts';
 import type { Path } from '../../net/path.ts';
@@ -26,6 +18,8 @@ const MAX_HELD = 1000;
 export class ControlChannel {
   /** The member that the other page runs, or null until its greeting arrives. */
   memberId: string | null = null;
+  /** True once the other page has greeted with an unsupported release. Its messages are then ignored. */
+  isTooOld = false;
   readonly early: EarlyMessages;
   /** The capabilities of the remote page's node. */
   #capabilities: Capabilities | null = null;
@@ -39,15 +33,11 @@ export class ControlChannel {
   /** The queue of lossy messages for the current path. */
   #lossy: LossyQueue | null = null;
   readonly #queues = new WeakMap<Path, PacedQueue>();
-  /**
-   * The previous path, until the final `moved` message has been sent on it. Sending waits until the peer's greeting
-   * confirms that it supports `moved`.
-   */
-  #former: Path | null = null;
 
   constructor(
     private readonly page: string,
     private readonly context: RemoteContext,
+    private readonly onTooOld: () => void,
   ) {
     this.early = new EarlyMessages(context.web.clock);
     this.#sender = new ControlSender((reason) => context.onRejected('size', reason));
@@ -58,19 +48,15 @@ export class ControlChannel {
     );
   }
 
-  reads(type: Readable): boolean {
-    return this.#sender.reads(type);
-  }
-
   send(path: Path, message: object): boolean {
     const text = JSON.stringify(message);
-    if (isLossy(message) && this.reads('topic')) {
+    if (isLossy(message)) {
       this.#lossy?.add(text);
       return true;
     }
     const outgoing = { text, lane: laneOf(message) };
     const queue = this.#queueOf(path);
-    const isPaced = this.reads('ack') && path.kind !== 'local' && !queue.mayBypass(outgoing);
+    const isPaced = this.memberId !== null && path.kind !== 'local' && !queue.mayBypass(outgoing);
     return isPaced ? this.#sender.enqueue(path, queue, outgoing) : this.#sender.send(path, text);
   }
 
@@ -78,9 +64,7 @@ export class ControlChannel {
   greet(path: Path, former: Path | null): void {
     const unsent = former === null ? [] : this.#queueOf(former).takeWaiting();
     this.#current = path;
-    this.#former = former;
-    this.#announceMove();
-    this.#sender.onOpen();
+    if (former !== null) this.send(former, { type: 'moved' });
     const lossy = new LossyQueue(this.context.web, (lines) => {
       if (lossy === this.#lossy) this.#sender.send(path, lines);
     });
@@ -111,7 +95,7 @@ export class ControlChannel {
    */
   onPreview(link: string, text: string): void {
     const parsed = parseControl(text);
-    if (parsed?.kind === 'own' && parsed.message.type === 'hello' && parsed.message.node !== undefined)
+    if (parsed?.kind === 'own' && parsed.message.type === 'hello')
       this.context.host.setCapabilities(link, parsed.message.node);
   }
 
@@ -138,17 +122,17 @@ export class ControlChannel {
     return queue;
   }
 
-  #announceMove(): void {
-    if (this.#former === null || !this.reads('moved')) return;
-    this.send(this.#former, { type: 'moved' });
-    this.#former = null;
-  }
-
   #deliver(path: Path, text: string): void {
     const { page, context } = this;
+    if (this.isTooOld) return;
     const parsed = parseControl(text);
     if (parsed === null) {
       this.#reject();
+      return;
+    }
+    if (parsed.kind === 'too-old') {
+      this.isTooOld = true;
+      this.onTooOld();
       return;
     }
     if (parsed.kind === 'other') {
@@ -173,12 +157,10 @@ export class ControlChannel {
     } else {
       if (message.type === 'hello') {
         this.memberId = message.memberId;
-        this.#capabilities = message.node ?? FIRST_CAPABILITIES;
+        this.#capabilities = message.node;
         context.host.setCapabilities(path.link, this.#capabilities);
-        this.#sender.onGreeted(path, message.reads ?? []);
         this.#queueOf(path).start();
-        this.#announceMove();
-        for (const early of this.early.take()) if (this.reads('topic')) this.#lossy?.add(early);
+        for (const early of this.early.take()) this.#lossy?.add(early);
       }
       context.onControl(page, message);
     }

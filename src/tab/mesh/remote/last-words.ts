@@ -45,8 +45,7 @@ export class LastWords {
   say(remote: Remote): void {
     const signal = this.#signals.get(remote);
     const needsSignal = remote.isConnected && remote.link?.path !== 'server';
-    if (needsSignal && signal !== undefined && remote.reads('last-words'))
-      this.deps.relay(remote.page, signal);
+    if (needsSignal && signal !== undefined) this.deps.relay(remote.page, signal);
     remote.circuit?.sayLastWords();
   }
 }

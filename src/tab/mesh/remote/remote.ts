@@ -5,7 +5,7 @@ import { Connection } from '../../webrtc/connection.ts';
 import { ControlChannel } from './control-channel.ts';
 import { iceProblemOf, type IceProblem, type IceReport } from '../../webrtc/ice-report.ts';
 import { LocalPath } from '../paths/local-path.ts';
-import type { Readable, SignalMessage, TopicMessage } from '../messages/messages.ts';
+import type { SignalMessage, TopicMessage } from '../messages/messages.ts';
 import type { LinkChannel, Path, PathKind } from '../../net/path.ts';
 import type { LinkState, RemoteContext } from './remote-context.ts';
 
@@ -45,6 +45,8 @@ const TAKEN_TIMEOUT_MS = 10_000;
 const BUSY_MS = 3000;
 /** The retry interval while `signalPath` returns `pending`. */
 const PENDING_MS = 200;
+
+const TOO_OLD = 'another tab runs a release of tabraft before 1.0.0, and cannot connect; reload that tab';
 
 type Timer = 'dial' | 'fallback' | 'answer' | 'overlap' | 'taken';
 
@@ -95,7 +97,7 @@ export class Remote {
     readonly page: string,
     private readonly context: RemoteContext,
   ) {
-    this.#control = new ControlChannel(page, context);
+    this.#control = new ControlChannel(page, context, () => this.#refuse());
     this.#metAt = context.web.clock.now();
   }
 
@@ -114,7 +116,12 @@ export class Remote {
   }
 
   get hasFailed(): boolean {
-    return !this.isConnected && this.#failures > 0;
+    return this.isTooOld || (!this.isConnected && this.#failures > 0);
+  }
+
+  /** True if the other page's greeting has shown an unsupported release. No path to it opens again. */
+  get isTooOld(): boolean {
+    return this.#control.isTooOld;
   }
 
   /**
@@ -192,11 +199,6 @@ export class Remote {
     this.#control.early.add(JSON.stringify(message));
   }
 
-  /** Whether the other page has announced support for this message type. Older releases lack some types. */
-  reads(type: Readable): boolean {
-    return this.#control.reads(type);
-  }
-
   /** The open circuit to the other page, or null. */
   get circuit(): Circuit | null {
     return this.#circuit?.isOpen === true ? this.#circuit : null;
@@ -240,7 +242,8 @@ export class Remote {
   /** Takes over a connection that was set up without signaling, and has just opened. */
   adopt(connection: Connection): void {
     this.#ownConnection(connection);
-    this.#onOpen(connection);
+    if (this.#isClosed) connection.close();
+    else this.#onOpen(connection);
   }
 
   /**
@@ -254,7 +257,7 @@ export class Remote {
 
   onLocalOpen(link: string): void {
     this.#askedLocallyAt = Number.NEGATIVE_INFINITY;
-    if (this.#path?.link === link || this.#connection !== null) return;
+    if (this.#isClosed || this.#path?.link === link || this.#connection !== null) return;
     const path = new LocalPath(link, this.page, this.context.local);
     this.#own(path);
     this.context.host.addLocal(link, this.context.self, this.page);
@@ -288,6 +291,16 @@ export class Remote {
     this.#isClosed = true;
     for (const cancel of this.#timers.values()) cancel();
     this.hangUp();
+  }
+
+  /**
+   * Disconnects a page that is too old. The mesh keeps this `Remote`, so each side sees the other as open but
+   * unreachable, as in a network partition. If the page seemed to have left, the status would advise `startAnew()`.
+   */
+  #refuse(): void {
+    this.close();
+    this.context.onRejected('release', TOO_OLD);
+    this.context.onLost(this.page);
   }
 
   hasLink(link: string): boolean {
@@ -382,6 +395,7 @@ export class Remote {
   }
 
   #connect(initiator: boolean, link: string): void {
+    if (this.#isClosed) return;
     const former = this.#attempt;
     this.#attempt = null;
     former?.close();
@@ -470,7 +484,7 @@ export class Remote {
 
   #openLocalPath(): void {
     const { web, local } = this.context;
-    if (this.#isYounger(this.#askedLocallyAt, LOCAL_REQUEST_MS)) return;
+    if (this.#isClosed || this.#isYounger(this.#askedLocallyAt, LOCAL_REQUEST_MS)) return;
     this.#askedLocallyAt = web.clock.now();
     local.openLink(this.page, createId(web.crypto));
   }
@@ -556,7 +570,7 @@ export class Remote {
     } else return; // The path was never in use, or has been replaced.
     if (this.#attempt === null) this.#plan();
     else if (!(path instanceof Circuit)) this.#fallBack();
-    // Don't report a loss while a replacement is opening. Earlier releases close the old connection as soon as their
+    // Don't report a loss while a replacement is opening. The other page closes the old connection as soon as its
     // end of the new one is open.
     const isReplaced = this.#attempt !== null && path instanceof Connection;
     if (!this.isConnected && !isReplaced && !this.#isClosed) this.context.onLost(this.page);

@@ -12,7 +12,7 @@ export type PagesMessage = Extract<ControlMessage, { type: 'pages' }>;
 export interface AnnouncerDeps {
   readonly clock: Clock;
   /** The pages with an open connection. */
-  connected(): readonly Pick<Remote, 'page' | 'memberId' | 'reads' | 'send'>[];
+  connected(): readonly Pick<Remote, 'page' | 'memberId' | 'send'>[];
   /** Whether this tab's node can reach the member. */
   hears(memberId: string | null): boolean;
 }
@@ -56,7 +56,7 @@ export class Announcer {
   #tell(page: string): void {
     const connected = this.deps.connected();
     const receiver = connected.find((other) => other.page === page);
-    if (receiver?.reads('pages') !== true) return;
+    if (typeof receiver?.memberId !== 'string') return;
     const others = connected.filter((other) => other.page !== page).slice(0, MAX_PAGES);
     const message: PagesMessage = {
       type: 'pages',
@@ -74,7 +74,7 @@ export class Announcer {
 /** The pages that a `pages` message announces. */
 export function introducedBy({ pages, members, unheard }: PagesMessage): Introduced[] {
   return pages.map((page, position) => {
-    const memberId = members?.[position] ?? null;
-    return { page, memberId, isHeard: unheard?.includes(page) !== true };
+    const memberId = members[position] ?? null;
+    return { page, memberId, isHeard: !unheard.includes(page) };
   });
 }

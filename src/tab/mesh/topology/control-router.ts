@@ -117,8 +117,7 @@ export class ControlRouter {
       return;
     }
     const remote = this.deps.remote(to);
-    if (from === by && remote?.isConnected === true && remote.reads('forward'))
-      remote.send({ type: 'forward', from, to, message });
+    if (from === by && remote?.isConnected === true) remote.send({ type: 'forward', from, to, message });
   }
 
   #findKnownPeers(): KnownPeer[] {
@@ -138,8 +137,6 @@ export class ControlRouter {
   #forwarders(page: string): Remote[] {
     if (this.deps.needs(page)) return [];
     const introducers = this.introductions.introducersOf(page).map((by) => this.deps.remote(by));
-    return introducers.flatMap((by) =>
-      by?.isConnected === true && by.reads('forward') && this.deps.hears(by.memberId) ? by : [],
-    );
+    return introducers.flatMap((by) => (by?.isConnected === true && this.deps.hears(by.memberId) ? by : []));
   }
 }

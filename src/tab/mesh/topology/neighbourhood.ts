@@ -9,7 +9,7 @@ const MIN_REVIEW_MS = 1000;
 /** The part of `Remote` that the neighbourhood uses. */
 export type Neighbour = Pick<
   Remote,
-  'page' | 'isConnected' | 'isIdle' | 'reach' | 'reads' | 'send' | 'hangUp'
+  'page' | 'isConnected' | 'isIdle' | 'reach' | 'memberId' | 'send' | 'hangUp'
 >;
 
 export interface NeighbourhoodDeps {
@@ -83,7 +83,7 @@ export class Neighbourhood {
       const { page, isConnected } = remote;
       const isNeeded = this.needs(page, isConnected);
       if (isNeeded && remote.isIdle) remote.reach(0, !this.#topology.isFull);
-      if (isConnected && remote.reads('spare') && this.#spare.setOwn(page, !isNeeded, now))
+      if (isConnected && remote.memberId !== null && this.#spare.setOwn(page, !isNeeded, now))
         remote.send({ type: 'spare', isSpare: !isNeeded });
     }
     const due = this.#spare.takeDue(now);
@@ -108,7 +108,7 @@ export class Neighbourhood {
     const pages = [...this.deps.remotes()].map((remote) => {
       const { page, isConnected } = remote;
       const memberId = this.deps.memberOf(page);
-      return { page, memberId, isConnected, passesOn: remote.reads('pages') };
+      return { page, memberId, isConnected };
     });
     this.#topology.observe(pages, this.deps.clock.now());
   }

@@ -3,7 +3,7 @@ const SPARE_MS = 20_000;
 
 /**
  * Tracks *spare* connections, which a page no longer needs. A connection can be closed once both pages have announced
- * it as spare. Old releases never announce that, so their connections stay open.
+ * it as spare.
  */
 export class SpareLinks {
   /** The pages whose connections this page has announced as spare. */

@@ -36,8 +36,6 @@ export interface KnownPage {
   /** The member that the page runs, or null if unknown. */
   readonly memberId: string | null;
   readonly isConnected: boolean;
-  /** True if the page introduces this tab to other tabs and relays their signals. Release 0.0.1 does not. */
-  readonly passesOn: boolean;
 }
 
 /**
@@ -55,8 +53,6 @@ export class Topology {
   /** How many other tabs there are, and how many of them are connected. */
   #others = 0;
   #connected = 0;
-  /** True if voters are connected, but none of them supports introducing this tab to the other tabs. */
-  #isUnannounced = false;
   /** When the tab was first left without a connected voter. Null while one is connected. */
   #aloneSince: number | null = null;
 
@@ -94,8 +90,6 @@ export class Topology {
     const isServed = connected.some(({ memberId }) => this.#voters.size === 0 || this.#isVoter(memberId));
     if (isServed) this.#aloneSince = null;
     else this.#aloneSince ??= now;
-    const voters = connected.filter(({ memberId }) => this.#isVoter(memberId));
-    this.#isUnannounced = voters.length > 0 && !voters.some(({ passesOn }) => passesOn);
     this.#candidates = this.#isOutside ? this.#findCandidates(pages) : new Set();
   }
 
@@ -121,7 +115,7 @@ export class Topology {
 
   /** Whether this tab needs connections to all other tabs (a full mesh). */
   get isFull(): boolean {
-    return this.isSmall || this.#others <= FEW_TABS || this.#isUnannounced;
+    return this.isSmall || this.#others <= FEW_TABS;
   }
 
   /** The time until this tab starts dialling others itself. Null if it has found a voter or is already dialling. */
@@ -133,11 +127,7 @@ export class Topology {
   /**
    * Whether this tab needs a connection to the page. `isAnnounced` is true if a signaling server announces this tab.
    */
-  needs(
-    { page, memberId, isConnected }: Omit<KnownPage, 'passesOn'>,
-    isAnnounced: boolean,
-    now: number,
-  ): boolean {
+  needs({ page, memberId, isConnected }: KnownPage, isAnnounced: boolean, now: number): boolean {
     // Two tabs that run the same member must connect, so that one of them detects the duplicate and stops running it.
     if (this.isFull || memberId === this.memberId) return true;
     if (this.#isOutside)

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
 import { KEEPER_HOOK, type KeeperHook } from '../../../../src/library/keep.ts';
-import { installAgent, stopOlderLibrary } from '../../../../src/cli/keeper/page/page-agent.ts';
+import { installAgent } from '../../../../src/cli/keeper/page/page-agent.ts';
 import { OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
 
 const origin = 'https://app.test';
@@ -20,6 +20,8 @@ function pageWith(changes: object = {}) {
     asAsked: vi.fn().mockResolvedValue('ordinary'),
     asKeeper: vi.fn().mockResolvedValue(room),
     restore: vi.fn(),
+    list: vi.fn(),
+    erase: vi.fn(),
   };
   const hook = Reflect.get(scope, Symbol.for(KEEPER_HOOK)) as KeeperHook;
   return {
@@ -71,15 +73,6 @@ test('an open room reports another opening that is pending or has failed', async
   ways.asKeeper.mockRejectedValueOnce(new Error('There is no space left.'));
   await expect(open(SECRET)).rejects.toThrow('no space');
   expect(await agent.poll(0)).toMatchObject({ kind: 'open', hasUnfinishedOpening: true });
-});
-
-test('a library is stopped as outdated only if it has not called the keeper hook', async () => {
-  const { scope, open } = pageWith();
-  stopOlderLibrary(scope);
-  expect(new scope.BroadcastChannel('of the app')).toBeInstanceOf(EventTarget);
-  expect(() => new scope.BroadcastChannel('tabraft/1/pages')).toThrow('older tabraft');
-  await open(SECRET);
-  expect(new scope.BroadcastChannel('tabraft/1/pages')).toBeInstanceOf(EventTarget);
 });
 
 test('a request from a newer client ends a pending poll', async () => {

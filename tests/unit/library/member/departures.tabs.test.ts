@@ -1,5 +1,6 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { configurationInForce } from '../../../../src/core/raft/state.ts';
+import { Roster } from '../../../../src/library/worker/voters/roster.ts';
 import { inTabs, votersIn, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
 /** The calls of several tabs are a little further apart with each seed. */
@@ -333,10 +334,15 @@ describe('leave()', () => {
   it(
     'rejects instead of handing the vote to a stand-in while another browser’s tab has not caught up',
     inTabs(async (tabs) => {
-      // These tabs leave three voters behind. The guest never announces its presence, so it never counts as caught up.
-      tabs.options.ignoresDepartures = true;
-      const [first, second, third] = await tabs.gather('AAAB');
-      tabs.options.ignoresDepartures = false;
+      const [first, second, third] = await tabs.gather('AAA');
+      // The other browser's announcement never arrives, so its tab never counts as caught up.
+      const own = first.cluster.status.members.map(({ id }) => id);
+      const intentOf = Reflect.get(Roster.prototype, 'intentOf');
+      const spy = vi.spyOn(Roster.prototype, 'intentOf').mockImplementation(function (this: Roster, member) {
+        return own.some((id) => id === member) ? intentOf.call(this, member) : null;
+      });
+      onTestFinished(() => spy.mockRestore());
+      await tabs.gather('B');
       for (const { tab } of [first, second, third]) tab.close();
       const { cluster } = await tabs.open(tabs.openTab(first.tab.browser));
       await cluster.put('k', 'v', { timeoutMs: 30_000 });

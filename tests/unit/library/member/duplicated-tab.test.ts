@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { AppHandle } from '../../../../src/library/member/app-handle.ts';
 import type { SimTab } from '../../../../src/sim/platform/tab.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
@@ -92,14 +93,13 @@ describe('the Web Lock that marks a tab as open', () => {
   ] as const)(
     'is held or released after the %s event while the node keeps running (held: %s)',
     (event, isHeld) =>
-      inTabs(
-        async (tabs) => {
-          const [{ tab }] = await tabs.gather('a');
-          tab.dispatch(event);
-          await tabs.sleep(5);
-          expect(tab.browser.locks.query().held.some(isOpenTabLock)).toBe(isHeld);
-        },
-        { ignoresDepartures: true },
-      )(),
+      inTabs(async (tabs) => {
+        const [{ tab }] = await tabs.gather('a');
+        const depart = vi.spyOn(AppHandle.prototype, 'depart').mockReturnValue();
+        tab.dispatch(event);
+        await tabs.sleep(5);
+        depart.mockRestore();
+        expect(tab.browser.locks.query().held.some(isOpenTabLock)).toBe(isHeld);
+      })(),
   );
 });

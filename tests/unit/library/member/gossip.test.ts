@@ -23,7 +23,7 @@ function createTabs() {
       const mesh = {
         connectedPages: () => PAGES.filter((page) => page !== self),
         isPresent: (page: string) => PAGES.includes(page),
-        reads: () => true,
+        hasGreeted: () => true,
         send: (to: string, message: Message) => queue.push([self, to, message]) > 0,
       };
       const lineage = new Lineage({ clock, browserStorage } as never, 'cluster');

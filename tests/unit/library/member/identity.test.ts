@@ -9,7 +9,7 @@ it('a browser without the cluster time requests it as soon as a peer’s greetin
   const asked: string[] = [];
   const mesh = {
     knownPeers: () => [{ page: 'other', memberId: 'member', isLocal: false }],
-    reads: () => hasGreeted,
+    hasGreeted: () => hasGreeted,
     send: (page: string) => hasGreeted && asked.push(page) > 0,
   } as unknown as PageMesh;
   const listeners = new Set<() => void>();

@@ -3,7 +3,7 @@ import { StandIns } from '../../../../src/library/member/stand-ins.ts';
 import type { VotingStatus } from '../../../../src/library/contract/room-contract.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { nodeStatus } from '../../../support/node-status.ts';
-import { inTabs, SimTabs, votersIn, type OpenTab } from '../../../support/sim-tabs.ts';
+import { inTabs, votersIn, type OpenTab } from '../../../support/sim-tabs.ts';
 
 const close = ({ tab }: OpenTab) => tab.closeWithGoodbye();
 const crash = ({ tab }: OpenTab) => tab.crash();
@@ -87,23 +87,6 @@ describe('a tab that reopens alone', () => {
       await (await tabs.open(tab)).cluster.put('k', 'v');
     }),
   );
-
-  it('can write in a cluster that lost its quorum when tabs without stand-ins closed', async () => {
-    const options = { ignoresDepartures: true };
-    const tabs = new SimTabs(options);
-    await tabs.time.run(
-      (async () => {
-        const all = await tabs.gather('aaa');
-        await all[0].cluster.put('old', '1');
-        all.forEach(crash);
-        const stuck = await tabs.open(all[2].tab);
-        await expect(stuck.cluster.put('k', 'v')).rejects.toMatchObject({ code: 'no-leader' });
-        crash(stuck);
-        tabs.options.ignoresDepartures = false;
-        expect(await (await tabs.open(all[2].tab)).cluster.get('old')).toMatchObject({ value: '1' });
-      })(),
-    );
-  });
 });
 
 describe('a member', () => {

@@ -104,11 +104,6 @@ test.each<[string, Arrange, string[]]>([
     ({ catalog }) => catalog.list.mockResolvedValue([{ ...roomOf(OLD), successor: OWN }]),
     [],
   ],
-  [
-    'a worker of 0.7.0 lists the wrong members',
-    ({ run }) => run.node.storedMembers.mockResolvedValue(['closed', run.memberId]),
-    [],
-  ],
 ])('a room is not compared if %s', async (_, arrange, skipped) => {
   const tab = comparing();
   arrange(tab);

@@ -187,7 +187,6 @@ describe('the search for a related cluster', () => {
     ['ignores the tab’s own cluster', {}, [{ ...LIVE, secret: OWN }], null],
     ['records a predecessor with a quorum', {}, [PRESENCE], OLD],
     ['ignores a predecessor without a quorum', {}, [{ ...PRESENCE, log: { ...BASE, ballot: [] } }], null],
-    ['ignores a page of release 0.2.0', { lacks: ['fork'] }, [PRESENCE], null],
   ])('%s', async (_, peer, messages, secret) => {
     const { lineage, create } = searching(peer, ...messages);
     await create();

@@ -7,6 +7,7 @@ const peer = (page: string, more: Partial<PeerView> = {}): PeerView => ({
   page,
   memberId: null,
   state: 'connecting',
+  isTooOld: false,
   link: null,
   isLocal: false,
   permission: null,

@@ -57,6 +57,7 @@ function sources(status: NodeStatus | null, others: Partial<StatusSources> = {})
     stoppedReason: null,
     isRestarting: false,
     signaling: { state: 'none' },
+    hasTooOldTab: false,
     isLinked: false,
     findsNoCopy: false,
     knowsSuccessor: false,

@@ -125,7 +125,7 @@ test.each([
 
 test.each<[string, FakePeer]>([
   ['has a conflicting replica', { isApart: true }],
-  ['cannot read it', { lacks: ['departures'] }],
+  ['has not greeted', { hasGreeted: false }],
 ])('a survey does not wait for a page that %s', async (_, peer) => {
   const { clock, mesh, agree } = survivor();
   mesh.pages.set('a', peer);

@@ -5,7 +5,7 @@ import { CreatorElection } from '../../../../src/library/successors/creator-elec
 function lonelyTab() {
   const time = { now: 0 };
   const send = vi.fn<(page: string, message: { isAhead?: boolean }) => boolean>(() => true);
-  const mesh = { self: 'm', peers: () => [], connectedPages: () => [], reads: () => true, send };
+  const mesh = { self: 'm', peers: () => [], connectedPages: () => [], hasGreeted: () => true, send };
   const run = {
     status: {
       hasQuorum: false,

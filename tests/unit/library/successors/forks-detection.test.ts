@@ -61,12 +61,6 @@ describe('an announced cluster', () => {
     expect(forks.seen).toEqual(sideOf(NEXT, false));
   });
 
-  test('cannot be joined without its secret', async () => {
-    const { forks, announce } = detecting();
-    await announce({ secret: null });
-    expect(forks.seen?.cluster).toBeNull();
-  });
-
   test('is open only while its page is present and disconnected', async () => {
     const { forks, mesh, announce } = detecting();
     await announce();
@@ -86,16 +80,12 @@ describe('an announced cluster', () => {
     },
   );
 
-  test.each([
-    ['its writes if this side has no quorum', false, NEXT],
-    ['its generation if this side has a quorum and an older tab', true, TWIN],
-  ])('is ranked by %s', async (_, hasQuorum, winner) => {
-    const { forks, mesh, setStatus, announce } = detecting();
-    setStatus({ hasQuorum });
-    mesh.pages.set('peer', { lacks: ['fingerprint'] });
+  test('is ranked by its writes if this side has no quorum', async () => {
+    const { forks, setStatus, announce } = detecting();
+    setStatus({ hasQuorum: false });
     await announce();
     await announce({ secret: TWIN, generation: 2, fingerprint: IDLE }, 'second');
-    expect(forks.seen).toEqual(sideOf(winner, true));
+    expect(forks.seen).toEqual(sideOf(NEXT, true));
     expect(forks.ranksByGeneration).toBe(true);
   });
 
@@ -126,10 +116,20 @@ describe('a guest', () => {
     ['moves if its invitation is in the common history', {}, 9, true],
     ['stays if its invitation is newer', {}, 10, false],
     ['stays on the winning side', { generation: 0, fingerprint: IDLE }, 1, false],
-    ['moves to an older release whose base has its invitation', { fingerprint: undefined }, 9, true],
+    [
+      'moves to a side without a fingerprint whose base has its invitation',
+      { fingerprint: undefined },
+      9,
+      true,
+    ],
     ['stays if that base lacks its invitation', { fingerprint: undefined }, 10, false],
     ['moves to a successor with an unknown base', { fingerprint: undefined, base: null }, 10, true],
-    ['does not move to a twin of an older release', { fingerprint: undefined, isSuccessor: false }, 1, false],
+    [
+      'does not move to a twin without a fingerprint',
+      { fingerprint: undefined, isSuccessor: false },
+      1,
+      false,
+    ],
   ])('%s', async (_, side, revision, moves) => {
     const { forks, announce } = detecting();
     await announce(side);
@@ -217,13 +217,8 @@ describe('a side with a conflicting log', () => {
     },
   );
 
-  test('joins a tab that sends no rank only if that tab is older and this side has no quorum', () => {
-    const { forks, mesh, setStatus } = conflicting(false);
-    expect(forks.seen?.prevails).toBe(false);
-    mesh.pages.set('z', { isApart: true, lacks: ['lineage'] });
-    expect(forks.seen?.prevails).toBe(true);
-    setStatus({ hasQuorum: true });
-    expect(forks.seen?.prevails).toBe(false);
+  test('does not join a tab that has sent no rank', () => {
+    expect(conflicting(false).forks.seen?.prevails).toBe(false);
   });
 
   test('reports the fork even without a quorum', () => {

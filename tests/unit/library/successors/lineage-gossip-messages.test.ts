@@ -1,15 +1,15 @@
 import { expect, test } from 'vitest';
 import { NO_BASE } from '../../../../src/library/successors/lineage.ts';
 import { Survivors } from '../../../../src/library/successors/survivors.ts';
-import { BASE, fakeRun, fingerprintOf, NEXT, OLD, OWN, TWIN, type FakePeer } from './support.ts';
+import { BASE, fakeRun, fingerprintOf, NEXT, OLD, OWN } from './support.ts';
 
 const NEWS = { type: 'successor', secret: NEXT, base: BASE, isLive: false } as const;
 const FORK = { type: 'fork', isOver: false, twin: null } as const;
 const FROM = { secret: NEXT, generation: 1, fingerprint: fingerprintOf('next', 20) };
 
-function gossiping(peer: FakePeer = {}) {
+function gossiping() {
   const tab = fakeRun();
-  tab.mesh.pages.set('peer', peer).set('announcer', { state: 'closed' });
+  tab.mesh.pages.set('peer', {}).set('announcer', { state: 'closed' });
   const survivors = new Survivors(tab.deps);
   const { gossip, forks } = survivors;
   const hear = survivors.onMessage.bind(survivors, 'announcer');
@@ -76,19 +76,6 @@ test('a tab adopts a peer’s lineage, but never becomes its own predecessor', (
   expect(forks.otherSide).toEqual(otherSide);
 });
 
-test.each<[string, Arrange, object[]]>([
-  ['is told of a dismissal', ({ lineage }) => lineage.endFork(), [{ ...FORK, isOver: true }]],
-  ['is not told of a closed side', ({ lineage }) => lineage.reportFork('unknown'), []],
-  ['is not told of an unreported side', ({ forks }) => forks.onOtherOrigin(), []],
-  ['is told of an open side', ({ hear }) => hear(FORK), [FORK]],
-  ['is told the secret of a twin', ({ hear }) => hear({ ...FORK, twin: TWIN }), [{ ...FORK, twin: TWIN }]],
-])('a tab of 0.5.0 %s', (_, arrange, messages) => {
-  const tab = gossiping({ lacks: ['lineage'] });
-  arrange(tab);
-  tab.gossip.onChange();
-  expect(tab.sent()).toEqual(messages);
-});
-
 test('an announcement of a fork opens a side, and leaves the report unchanged', () => {
   const { hear, forks, lineage } = gossiping();
   hear({ ...FORK, from: FROM });
@@ -102,12 +89,9 @@ test('an announcement of a successor opens a side', () => {
   expect(forks.sides.all).toEqual([{ ...FROM, base: BASE, isSuccessor: true }]);
 });
 
-test.each([
-  ['a dismissal', { ...FORK, isOver: true }],
-  ['second-hand news', NEWS],
-])('%s opens no side', (_, message) => {
+test('second-hand news opens no side', () => {
   const { hear, forks } = gossiping();
-  hear(message);
+  hear(NEWS);
   expect(forks.sides.all).toEqual([]);
 });
 

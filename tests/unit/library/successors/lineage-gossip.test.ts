@@ -9,7 +9,7 @@ test('only a live successor replaces a second-hand one, and both are forwarded a
     hasFailed: () => false,
     setSuccessor: (successor: object) => (lineage.successor = successor),
   };
-  const mesh = { connectedPages: () => ['other'], reads: () => true, send };
+  const mesh = { connectedPages: () => ['other'], hasGreeted: () => true, send };
   const gossip = new LineageGossip(
     { clock: { now: () => 0 }, mesh, run: { lineage } } as never,
     { onAnnouncer: vi.fn() } as never,
@@ -27,13 +27,4 @@ test('only a live successor replaces a second-hand one, and both are forwarded a
     { secret: 'a', isLive: false },
     { secret: 'c', isLive: false },
   ]);
-});
-
-test('a fork report from release 0.5.0 is applied only if it differs from this tab’s state', () => {
-  const lineage = { isForked: true, reportFork: vi.fn(), endFork: vi.fn() };
-  const gossip = new LineageGossip({ run: { lineage } } as never, { onAnnouncer: vi.fn() } as never);
-  gossip.onMessage('page', { type: 'fork', isOver: false, twin: null });
-  expect(lineage.reportFork).not.toHaveBeenCalled();
-  gossip.onMessage('page', { type: 'fork', isOver: true, twin: null });
-  expect(lineage.endFork).toHaveBeenCalledOnce();
 });

@@ -9,12 +9,6 @@ const WRITTEN = fingerprintOf('written', 20);
 test.each<[string, Partial<OpenSide>, Partial<OpenSide>]>([
   ['the later generation wins', { generation: 2 }, { secret: 'z', isSuccessor: true }],
   ['the greater secret breaks a tie', { secret: 'z' }, {}],
-  ['a successor of unknown generation wins', { generation: undefined, isSuccessor: true }, { secret: 'z' }],
-  [
-    'a successor beats a side of unknown generation',
-    { isSuccessor: true },
-    { secret: 'z', generation: undefined },
-  ],
   ['a side that is merely behind loses', { fingerprint: WRITTEN }, { generation: 2, fingerprint: IDLE }],
   [
     'the generation decides if both sides have writes',
@@ -44,8 +38,4 @@ test('a cluster is a successor if any of its pages announces it as one', () => {
   expect(announced(SIDE, successor, { ...SIDE, fingerprint: WRITTEN })).toEqual([
     { ...successor, fingerprint: WRITTEN },
   ]);
-});
-
-test('announcements without a secret count as separate clusters', () => {
-  expect(announced({ ...SIDE, secret: null }, { ...SIDE, secret: null })).toHaveLength(2);
 });

@@ -4,7 +4,7 @@ import { OpenSides } from '../../../../src/library/successors/open-sides.ts';
 it('the list of sides keeps an open page’s announcement and prunes those of closed pages', () => {
   const sides = new OpenSides();
   const add = (secret: string, isOpen: () => boolean) =>
-    sides.add(secret, { secret, base: null, isSuccessor: false }, isOpen);
+    sides.add(secret, { secret, base: null, generation: 1, isSuccessor: false }, isOpen);
   let areBack = false;
   add('open', () => true);
   for (let page = 0; page < 100; page += 1) add(`gone ${page}`, () => areBack);

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { OwnFingerprint } from '../../../../src/library/successors/own-fingerprint.ts';
 import { NodeGone } from '../../../../src/tab/supervisor/operation-calls.ts';
-import { fakeRun, fingerprintOf, OWN, type FakePeer } from './support.ts';
+import { fakeRun, fingerprintOf, OWN } from './support.ts';
 
 const FIRST = fingerprintOf(OWN, 5);
 
@@ -71,15 +71,4 @@ test('a side without a quorum has no fingerprint', () => {
   const { own, setStatus } = watching();
   setStatus({ hasQuorum: false });
   expect(own.current).toBeUndefined();
-});
-
-test.each<[string, FakePeer, object | undefined]>([
-  ['is omitted for a connected member', {}, undefined],
-  ['is used despite a disconnected member', { state: 'failed' }, FIRST],
-  ['is used despite a visitor', { memberId: 'visitor' }, FIRST],
-])('the fingerprint %s of release 0.6.0', async (_, peer, expected) => {
-  const { clock, mesh, own } = watching();
-  mesh.pages.set('peer', { lacks: ['fingerprint'], ...peer }).set('current', { memberId: 'm' });
-  expect(await clock.finish(own.take())).toEqual(expected);
-  expect(own.current).toEqual(expected);
 });

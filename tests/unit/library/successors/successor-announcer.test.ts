@@ -113,7 +113,7 @@ describe('with many ancestors', () => {
 describe('during a fork', () => {
   async function forked(other = fingerprintOf('other', 30)) {
     const tab = announcing();
-    const side = { secret: TWIN, base: null, isSuccessor: false, fingerprint: other };
+    const side = { secret: TWIN, base: null, generation: 1, isSuccessor: false, fingerprint: other };
     tab.forks.sides.add('announcer', side, () => true);
     await tab.update();
     await tab.greet(TWIN);
@@ -170,13 +170,6 @@ describe('during a fork', () => {
     expect(meshes).toHaveLength(3);
   });
 
-  test('the fingerprint is withdrawn when a tab of 0.6.0 joins this side', async () => {
-    const { mesh, update, greet } = await forked();
-    mesh.pages.set('peer', { lacks: ['fingerprint'] });
-    await update();
-    expect(await greet(TWIN)).toMatchObject({ from: { fingerprint: undefined } });
-  });
-
   test('a tab that stops announcing leaves no visit or timer', async () => {
     const { clock, announcer, forks, write, visitedRooms } = await forked();
     await clock.pass(20_000);
@@ -186,14 +179,4 @@ describe('during a fork', () => {
     expect(visitedRooms()).toEqual([]);
     expect(clock.pendingTimers).toBe(0);
   });
-});
-
-test('without an open side, a tab of 0.6.0 causes no new visit', async () => {
-  const { mesh, lineage, update, greet, meshes } = announcing();
-  lineage.setPredecessor(OLD, BASE);
-  await update();
-  await greet(OLD);
-  mesh.pages.set('peer', { lacks: ['fingerprint'] });
-  await update();
-  expect(meshes).toHaveLength(1);
 });

@@ -114,7 +114,7 @@ export interface FakePeer {
   isLocal?: boolean;
   isApart?: boolean;
   /** The message types that the peer's release cannot read. */
-  lacks?: readonly string[];
+  hasGreeted?: boolean;
 }
 
 /** The mesh of the page `m`. A peer in `pages` is connected, unless it has another `state`. */
@@ -132,7 +132,7 @@ function fakeMesh() {
     sentTo: (page: string) => sent.filter((each) => each.page === page).map(({ message }) => message),
     connectedPages: () => peers().flatMap(({ page, state }) => (state === 'connected' ? page : [])),
     isPresent: (page: string) => pages.has(page),
-    reads: (page: string, type: string) => pages.get(page)?.lacks?.includes(type) !== true,
+    hasGreeted: (page: string) => pages.get(page)?.hasGreeted !== false,
     send: (page: string, message: DepartureMessage): boolean => {
       sent.push({ page, message });
       mesh.onSend(page, message);

@@ -102,11 +102,11 @@ describe('a link between two workers', () => {
     await vi.waitFor(() => expect(a.heard).toEqual(['B reads level 7', 'linked to B']), PATIENCE);
   });
 
-  it('redelivers a join request once if it arrived before the sender’s supported version was known', async () => {
+  it('delivers a guarded link’s messages only after the sender’s greeting', async () => {
     const [a, b] = createPair();
     a.table.guard = new GuardedNode('A', []).guard;
     b.table.guard = new GuardedNode('B', []).guard;
-    const reads: LinkCommand = { type: 'reads', link: 'ab', reads: { level: 7, frames: 2, copies: true } };
+    const reads: LinkCommand = { type: 'reads', link: 'ab', reads: { level: 7, frames: 4 } };
     const join: Message = {
       type: 'joinRequest',
       from: id('B'),
@@ -124,13 +124,9 @@ describe('a link between two workers', () => {
     await until(() => b.heard.length === 2);
     b.table.send(join, null);
     b.table.send(ping(1), null);
-    await expectHeard('linked to B', 'joinRequest of B', 'ping of B');
+    await expectHeard('linked to B');
     a.tell(reads);
-    await expectHeard('B reads level 7', 'joinRequest of B');
-    b.table.send(join, null);
-    await expectHeard('joinRequest of B');
-    a.tell(reads);
-    await expectHeard('B reads level 7');
+    await expectHeard('B reads level 7', 'joinRequest of B', 'ping of B');
   });
 
   it('does not wait indefinitely for an unresponsive page', async () => {

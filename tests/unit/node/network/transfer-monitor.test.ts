@@ -24,14 +24,12 @@ function monitor(self: string, peer: string) {
       preloads: { reportProgress } as unknown as SentPreloads,
       deliveredBytes: 0,
       receivedBytes: 0,
-      unawaitedBytes: 0,
     },
     sessions: [
       { resent: 0, respondedIndex: 0, sentBytes: 0 },
       { resent: 0, respondedIndex: 0, sentBytes: 100_000 },
     ] as [Session, Session],
-    admission: { hasOwnWrite: false, isIdle: false },
-    capabilities: { progress: true },
+    admission: { hasOwnWrite: false },
     isReachable: true,
   };
   const calledAt = clock.now();
@@ -40,7 +38,6 @@ function monitor(self: string, peer: string) {
     ...node,
     driver: { noteDelivering: () => undefined },
     pinger: { silentMs: () => 0, isReachable: () => node.isReachable },
-    capabilitiesOf: () => node.capabilities,
     linkTo: () => node.link,
     onMemberProgress: () => false,
     onProgress: (since) => (extendedSince = since),
@@ -79,17 +76,9 @@ it('a leader’s calls wait for its own preloads only', () => {
   expect([isExtended(1000), isExtended(0)]).toEqual([true, false]);
 });
 
-it.each([true, false])(
-  'another tab’s preload extends timeouts only with a peer on an older release (older: %s)',
-  (isOlder) => {
-    const leader = monitor('A', 'B');
-    const follower = monitor('B', 'A');
-    for (const { node } of [leader, follower]) node.capabilities.progress = !isOlder;
-    follower.node.link.unawaitedBytes += 1000;
-    expect([leader.isExtended(1000), follower.isExtended(0)]).toEqual([isOlder, isOlder]);
-    expect([leader.isExtended(0), follower.isExtended(0)]).toEqual([false, false]);
-  },
-);
+it('another tab’s preload extends no timeouts', () => {
+  expect(monitor('A', 'B').isExtended(1000)).toBe(false);
+});
 
 it.each<[string, (node: MonitoredNode) => unknown]>([
   ['a retransmission', (node) => (node.sessions[1].resent += 1)],

@@ -259,7 +259,13 @@ it.each([
 
   const values = new KeyValueMachine();
   new SessionMachine(values).restore(
-    (await readBackup({ file, app: 'seats' }, APP_DEFAULTS, () => 'id')).data,
+    (
+      await readBackup(
+        { file, app: 'seats' },
+        { ...APP_DEFAULTS, voting: { quorum: 'fixed', voters: 3 } },
+        () => 'id',
+      )
+    ).data,
   );
   expect(Object.fromEntries(values.entries())).toEqual(written);
 });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Message } from '../../../../src/core/message.ts';
 import { MAX_FRAME_BYTES, type Carrier } from '../../../../src/node/transport/link.ts';
-import { FRAME_VERSIONS } from '../../../../src/node/transport/framing.ts';
+import { FrameKind } from '../../../../src/node/transport/framing.ts';
 import { createMemoryLink } from '../../../support/memory-carrier.ts';
 import { encodeMessage } from '../../../../src/core/message-codec.ts';
 import { MemberLink } from '../../../../src/node/transport/member-link.ts';
@@ -21,6 +21,9 @@ const ping = (from: string, to: string, nonce = 1): Message => ({
   to: id(to),
   nonce,
 });
+
+/** Release 1.0.0 sends these until a greeting has arrived. They name their sender and recipient. */
+const frameOfVersion2 = (message: Message) => Uint8Array.of(2, FrameKind.whole, 0, ...encodeMessage(message));
 
 /** An append of so many bytes, that is of several frames where there are many. */
 const append = (from: string, to: string, length: number, term = 1): Message => ({
@@ -79,18 +82,12 @@ class Scene {
     (carrier) => new LossyCarrier(carrier),
   ) as [LossyCarrier, LossyCarrier];
 
-  session(
-    end: 0 | 1,
-    name: string,
-    clusterId = CLUSTER,
-    versions = FRAME_VERSIONS,
-  ): { session: MemberLink<Stamp>; log: string[] } {
+  session(end: 0 | 1, name: string, clusterId = CLUSTER): { session: MemberLink<Stamp>; log: string[] } {
     const log: string[] = [];
     const session = new MemberLink(
       this.ends[end],
       {
         clusterId,
-        versions,
         self: id(name),
         stamps: traceStamps(),
         clock: this.clock,
@@ -225,10 +222,9 @@ describe('messages', () => {
 
   it('with the wrong sender or recipient are rejected', () => {
     const scene = new Scene();
-    const { a, b, logB } = scene.introduced();
-    a.send(ping('C', 'B'));
-    a.send(ping('A', 'C'));
-    a.send(ping('A', 'B'));
+    const { b, logB } = scene.introduced();
+    for (const message of [ping('C', 'B'), ping('A', 'C'), ping('A', 'B')])
+      scene.ends[0].send(frameOfVersion2(message));
     scene.clock.settle();
     expect(logB).toEqual([
       'refused: a message names another sender than the link’s member',
@@ -287,7 +283,7 @@ describe('messages', () => {
 
   it('count as in flight if they are appends, but not if they are pings', () => {
     const { a } = new Scene().introduced();
-    a.setNewestVersion(FRAME_VERSIONS.newest);
+    a.onGreeted();
     a.send(ping('A', 'B'));
     expect(a.bytesInFlight).toBe(0);
     a.send(append('A', 'B', 500));
@@ -326,35 +322,6 @@ describe('messages', () => {
     expect(b.send(ping('B', 'A'))).toBe(false);
     expect(logA).toEqual(['closed']);
     expect(logB).toEqual(['closed']);
-  });
-});
-
-describe('frame version negotiation', () => {
-  it.each([
-    [2, 2, 2],
-    [2, 4, 2],
-    [4, 3, 3],
-    [5, 5, 5],
-  ])('between peers that support up to versions %i and %i selects version %i', (left, right, version) => {
-    const scene = new Scene();
-    const a = scene.session(0, 'A', CLUSTER, { oldest: 2, newest: left });
-    const b = scene.session(1, 'B', CLUSTER, { oldest: 2, newest: right });
-    scene.clock.settle();
-    expect([a.log, b.log]).toEqual([['open to B'], ['open to A']]);
-    const versions: (number | undefined)[] = [];
-    const send = scene.ends[0].send.bind(scene.ends[0]);
-    scene.ends[0].send = (frame) => {
-      versions.push(frame[0]);
-      return send(frame);
-    };
-    a.session.send(ping('A', 'B'));
-    a.session.setNewestVersion(right);
-    a.session.send(ping('A', 'B', 2));
-    a.session.send(append('A', 'B', 100_000));
-    scene.clock.settle();
-    // Until the other page has said what it reads, the oldest is certain.
-    expect([versions[0], new Set(versions.slice(1))]).toEqual([2, new Set([version])]);
-    expect(b.log.slice(1)).toEqual(['ping 1', 'ping 2', 'append 1']);
   });
 });
 

@@ -4,7 +4,6 @@ import { createRandom, nextInteger } from '../../../../src/core/common/random.ts
 import { encodeMessage } from '../../../../src/core/message-codec.ts';
 import type { Message } from '../../../../src/core/message.ts';
 import { crc32 } from '../../../../src/core/raft/checksum.ts';
-import { FRAME_VERSIONS } from '../../../../src/node/transport/framing.ts';
 import { MemberLink } from '../../../../src/node/transport/member-link.ts';
 import { Preload, ReceivedPreloads } from '../../../../src/node/transport/preloads.ts';
 import { WITHOUT_STAMPS } from '../../../../src/node/transport/stamps.ts';
@@ -30,7 +29,7 @@ const append = (commands: readonly Uint8Array[]): Message => ({
 });
 const digestOf = (message: Message) => crc32(encodeMessage(message));
 
-function connect(knowsVersion = true) {
+function connect(isGreeted = true) {
   const clock = new ManualClock();
   const carriers = createMemoryLink((deliver) => void clock.after(10, deliver));
   const seen = { received: [] as unknown[], wireBytes: 0 };
@@ -51,7 +50,7 @@ function connect(knowsVersion = true) {
         onClose: () => seen.received.push('closed'),
       },
     );
-    if (knowsVersion) link.setNewestVersion(FRAME_VERSIONS.newest);
+    if (isGreeted) link.onGreeted();
     return link;
   };
   const ends = { leader: open(0), follower: open(1) };
@@ -145,16 +144,16 @@ it('a preload does not start until the receiver has space for it', () => {
 });
 
 it.each([true, false])(
-  'bulk data waits for the peer’s frame version or a timeout (version arrives: %s)',
+  'bulk data waits for the peer’s greeting or a timeout (greeting arrives: %s)',
   (comes) => {
     const { leader, clock, seen } = connect(false);
     const messages = [10, MIB, 10].map((bytes) => append([new Uint8Array(bytes)]));
-    leader.awaitVersion(3000);
+    leader.awaitGreeting(3000);
     for (const message of messages) leader.send(message);
     clock.advance(1000);
     expect(seen.received).toHaveLength(1);
     expect(leader.deliveredBytes).toBe(0);
-    if (comes) leader.setNewestVersion(FRAME_VERSIONS.newest);
+    if (comes) leader.onGreeted();
     clock.advance(comes ? 1000 : 2100);
     expect([seen.received, clock.pendingTimers]).toEqual([messages.map(digestOf), 0]);
     expect(leader.deliveredBytes).toBeGreaterThan(MIB / 2);

@@ -2,9 +2,7 @@ import { checkValue } from '../../../../shared/base/text-checks.ts';
 import {
   encodeCall,
   MAX_GUEST_CALLS,
-  RESPONSE_TOPIC,
   type CallRequest,
-  type ExecutorResponse,
   type NumberedCall,
 } from '../../../seam/action-protocol.ts';
 import type { GuestCalls } from './requests.ts';
@@ -12,11 +10,6 @@ import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
 /** The maximum age of a request that `resend` repeats. A waiting guest will have retried an older one itself. */
 const RESEND_MS = 2000;
-const REMOVED_ACTION = {
-  name: 'ClusterError',
-  code: 'forbidden',
-  message: 'The invitation no longer covers this action.',
-};
 
 /** Validates one guest's action calls, and forwards them to the executor. The guest reads results from its receipt. */
 export class CallHandler<V> {
@@ -26,15 +19,11 @@ export class CallHandler<V> {
   #paidUpTo = 0;
   /** The last request that had calls. */
   #lastForwarded: { readonly request: CallRequest; readonly at: number } | null = null;
-  /** The numbers of the pending calls whose actions are not allowed. */
-  readonly #forbidden = new Set<number>();
 
   constructor(
     private readonly session: SessionContext<V>,
     /** True if the invitation allows at least one action. */
     private readonly mayCall: boolean,
-    /** True if the invitation has been updated. A guest of 0.7.0 then still resends its calls of removed actions. */
-    private readonly isUpdated: boolean,
   ) {}
 
   handle(given: GuestCalls): void {
@@ -44,13 +33,11 @@ export class CallHandler<V> {
     for (const call of calls) this.#check(call, first);
     this.#first = first;
     this.#chargeFor(given);
-    this.#rejectForbidden(given);
     if (!this.mayCall) return;
 
-    const allowed = calls.filter(({ number }) => !this.#forbidden.has(number));
     // The member sets the caller's identity, so that a guest cannot impersonate another caller.
-    const request = { ...given, calls: allowed.map(encodeCall), opening: tab, caller: grant.guest, grant };
-    if (allowed.length > 0) this.#lastForwarded = { request, at: this.#now };
+    const request = { ...given, calls: calls.map(encodeCall), opening: tab, caller: grant.guest, grant };
+    if (calls.length > 0) this.#lastForwarded = { request, at: this.#now };
     member.calls.forward(request);
   }
 
@@ -67,26 +54,13 @@ export class CallHandler<V> {
   /** Throws if the call violates the protocol. */
   #check({ number, action, args }: NumberedCall, first: number): void {
     const { permit, member } = this.session;
-    if (!this.isUpdated && !permit.allows({ action })) throw new Error('The guest may not call this action.');
+    if (!permit.allows({ action })) throw new Error('The guest may not call this action.');
     if (number < first || number >= first + MAX_GUEST_CALLS) throw new Error('The call is not pending.');
     if (
       checkValue(args, member.data.deps.config.limits.valueBytes) !== null ||
       !Array.isArray(JSON.parse(args))
     )
       throw new Error('The arguments are too long or not an array.');
-  }
-
-  /** Rejects forbidden calls once they are the oldest, because an error also applies to all earlier calls. */
-  #rejectForbidden({ first, calls }: GuestCalls): void {
-    const { session } = this;
-    for (const number of this.#forbidden) if (number < first) this.#forbidden.delete(number);
-    for (const { number, action } of calls)
-      if (!session.permit.allows({ action })) this.#forbidden.add(number);
-    if (!this.#forbidden.has(first)) return;
-    let last = first;
-    while (this.#forbidden.has(last + 1)) last += 1;
-    const body: ExecutorResponse = { opening: session.tab, last, error: REMOVED_ACTION };
-    session.sendLossy({ type: 'topic', topic: RESPONSE_TOPIC, body });
   }
 
   #chargeFor({ first, calls }: GuestCalls): void {

@@ -20,22 +20,19 @@ interface Marker {
  * (docs/decisions/guests.md).
  */
 export class ConnectionFence {
-  /** Null if the guest does not number its connections, which are then not fenced. */
-  readonly marker: Marker | null = null;
+  readonly marker: Marker;
   /** The prefix of the tab's markers. A tab id contains no slash, so it covers no other tab. */
   readonly #prefix: string;
   #hasWritten = false;
 
-  constructor(tab: string, connectionNumber: number | null) {
+  constructor(tab: string, connectionNumber: number) {
     this.#prefix = `${CONNECTIONS_PREFIX}${tab}/`;
-    if (connectionNumber === null) return;
     const key = this.#prefix + String(connectionNumber).padStart(DIGITS, '0');
     this.marker = { key, lingerMs: connectionNumber > 1 ? LINGER_MS : 0 };
   }
 
   /** Returns the condition that the tab has no marker of a later connection. */
   notReplaced(): Instruction[] {
-    if (this.marker === null) return [];
     const { to } = boundsOfPrefix(this.#prefix);
     return [{ op: 'ASSERT_RANGE', key: '', from: keyAfter(this.marker.key), to, count: 0, revision: 0 }];
   }
@@ -45,7 +42,6 @@ export class ConnectionFence {
    * earlier connections. Later writes require this connection's marker, so they fail even after its successor has left.
    */
   beforeWrite(): Instruction[] {
-    if (this.marker === null) return [];
     const { key } = this.marker;
     if (this.#hasWritten) return [{ op: 'ASSERT', key, val: '' }];
     return [...this.withoutMarker(), writeOfEntry(key, '')];
@@ -53,7 +49,6 @@ export class ConnectionFence {
 
   /** Returns the instructions of a first write, except the one that needs space. They leave the tab without a marker. */
   withoutMarker(): Instruction[] {
-    if (this.marker === null) return [];
     return [...this.notReplaced(), { op: 'DELETE_PREFIX', key: this.#prefix }];
   }
 

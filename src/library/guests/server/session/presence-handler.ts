@@ -139,7 +139,6 @@ export class PresenceHandler<V> {
     const { fence } = this;
     const { data } = this.session.member;
     await Promise.all([...this.#lastWrites].map(([key, lastWrite]) => this.#remove(key, lastWrite)));
-    if (fence.marker === null) return;
     const { key, lingerMs } = fence.marker;
     await sleep(data.deps.platform.clock, lingerMs);
     await this.#untilDone(async () => {

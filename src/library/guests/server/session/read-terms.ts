@@ -21,7 +21,6 @@ export type GrantEnding = 'revoked' | 'removed';
 interface CurrentTerms {
   readonly terms: InvitationTerms;
   readonly revision: number;
-  readonly isUpdated: boolean;
   readonly readSince: ReadSince;
 }
 
@@ -47,9 +46,7 @@ export async function readTerms<V>(
       if (!applied) continue;
     }
     const terms = termsOf(grant, items, now);
-    const isUpdated = invitationIn(stored).updatedAt !== undefined;
-    if (terms !== null)
-      return { terms, revision: stored.revision, isUpdated, readSince: readSinceOf(stored) };
+    if (terms !== null) return { terms, revision: stored.revision, readSince: readSinceOf(stored) };
     return items.has(removalKeyOf(grant)) ? 'removed' : 'revoked';
   }
 }

@@ -27,7 +27,7 @@ const Windows = v.pipe(v.array(v.nullable(Range)), v.maxLength(MAX_EXTRA_SCOPES)
 
 /** An `EncodedPacket`. The id and tab that the guest claims are ignored. */
 const ChannelValue = v.pipe(
-  v.tuple([v.string(), v.string(), v.string(), v.optional(v.string(), ''), v.optional(v.number(), 0)]),
+  v.tuple([v.string(), v.string(), v.string(), v.string(), v.number()]),
   v.transform((encoded) => {
     const { channel, json, count } = decodePacket(encoded);
     return { channel, json, count };
@@ -62,7 +62,7 @@ const HelloSchema = v.object({
   secret: Id,
   tab: Id,
   sighting: v.optional(v.string()),
-  connection: v.optional(Count),
+  connection: Count,
 });
 
 const OriginSchema = v.object({ type: v.literal('origin'), origin: Id, proof: Id });
@@ -97,9 +97,12 @@ export type ParsedRequest = v.InferOutput<typeof RequestSchema>;
 export type GuestChannelValue = v.InferOutput<typeof ChannelValue>;
 export type GuestCalls = v.InferOutput<typeof Calls>;
 
-/** Checks only the version. Call it before parsing a `hello`, whose other fields may differ between versions. */
+/**
+ * Whether a `hello` has this version, and comes from 1.0.0 or later, which number their connections. Call it before
+ * parsing a `hello`, whose other fields may differ between versions.
+ */
 export function hasVersion(message: unknown, version: number): boolean {
-  return v.is(v.object({ version: v.literal(version) }), message);
+  return v.is(v.object({ version: v.literal(version), connection: v.number() }), message);
 }
 
 export function parseHello(message: unknown): Hello {

@@ -3,6 +3,8 @@ import { Dialer } from '../../../../../src/library/guests/client/dialer.ts';
 import type { Wire } from '../../../../../src/library/guests/network/network.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
 
+const WELCOME = `.${JSON.stringify({ type: 'welcome', problems: [], roundTripMs: 0, sighting: {} })}`;
+
 /** The members are named by their ranks. Only the dial number `welcomed` is admitted. Each wire closes after `holdMs`. */
 function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number, welcomed = 0) {
   const clock = tabs.openTab().page;
@@ -18,7 +20,7 @@ function dial(tabs: SimTabs, ranks: number[], holdMs: (count: number) => number,
     } as unknown as Wire;
     wires.push(wire);
     const count = dials.push({ rank: Number(id), second: Math.round((clock.now() - start) / 1000) });
-    if (count === welcomed) clock.after(1, () => wire.onText('.{"type":"welcome"}'));
+    if (count === welcomed) clock.after(1, () => wire.onText(WELCOME));
     clock.after(holdMs(count), () => wire.onClose());
     return wire;
   };
@@ -148,7 +150,7 @@ it(
     former.send('x'.repeat(200_000));
     dialer.onCall();
     await tabs.sleep(800);
-    wires[1]?.onText('.{"type":"welcome"}');
+    wires[1]?.onText(WELCOME);
     await tabs.sleep(10);
     expect(former.isClosed).toBe(true);
     dialer.close();
@@ -165,6 +167,18 @@ it(
       dialer.stream?.wire.onText('p');
     }
     expect(dials.map(({ rank }) => rank)).toEqual([0.1, 0.5, 0.1]);
+    dialer.close();
+  }),
+);
+
+it(
+  'a guest does not use a member that is too old to send a sighting',
+  inTabs(async (tabs) => {
+    const { dialer, wires } = dial(tabs, [0.5], () => 60_000);
+    await tabs.sleep(100);
+    wires[0]?.onText('.{"type":"welcome"}');
+    await tabs.sleep(100);
+    expect(dialer.stream).toBeNull();
     dialer.close();
   }),
 );

@@ -21,7 +21,14 @@ it.each([
       if (isRevoked === true) await cluster.revoke(link);
       const { stream, received } = await rawGuest(tabs, link, null);
       const id = tabs.time.createId();
-      stream.send({ type: 'hello', version: 1, token: parseGuestLink(link).token, secret: id, tab: id });
+      stream.send({
+        type: 'hello',
+        version: 1,
+        token: parseGuestLink(link).token,
+        secret: id,
+        tab: id,
+        connection: 1,
+      });
       for (const request of early) stream.send(request);
       await tabs.sleep(1000);
       expect([received.map(({ type }) => type), stream.isClosed]).toEqual([gets, true]);

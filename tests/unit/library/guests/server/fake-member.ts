@@ -209,7 +209,7 @@ export function fakeMember(setup: Partial<GuestServerSetup> = {}) {
   }
 
   /** Connects a tab of the named guest, and sends its hello. */
-  async function join(link: string, name = 'ada', tabName = 'first', connection?: number) {
+  async function join(link: string, name = 'ada', tabName = 'first', connection = 1) {
     const hello = { ...helloOf(link, name, tabName), connection };
     const grant = { invitation: idOf(link), guest: guestIdOf(digestOf(hello.secret)) };
     const wire = Object.assign(dial(), { grant, id: grant.guest, tab: tabOf(grant, hello.tab) });
@@ -236,7 +236,14 @@ export function fakeMember(setup: Partial<GuestServerSetup> = {}) {
 
 export function helloOf(link: string, name = 'ada', tabName = 'first') {
   const { token } = parseGuestLink(link);
-  return { type: 'hello', version: GUEST_PROTOCOL, token, secret: digestOf(name), tab: digestOf(tabName) };
+  return {
+    type: 'hello',
+    version: GUEST_PROTOCOL,
+    token,
+    secret: digestOf(name),
+    tab: digestOf(tabName),
+    connection: 1,
+  };
 }
 
 /** A member with one invitation. */

@@ -117,7 +117,7 @@ describe('a forked room', () => {
   );
 
   it(
-    'keeps guests on the successor even if members do not report the fork to them, as in 0.4.0',
+    'keeps guests on the successor even if members do not report the fork to them',
     inTabs(async (tabs) => {
       vi.spyOn(GuestServer.prototype, 'setProblems').mockReturnValue();
       vi.spyOn(Forks.prototype, 'sendsGuestsOn').mockReturnValue(false);

@@ -38,7 +38,10 @@ function open(rights = RIGHTS) {
 
 function calls(first: number, ...numbers: number[]) {
   const list = numbers.map((number) => [number, ['add', '[]']]);
-  return { type: 'actions', body: { version: 1, first, since: 0, calls: list, wantsResponse: false } };
+  return {
+    type: 'actions',
+    body: { version: 1, first, since: 0, calls: list, wantsResponse: false },
+  };
 }
 
 const read = (of: unknown, isLocal = true) => ({ type: 'read', id: 1, of, isLocal });
@@ -98,7 +101,7 @@ describe('a guest’s reads', () => {
 });
 
 describe('a guest’s calls', () => {
-  test('are forwarded in the 0.3.0 format, with the caller set by the member', () => {
+  test('are forwarded with the caller set by the member', () => {
     const { handle, member } = open();
     const { type, body } = calls(1, 1, 100);
     handle({ type, body: { ...body, caller: 'host', opening: 'other', grant: null } });
@@ -181,7 +184,7 @@ test('a member drops the channel values of a guest whose grant has ended', () =>
   const { handle, member } = open();
   for (const isGranted of [true, false]) {
     member.isGranted.mockReturnValue(isGranted);
-    handle({ type: 'channel', body: ['chat', 'g', '1'] });
+    handle({ type: 'channel', body: ['chat', 'g', '1', '', 1] });
   }
   expect(member.topics.broadcast).toHaveBeenCalledTimes(1);
 });

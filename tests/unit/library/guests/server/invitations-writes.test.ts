@@ -1,7 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { GUEST_KEYS_KEY, NAMES_PREFIX } from '../../../../../src/library/contract/room-keys.ts';
 import type { InviteOptions } from '../../../../../src/library/api/types.ts';
-import type { ClusterError } from '../../../../../src/tab/api/cluster-error.ts';
 import { hold, settle } from './fake-data.ts';
 import { digestOf, fakeMember, idOf, keyOf, times, withGuest, withInvitation } from './fake-member.ts';
 
@@ -150,29 +149,6 @@ describe('an update', () => {
     const valueBytes = (data.stored.get(keyOf(link))?.value.length ?? 0) + 5;
     Object.assign(data.deps.config.limits, { valueBytes });
     await expect(invite(UPDATE)).rejects.toThrow('too long');
-  });
-
-  test.each([
-    { state: 'connected', features: ['topic'], result: 'older-tabs' },
-    { state: 'connected', features: ['topic', 'updates'], result: 'ok' },
-    { state: 'connected', features: [], result: 'ok' },
-    { state: 'connecting', features: ['topic'], result: 'ok' },
-  ])('ends as $result if a $state page announces $features', async ({ state, features, result }) => {
-    const { run, invite } = await withInvitation(NAMED);
-    run.mesh = {
-      peers: () => [
-        { page: 'current', state: 'connected' },
-        { page: 'other', state },
-      ],
-      reads: (page: string, feature: string) =>
-        page === 'current' || features.some((each) => each === feature),
-    };
-    expect(
-      await invite(UPDATE).then(
-        () => 'ok',
-        (error: unknown) => (error as ClusterError).code,
-      ),
-    ).toBe(result);
   });
 
   test('waits for the second of two earlier updates after the first has finished', async () => {

@@ -82,9 +82,9 @@ describe('a modified guest', () => {
         [calls(5), calls(4)],
         [calls(1, [1, 'add', '"n"'])],
         [calls(1, [1, 'add', JSON.stringify(['n'.repeat(70_000)])])],
-        [{ type: 'channel', body: ['staff', '', '1'] }],
-        [{ type: 'channel', body: ['chat', '', '{'] }],
-        [{ type: 'channel', body: ['chat', '', '1'.repeat(4097)] }],
+        [{ type: 'channel', body: ['staff', '', '1', '', 1] }],
+        [{ type: 'channel', body: ['chat', '', '{', '', 1] }],
+        [{ type: 'channel', body: ['chat', '', '1'.repeat(4097), '', 1] }],
         [{ type: 'presence', id: 1, name: 'people', text: '1'.repeat(4097) }],
         [watch(1), watch(1)],
         [watch(1), { type: 'feed', id: 1, response: 'more' }, { type: 'feed', id: 1, response: 'more' }],
@@ -92,7 +92,16 @@ describe('a modified guest', () => {
         [watch(1, { also: times(129, () => ({ key: 'public/a' })) })],
         times(101, watch),
         [{ type: 'read', id: 1, of: 'x'.repeat(600_000), isLocal: true }],
-        [{ type: 'hello', version: 1, token: 'x'.repeat(22), secret: 'x'.repeat(22), tab: 'x'.repeat(22) }],
+        [
+          {
+            type: 'hello',
+            version: 1,
+            token: 'x'.repeat(22),
+            secret: 'x'.repeat(22),
+            tab: 'x'.repeat(22),
+            connection: 1,
+          },
+        ],
         [{ type: 'startAnew' }],
       ];
       for (const script of [times(100, watch), ...scripts]) {
@@ -150,7 +159,7 @@ describe('a modified guest', () => {
       const senders: string[] = [];
       cluster.channel('chat').subscribe(({ from, tab }) => senders.push(`${from} ${tab.split('.')[0]}`));
       const { stream } = await rawGuest(tabs, link);
-      stream.send({ type: 'channel', body: ['chat', cluster.self.id, '1', 'page'] });
+      stream.send({ type: 'channel', body: ['chat', cluster.self.id, '1', 'page', 1] });
       await tabs.until(() => senders.length > 0);
       const id = (await cluster.invitations())[0]?.guests[0]?.id;
       expect(senders).toEqual([`${id} ${id}`]);

@@ -14,7 +14,6 @@ const OPTIONS = {
 describe('a restored room’s origin probe', () => {
   it.each([
     ['once if it has the same origin', { type: 'origin', isSame: true }, 1, 0],
-    ['once if it runs release 0.4.0', { type: 'refused', reason: 'version' }, 1, 0],
     ['every five seconds if it has a different origin', { type: 'origin', isSame: false }, 3, 3],
     ['every five seconds if it is full', { type: 'refused', reason: 'full' }, 3, 0],
   ])('queries a member %s, and stops when closed', (_name, answer, questions, forks) =>

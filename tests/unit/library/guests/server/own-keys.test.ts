@@ -1,5 +1,4 @@
-import { expect, it, vi } from 'vitest';
-import { MessageStream } from '../../../../../src/library/guests/protocol/message-stream.ts';
+import { expect, it } from 'vitest';
 import { openWith, type Tx } from '../../../../support/sim-actions.ts';
 import { FORBIDDEN, rawGuest, visitWith } from '../../../../support/sim-guests.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';
@@ -44,36 +43,4 @@ it(
     },
     { networkMs: [20, 20] },
   ),
-);
-
-it(
-  'a guest does not request its own keys from a member that lacks the feature, and actions still work',
-  inTabs(async (tabs) => {
-    const { cluster, tab } = await openWith(tabs, APP);
-    const { guest, live, run } = await visitWith(tabs, await cluster.invite(RIGHTS), APP);
-    const view = live({ prefix: `answers/${guest.self.id}` });
-    await run('answer', 'A');
-
-    // From now on, the member welcomes its guests as one of 0.3.0 does.
-    const sent: object[] = [];
-    const send = Reflect.get(MessageStream.prototype, 'send');
-    const spy = vi.spyOn(MessageStream.prototype, 'send').mockImplementation(function (
-      this: MessageStream,
-      message,
-    ) {
-      // Such a member takes no early requests either.
-      this.wire.onEarlyData = () => undefined;
-      sent.push(message as object);
-      send.call(this, { ...(message as object), grantsOwnKeys: undefined });
-    });
-    try {
-      tab.worker?.crash();
-      await tabs.until(() => view.getSnapshot().error !== null);
-      await run('answer', 'B');
-    } finally {
-      spy.mockRestore();
-    }
-    expect(view.getSnapshot().error).toMatchObject(FORBIDDEN);
-    expect(JSON.stringify(sent)).not.toContain('answers/guest-');
-  }),
 );

@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
 import { Sightings } from '../../../../../src/library/guests/server/sightings.ts';
 import { settle } from './fake-data.ts';
-import { digestOf, fakeMember, times } from './fake-member.ts';
+import { fakeMember } from './fake-member.ts';
 
 /** The sightings of a room that has replaced `ancestors`, oldest first. */
 function open(secret = 'new', ancestors = ['old']) {
@@ -15,16 +15,11 @@ function open(secret = 'new', ancestors = ['old']) {
 const tokenOf = async (secret: string, ancestors: string[] = []) =>
   (await open(secret, ancestors).sightings.issue()).token;
 
-test('a sighting lists the last eight ancestors', async () => {
-  const { sightings } = open('new', times(10, String));
-  expect((await sightings.issue()).replaced).toEqual(times(8, (at) => digestOf(`test/${at + 2}`)));
-});
-
 test('the keys of each room are derived only once', async () => {
   const { sightings, platform } = open();
   await sightings.issue();
   await sightings.issue();
-  expect(platform.deriveKeys).toHaveBeenCalledTimes(2);
+  expect(platform.deriveKeys).toHaveBeenCalledTimes(1);
 });
 
 test.each([

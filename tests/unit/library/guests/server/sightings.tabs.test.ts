@@ -1,10 +1,7 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Guest } from '../../../../../src/library/guest.ts';
-import { MessageStream } from '../../../../../src/library/guests/protocol/message-stream.ts';
 import type { Welcome } from '../../../../../src/library/guests/protocol/messages.ts';
-import { Sightings } from '../../../../../src/library/guests/server/sightings.ts';
 import type { SimTab } from '../../../../../src/sim/platform/tab.ts';
-import { patch } from '../../../../../src/sim/scenarios/tabs/patch.ts';
 import { SIGHTING_MUTANTS } from '../../../../support/sighting-mutants.ts';
 import { rawGuest, visit } from '../../../../support/sim-guests.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../../support/sim-tabs.ts';
@@ -113,7 +110,7 @@ function expectNoFork(hosts: readonly Host[], ...guests: Viewer[]): void {
 async function tokenFrom(tabs: SimTabs, link: string): Promise<string> {
   const { received, stream } = await rawGuest(tabs, link);
   stream.close();
-  return (received[0] as Welcome).sighting?.token ?? expect.unreachable();
+  return (received[0] as Welcome).sighting.token;
 }
 
 function sightingKeysOf({ browser }: SimTab): string[] {
@@ -437,67 +434,6 @@ describe('a sighting', () => {
         await tabs.sleep(1000);
       }
       expect(set).toHaveBeenCalledTimes(4);
-    }),
-  );
-});
-
-describe('with members that do not support sightings, as in 0.8.0,', () => {
-  /** Returns the function that upgrades the members again. */
-  function downgradeMembers(): () => void {
-    const spies = (['examine', 'renew'] as const).map((name) =>
-      vi.spyOn(Sightings.prototype, name).mockResolvedValue(),
-    );
-    const undo = patch(MessageStream.prototype, 'send', (send) => (message) => {
-      const isWelcome = message instanceof Object && 'history' in message;
-      send(isWelcome ? Object.assign({}, message, { sighting: undefined }) : message);
-    })();
-    onTestFinished(undo);
-    return () => {
-      for (const spy of spies) spy.mockRestore();
-      undo();
-    };
-  }
-
-  it(
-    'a guest warns by itself, and keeps its evidence for a newer member',
-    inTabs(async (tabs) => {
-      const { ada, bob, link } = await afterStartAnew(tabs);
-      const visitor = await served(tabs, link);
-      const upgrade = downgradeMembers();
-      await bob.handOverTo(bob);
-      expectNoFork([bob], visitor);
-      await bob.handOverTo(ada);
-      expectNoFork([ada]);
-      expectFork([], visitor);
-      visitor.tab.closeWithGoodbye();
-      const reloaded = await served(tabs, link, visitor.tab);
-      expectFork([], reloaded);
-
-      upgrade();
-      await ada.handOverTo(ada);
-      expectFork([ada], reloaded);
-      await ada.cluster.dismissFork();
-      await tabs.sleep(1000);
-      expectNoFork([ada], reloaded);
-    }),
-  );
-
-  it(
-    'a guest stops warning once those members have found the fork and dismissed it',
-    inTabs(async (tabs) => {
-      const { ada, bob, link } = await afterStartAnew(tabs);
-      const visitor = await served(tabs, link);
-      downgradeMembers();
-      await bob.handOverTo(ada);
-      await bob.open();
-      await bob.close();
-      await tabs.sleep(TURN_MS);
-      expectFork([ada], visitor);
-      await ada.cluster.dismissFork();
-      await tabs.sleep(1000);
-      expectNoFork([ada], visitor);
-      await ada.handOverTo(ada);
-      expectNoFork([ada], visitor);
     }),
   );
 });

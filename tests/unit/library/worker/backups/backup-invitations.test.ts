@@ -34,7 +34,7 @@ function recordsOf(items: Record<string, string>, version = 2): object[] {
 function read(records: object[]) {
   return readBackup(
     { file: new Blob([JSON.stringify(records, null, 2)]), app: 'test' },
-    APP_DEFAULTS,
+    { ...APP_DEFAULTS, voting: { quorum: 'fixed', voters: 3 } },
     () => ID,
   );
 }

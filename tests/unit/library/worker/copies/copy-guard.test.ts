@@ -12,21 +12,20 @@ function isDelivered({ guard }: GuardedNode, link: string, message = heartbeat(2
 }
 
 describe('the replica guard', () => {
-  it.each(['a summary', 'an earlier release'])(
-    'buffers up to 1000 messages until it detects %s on the link',
-    (what) => {
-      const node = new GuardedNode('A', []);
-      const deliver = vi.fn();
-      node.open('b', 'B');
-      for (let left = 1001; left > 0; left -= 1) node.guard.receive('b', heartbeat(2, 0), deliver);
-      expect(deliver).not.toHaveBeenCalled();
-      if (what === 'a summary') node.hear('b', new GuardedNode('B', []));
-      else node.guard.setCompares('b', false);
-      expect(deliver).toHaveBeenCalledTimes(1000);
-      expect(node.guard.maySend('b')).toBe(true);
-      expect(node.told).toEqual(what === 'a summary' ? ['b'] : []);
-    },
-  );
+  it.each(['summary', 'greeting'])('buffers up to 1000 messages until the link’s %s arrives too', (last) => {
+    const node = new GuardedNode('A', []);
+    const deliver = vi.fn();
+    const steps = [() => node.hear('b', new GuardedNode('B', [])), () => node.guard.onGreeted('b')];
+    if (last === 'summary') steps.reverse();
+    node.open('b', 'B');
+    steps[0]?.();
+    for (let left = 1001; left > 0; left -= 1) node.guard.receive('b', heartbeat(2, 0), deliver);
+    expect(deliver).not.toHaveBeenCalled();
+    steps[1]?.();
+    expect(deliver).toHaveBeenCalledTimes(1000);
+    expect(node.guard.maySend('b')).toBe(true);
+    expect(node.told).toEqual(['b']);
+  });
 
   it.each([
     ['write', true],
@@ -55,17 +54,6 @@ describe('the replica guard', () => {
     const node = new GuardedNode('A', [[3, 7]], 3);
     node.meet('b', 'B', [[4, 8]]);
     expect([3, 4].map((index) => isDelivered(node, 'b', heartbeat(4, index)))).toEqual([true, false]);
-  });
-
-  it('acts as a removed member if a leader on an earlier release reveals that the replica was reverted', () => {
-    const node = new GuardedNode('A', []);
-    node.open('b', 'B');
-    node.guard.setCompares('b', false);
-    expect([isDelivered(node, 'b', heartbeat(2, 4)), node.hasWithdrawn, node.guard.status]).toEqual([
-      false,
-      true,
-      null,
-    ]);
   });
 
   it('repeats the comparison without a new message, but only while the logs differ', () => {

@@ -185,7 +185,7 @@ it('a state can return its digest for each recent revision', async () => {
   );
 });
 
-it('a successor stores the base that 0.6.0 tabs use for comparison', async () => {
+it('a successor stores its base with the checksum that 1.0.0 requires', async () => {
   const { state } = await Room.create().split();
   expect(parseAncestors(state.values.get(ANCESTORS_KEY))).toMatchObject([
     { secret: 's', base: { lastTerm: 1, lastIndex: 2, checksum: 0 } },

@@ -276,15 +276,6 @@ describe('votes', () => {
     rig.departures.onTurn();
     expect(rig.operations).toMatchObject([{ kind: 'change' }]);
   });
-
-  it('are claimed by a keeper that the leader ignores', () => {
-    const rig = new Rig('B', 'A', 'B');
-    rig.hear('A', { isKeeper: true });
-    rig.departures.onTurn();
-    rig.clock.advance(1500);
-    rig.departures.onTurn();
-    expect(rig.operations).toMatchObject([{ kind: 'change' }]);
-  });
 });
 
 it('a flaky network keeps the room busy', () => {

@@ -81,12 +81,6 @@ describe('a closing tab', () => {
     expect(await rig.waitsToClose()).toBe(waits);
   });
 
-  it('does not wait for a leader whose release moves no votes', async () => {
-    const rig = new Rig('ABC', 'D', 'B');
-    rig.downgrade('B');
-    expect(await rig.waitsToClose()).toBe(false);
-  });
-
   it('waits for its leadership transfer to end', async () => {
     const rig = new Rig('ABC', '', null);
     rig.raft.transfer = {} as never;
@@ -290,18 +284,6 @@ describe('a leaving voter', () => {
     rig.reconfigure('B', 'AC');
     await rig.pass(10);
     expect(rig.operations).toEqual([REMOVAL]);
-  });
-
-  it('asks a leader of an earlier release immediately, and runs until it is removed', async () => {
-    const rig = new Rig('ABC', '', 'B');
-    rig.downgrade('B');
-    const leaving = rig.start('leave');
-    rig.answer('ok');
-    await rig.pass(100);
-    expect(leaving.result).toBe('pending');
-    rig.raft.membership.isRemoved = true;
-    await rig.pass(10);
-    expect(leaving.result).toBe('removed');
   });
 
   it.each<[string, (rig: Rig) => void]>([

@@ -81,33 +81,3 @@ describe('the keeper list', () => {
 it('a room without keepers has the usual limit for absent learners', () => {
   expect(rig('').keepers.allowedAbsenceTicks(3600)).toBe(3600);
 });
-
-describe('a keeper', () => {
-  function claimsOf(node: VotingNode, listed = '') {
-    const { keepers } = rig(listed, node);
-    node.announce('A', { isKeeper: true });
-    keepers.claimVotes();
-    node.clock.advance(1500);
-    keepers.claimVotes();
-    return node.operations;
-  }
-  const demotions = (names: string) => ids(names).map((member) => ({ kind: 'demote', id: member }));
-
-  it('that is a learner claims the only vote', () => {
-    const changes = [...demotions('B'), { kind: 'promote', id: id('A') }];
-    expect(claimsOf(new VotingNode('B', 'AC', 'B'))).toEqual([{ kind: 'change', changes }]);
-  });
-
-  it('that votes asks to demote the other voters', () => {
-    expect(claimsOf(new VotingNode('ABC', 'D', 'B'))).toEqual([{ kind: 'change', changes: demotions('BC') }]);
-  });
-
-  it.each([
-    ['it leads', 'ABC', 'A', ''],
-    ['there is no leader', 'ABC', null, ''],
-    ['it is not a member', 'B', 'B', ''],
-    ['only keepers vote', 'ABC', 'B', 'BC'],
-  ])('claims nothing if %s', (_, voters, leader, listed) => {
-    expect(claimsOf(new VotingNode(voters, '', leader), listed)).toEqual([]);
-  });
-});

@@ -16,7 +16,7 @@ async function markedLearner(tabs: SimTabs) {
   const keepers = new Keepers({ clock, raft, roster, values, request: (...given) => requests.push(given) });
   const announce = (member: string, wish: 'stay' | 'yield') =>
     roster.onAnnouncement(member, 'page', { wish, ageMs: 0, stored: [], closed: [], isKeeper: true });
-  return { keepers, clock, requests, announce, self: raft.id, leader: raft.leader ?? expect.unreachable() };
+  return { keepers, clock, requests, announce, leader: raft.leader ?? expect.unreachable() };
 }
 
 it(
@@ -33,24 +33,6 @@ it(
     expect([0, 1500].map(writesAfter)).toEqual([1, 1]);
     requests[0]?.[2]({ outcome: 'failed', code: 'not-running', reason: 'This node is paused.' });
     expect([999, 1].map(writesAfter)).toEqual([1, 2]);
-  }),
-);
-
-it(
-  'a keeper asks to become a voter every three election timeouts, unless it is closing',
-  inTabs(async (tabs) => {
-    const { keepers, clock, requests, announce, self } = await markedLearner(tabs);
-    const claimsAfter = (delayMs: number): number => {
-      clock.advance(delayMs);
-      keepers.claimVotes();
-      return requests.length;
-    };
-    announce(self, 'stay');
-    expect([0, 2999, 1, 0, 2999].map(claimsAfter)).toEqual([0, 0, 1, 1, 1]);
-    announce(self, 'yield');
-    expect([1, 5000].map(claimsAfter)).toEqual([1, 1]);
-    announce(self, 'stay');
-    expect([0, 3000].map(claimsAfter)).toEqual([1, 2]);
   }),
 );
 

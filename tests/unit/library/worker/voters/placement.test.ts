@@ -17,7 +17,6 @@ const TRAITS: Record<string, Partial<PlacedMember>> = {
   behind: { isCaughtUp: false },
   flaky: { isSteady: false },
   keeper: { isKeeper: true },
-  old: { placesVotes: false },
 };
 
 /** `A1:gone b1`: a voter of browser a that is gone, and a learner of browser b. */
@@ -32,7 +31,6 @@ function membersOf(text: string): PlacedMember[] {
       attendance: 'here',
       wish: 'stay',
       isCaughtUp: true,
-      placesVotes: true,
       isSteady: true,
       isKeeper: false,
     });
@@ -128,7 +126,6 @@ describe('the next placement step', () => {
     ['A:leader B C:gone d', { kind: 'change', changes: swap }],
     ['A:leader B:quiet C:gone d', null],
     ['A:leader:yield B C', { kind: 'transfer', to: 'b' }],
-    ['A:leader:yield B:old C', { kind: 'transfer', to: 'c' }],
     ['A:leader:yield B:behind C:yield', null],
     ['A:leader B:quiet', null],
     ['A:leader B K:keeper:quiet', null],

@@ -167,21 +167,6 @@ describe('a leader with two learners', () => {
     expect(rig.operations).toEqual([]);
   });
 
-  it('needs no announcement from a learner of an earlier release', () => {
-    const rig = new Rig('A', 'BC');
-    rig.downgrade('B');
-    rig.roster.onDisconnected(id('B'), 'page');
-    rig.turnAfter(0);
-    expect(rig.operations).toEqual([change('promote', 'BC')]);
-  });
-
-  it('ignores the last page’s intent once an earlier release runs the member', () => {
-    const rig = new Rig('A', 'BC');
-    rig.announce('B', { wish: 'yield' });
-    rig.downgrade('B');
-    expect(rig.placed('B').wish).toBe('stay');
-  });
-
   it('counts itself as the leader, and as caught up', () => {
     expect(new Rig('A', 'BC').placed('A')).toMatchObject({ isLeader: true, isCaughtUp: true });
   });

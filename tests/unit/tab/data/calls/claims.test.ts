@@ -138,12 +138,9 @@ describe('a claim', () => {
     expect([room.inFlight.length, claims.listeners.size]).toEqual([4, 0]);
   });
 
-  it('tells the other tabs its round trip, and one of release 0.5.0 counts as instant', async () => {
+  it('tells the other tabs its round trip', async () => {
     const room = new Room();
     const observer = room.open('observer');
-    room.inFlight.push({ from: 'old', message: ['old/1', 1, [{ from: 'k', to: null }]] });
-    await room.deliver();
-    expect([observer.slowestRoundTripMs, observer.holding([set('k')])?.()]).toEqual([0, true]);
     for (const roundTripMs of [100, 300, 200])
       void room.open(`${roundTripMs}`, roundTripMs).take().turn(update('k'));
     await room.deliver();

@@ -1,13 +1,18 @@
 import { describe, expect, it } from 'vitest';
 import { ControlSender, type ControlPath } from '../../../../../src/tab/mesh/messages/control-sender.ts';
-import { parseControl } from '../../../../../src/tab/mesh/messages/messages.ts';
+import { CAPABILITIES, parseControl } from '../../../../../src/tab/mesh/messages/messages.ts';
 import { PacedQueue } from '../../../../../src/tab/mesh/messages/paced-queue.ts';
 import { MAX_MESSAGE_CHARS, PartJoiner, splitMessage } from '../../../../../src/tab/mesh/messages/parts.ts';
 import { parseLabMessage } from '../../../../../src/lab/real/tabs/messages.ts';
 import { MAX_BUFFERED_BYTES } from '../../../../../src/node/transport/data-channel.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';
 
-const MEMBER = 'member-of-tests-1';
+const HELLO = {
+  type: 'hello',
+  memberId: 'member-of-tests-1',
+  reads: CAPABILITIES,
+  node: { level: 7, frames: 9 },
+};
 
 describe('control messages between pages', () => {
   it.each([
@@ -17,21 +22,25 @@ describe('control messages between pages', () => {
     '[]',
     '{}',
     '"hello"',
-    '{"type":"hello","memberId":"short"}',
+    JSON.stringify({ ...HELLO, memberId: 'short' }),
     '{"type":"relay"}',
   ])('a page rejects a malformed message: %s', (text) => {
     expect(parseControl(text)).toBeNull();
   });
 
   it('a page handles a hello message itself, and drops unknown fields', () => {
-    const text = JSON.stringify({ type: 'hello', memberId: MEMBER, since: 'a later release' });
-    expect(parseControl(text)).toEqual({ kind: 'own', message: { type: 'hello', memberId: MEMBER } });
+    const text = JSON.stringify({ ...HELLO, since: 'a later release' });
+    expect(parseControl(text)).toEqual({ kind: 'own', message: HELLO });
   });
 
-  it('a hello message parses with or without the node’s supported versions', () => {
-    const greeting = { type: 'hello' as const, memberId: MEMBER };
-    for (const hello of [greeting, { ...greeting, node: { level: 7, frames: 9 } }])
-      expect(parseControl(JSON.stringify(hello))).toEqual({ kind: 'own', message: hello });
+  it.each([
+    ['lists no features', { type: 'hello', memberId: HELLO.memberId }],
+    [
+      'lacks the last feature of 1.0.0',
+      { ...HELLO, reads: CAPABILITIES.filter((each) => each !== 'updates') },
+    ],
+  ])('a hello message that %s is too old', (_, hello) => {
+    expect(parseControl(JSON.stringify(hello))).toEqual({ kind: 'too-old' });
   });
 
   it('a page forwards messages of other types, which only the lab understands', () => {
@@ -81,7 +90,6 @@ function createSender() {
   const refused: string[] = [];
   const connection: ControlPath = {
     isOpen: true,
-    maxMessageBytes: LIMIT_BYTES,
     bufferedBytes: 0,
     sendControl: (text: string) => {
       expect(text.length).toBeLessThanOrEqual(LIMIT_BYTES);
@@ -98,32 +106,12 @@ describe('a page sends a large message', () => {
   const large = 'x'.repeat(100_000);
   const tooLarge = 'x'.repeat(LIMIT_BYTES + 1);
 
-  it('in parts if the receiver supports them', () => {
-    const { sender, connection, sent, send } = createSender();
-    sender.onGreeted(connection, ['part']);
+  it('in parts', () => {
+    const { sent, send } = createSender();
     expect([send(small), send(tooLarge)]).toEqual([true, true]);
     const [first, ...parts] = sent;
     expect(first).toBe(small);
     expect(parts.map((part) => (JSON.parse(part) as { text: string }).text).join('')).toBe(tooLarge);
-  });
-
-  it('unsplit to an older release, or reports that it is too large', () => {
-    const { sender, connection, sent, refused, send } = createSender();
-    sender.onGreeted(connection, []);
-    expect([send(large), send(tooLarge)]).toEqual([true, false]);
-    expect(sent).toEqual([large]);
-    expect(refused).toEqual([
-      'a message of 257 KiB was not sent, because the other tab runs an older release; reload that tab',
-    ]);
-  });
-
-  it('once the receiver has announced its capabilities', () => {
-    const { sender, connection, sent, refused, send } = createSender();
-    expect([send(large), send(tooLarge)]).toEqual([true, true]);
-    expect(sent).toEqual([large]);
-    sender.onGreeted(connection, ['part']);
-    expect(sent.length).toBeGreaterThan(2);
-    expect(refused).toEqual([]);
   });
 
   it('that exactly fills the connection’s buffer', () => {
@@ -146,7 +134,6 @@ describe('a page sends a large message', () => {
 
   it('only within the buffer and size limits, and otherwise reports why not', () => {
     const { sender, connection, sent, refused, send } = createSender();
-    sender.onGreeted(connection, ['part']);
     const full: ControlPath = Object.assign({}, connection, { bufferedBytes: 8 * 1024 * 1024 });
     expect(sender.send(full, large)).toBe(false);
     expect(send('x'.repeat(MAX_MESSAGE_CHARS + 1))).toBe(false);

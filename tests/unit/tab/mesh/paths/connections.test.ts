@@ -1,9 +1,5 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import {
-  FIRST_CAPABILITIES,
-  OWN_CAPABILITIES,
-  type LocalMessage,
-} from '../../../../../src/tab/mesh/messages/messages.ts';
+import { OWN_CAPABILITIES, type LocalMessage } from '../../../../../src/tab/mesh/messages/messages.ts';
 import { Topics } from '../../../../../src/tab/supervisor/topics.ts';
 import { memberOf, MeshPages, pageOf, type MeshPage } from '../../../../support/mesh-pages.ts';
 
@@ -43,6 +39,7 @@ describe('two pages that the server lists', () => {
         page: pageOf('b'),
         memberId: memberOf('b'),
         state: 'connected',
+        isTooOld: false,
         failures: 0,
         link: { id: b.linkTo(a), channel: 'worker', path: 'direct' },
         isLocal: false,
@@ -58,10 +55,10 @@ describe('two pages that the server lists', () => {
     const [a, b] = await connected();
     const messages = [NOTE, { ...NOTE, text: 'x'.repeat(100_000) }];
     expect(messages.map((message) => a.mesh.send(pageOf('b'), message))).toEqual([true, true]);
-    expect([a.mesh.send(pageOf('z'), NOTE), a.mesh.reads(pageOf('z'), 'part')]).toEqual([false, false]);
+    expect([a.mesh.send(pageOf('z'), NOTE), a.mesh.hasGreeted(pageOf('z'))]).toEqual([false, false]);
     await web.pass(10);
     expect(b.messages).toEqual(messages.map((message) => ({ from: 'a', message, link: b.linkTo(a) })));
-    expect(a.mesh.reads(pageOf('b'), 'departures')).toBe(true);
+    expect(a.mesh.hasGreeted(pageOf('b'))).toBe(true);
   });
 
   describe('buffer lossy messages sent before the hello', () => {
@@ -118,18 +115,6 @@ describe('two pages that the server lists', () => {
     await web.pass(20);
     expect(b.refused).toEqual([`control: a control message of ${pageOf('a')} does not parse`]);
     expect(a.refused).toEqual([expect.stringMatching(/^release: .*“news”/)]);
-  });
-
-  it('assume the first release’s capabilities if a hello lists none', async () => {
-    const [a, b] = await connected();
-    a.mesh.send(pageOf('b'), { type: 'hello', memberId: memberOf('a') });
-    a.mesh.send(pageOf('b'), { type: 'news', isLater: true });
-    await web.pass(20);
-    expect([[...b.links.values()], b.mesh.reads(pageOf('a'), 'part'), a.refused]).toEqual([
-      [FIRST_CAPABILITIES],
-      false,
-      [],
-    ]);
   });
 
   it('reject a signaling message that is not encrypted with their secret', async () => {

@@ -45,7 +45,7 @@ it('a page answers the next offer after the other page’s clock was set back', 
   expect([a.peers, a.connections.length]).toEqual([{ b: 'direct' }, 2]);
 });
 
-/** Sends an offer without `startedAt`, as releases before 0.5.0 do. */
+/** Sends an offer without `startedAt`, as a page that is too old does. */
 async function offer(web: MeshPages, from: string, to: string, attempt: string): Promise<void> {
   const signal = { type: 'signal', attempt: pageOf(attempt), data: { type: 'offer', sdp: '' } };
   const payload = await seal(web.keys, { from: pageOf(from), to: pageOf(to) }, signal);

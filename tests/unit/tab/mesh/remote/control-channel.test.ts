@@ -26,7 +26,7 @@ function createEnd(name: string) {
     onRejected: (_what: string, reason: string) => rejections.push(reason),
     onOther: (_page: string, message: object) => received.push(message),
   };
-  const channel = new ControlChannel('other', context as unknown as RemoteContext);
+  const channel = new ControlChannel('other', context as unknown as RemoteContext, NOTHING);
   return { channel, received, rejections, circuit: createPath(), connection: createPath() };
 }
 
@@ -92,18 +92,6 @@ describe('a large message', () => {
     exchange(a, b, 'circuit');
     exchange(a, b, 'connection');
     expect([b.received, b.rejections]).toEqual([[large, topic('one')], []]);
-  });
-
-  it('needs no acks from a page running 0.6.0', () => {
-    const { channel, circuit } = createEnd('a');
-    channel.greet(circuit, null);
-    channel.onText(
-      circuit,
-      JSON.stringify({ type: 'hello', memberId: memberOf('b'), reads: ['part', 'topic'] }),
-    );
-    channel.send(circuit, large);
-    expect(circuit.sent.at(-1)).toContain('"isLast":true');
-    expect(circuit.sent.join('')).not.toContain('ack-request');
   });
 
   it('is rejected once 8 MiB are queued', () => {

@@ -1,5 +1,4 @@
-import { beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { CAPABILITIES, type Readable } from '../../../../../src/tab/mesh/messages/messages.ts';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { MeshPages, type MeshPage } from '../../../../support/mesh-pages.ts';
 
 // `circuits.isolated.test.ts` has the last words of a page whose path is a circuit.
@@ -63,14 +62,6 @@ describe('the goodbye message of a page with a direct path', () => {
     a.endTo(b).fail();
     await web.pass(50);
     expect([a.mesh.connectedPages(), await leave(a)]).toEqual([[], ['leave']]);
-  });
-
-  it('is not sent to an earlier release, which would report it as forged', async () => {
-    const capabilities = CAPABILITIES as Readable[];
-    const removed = capabilities.splice(capabilities.indexOf('last-words'), 1);
-    onTestFinished(() => void capabilities.push(...removed));
-    const [a] = await connected();
-    expect(await leave(a)).toEqual(['leave']);
   });
 
   it('is not delivered to a page that closes its mesh while decrypting it', async () => {

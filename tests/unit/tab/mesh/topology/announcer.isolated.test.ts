@@ -9,7 +9,6 @@ it('a large cluster batches announcements for a second, but notifies a new page 
   const pages = Array.from('abcdefghi', (page) => ({
     page,
     memberId: page,
-    reads: () => true,
     send: () => told.push(page) > 0,
   }));
   const announcer = new Announcer({ clock, connected: () => pages, hears: () => true });

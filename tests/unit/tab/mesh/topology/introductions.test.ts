@@ -2,8 +2,8 @@ import { expect, test } from 'vitest';
 import { introducedBy } from '../../../../../src/tab/mesh/topology/announcer.ts';
 import { Introductions, type Introduced } from '../../../../../src/tab/mesh/topology/introductions.ts';
 
-/** As an earlier release tells it. */
-const told = (...pages: string[]): Introduced[] => introducedBy({ type: 'pages', pages });
+const told = (...pages: string[]): Introduced[] =>
+  introducedBy({ type: 'pages', pages, members: [], unheard: [] });
 
 test('a page is introduced once by each page that is connected to it', () => {
   const introductions = new Introductions();

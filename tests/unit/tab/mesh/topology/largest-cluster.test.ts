@@ -17,7 +17,6 @@ it('a page with too many peers introduces as many as fit into one message', () =
   const pages = Array.from({ length: MAX_PAGES + 9 }, (_, position) => ({
     page: idOf('page', position),
     memberId: idOf('member', position),
-    reads: () => true,
     send: (message: object) => told.push(JSON.stringify(message)) > 0,
   }));
   const announcer = new Announcer({ clock, connected: () => pages, hears: () => false });

@@ -14,8 +14,6 @@ let told: string[] = [];
 
 class Other implements Neighbour {
   isConnected = false;
-  /** Its page is of release 0.0.1. */
-  isOld = false;
   #isReached = false;
   readonly page: string;
 
@@ -30,10 +28,6 @@ class Other implements Neighbour {
 
   get isIdle(): boolean {
     return !this.isConnected && !this.#isReached;
-  }
-
-  reads(): boolean {
-    return !this.isOld;
   }
 
   send(message: object): boolean {
@@ -111,12 +105,4 @@ it('a connection between two learners closes once neither has needed it for a wh
   expect(told).toEqual([]);
   vi.advanceTimersByTime(60_000);
   expect(told).toEqual(['d is hung up']);
-});
-
-it('a page running 0.0.1, which dials all pages, is never asked to drop a connection', () => {
-  for (const other of others) other.isOld = other.memberId === 'd';
-  connect('abcd');
-  neighbourhood.setMembers(MEMBERS);
-  vi.advanceTimersByTime(60_000);
-  expect(told).toEqual([]);
 });

@@ -14,11 +14,10 @@ const voter = (id: string): KnownMember => ({ id, kind: 'voter', reachable: true
 const learner = (id: string): KnownMember => ({ id, kind: 'learner', reachable: true });
 const MEMBERS = ['a', 'b', 'c'].map(voter).concat(Array.from('defghijklm', learner));
 
-const page = (memberId: string | null, isConnected = false, passesOn = true): KnownPage => ({
+const page = (memberId: string | null, isConnected = false): KnownPage => ({
   page: `page of ${memberId}`,
   memberId,
   isConnected,
-  passesOn,
 });
 
 /** What the tab of `self` needs of the others at a time. */
@@ -44,14 +43,6 @@ describe('the links that a tab needs', () => {
     expect(needsOf('a', others('a'))(SOON_MS)).toHaveLength(12);
     expect(needsOf('m', others('m', 'a'))(SOON_MS)).toEqual(['a', 'b', 'c']);
     expect(needsOf('m', others('m', 'abcdef'))(LATER_MS)).toEqual(['a', 'b', 'c']);
-  });
-
-  it('a learner needs links to all tabs while all reachable voters run release 0.0.1', () => {
-    const old = others('m', 'abc').map((one) => ({ ...one, passesOn: false }));
-    expect(needsOf('m', old)(SOON_MS)).toHaveLength(12);
-    const [first, ...rest] = old;
-    if (first === undefined) throw new Error('there are others');
-    expect(needsOf('m', [{ ...first, passesOn: true }, ...rest])(SOON_MS)).toEqual(['a', 'b', 'c']);
   });
 
   it('a new tab waits for the voters to dial it, unless they cannot be notified that it joined', () => {

@@ -1,17 +1,10 @@
 import { expect, test } from 'vitest';
-import { withGuest, withInvitation } from '../fake-member.ts';
+import { withGuest } from '../fake-member.ts';
 
 const call = (number: number, action = 'add', args = '[]') => [number, [action, args]];
 
 function request(first: number, ...calls: unknown[]) {
   return { type: 'actions', body: { version: 1, epoch: 3, first, since: 0, calls, wantsResponse: false } };
-}
-
-/** A guest whose invitation has lost the action `old`. */
-async function open() {
-  const member = await withInvitation({ name: 'n', actions: ['add', 'old'] });
-  const link = await member.invite({ name: 'n', actions: ['add'], update: true });
-  return { ...member, guest: await member.join(link) };
 }
 
 test.each([
@@ -32,23 +25,4 @@ test('a guest may number its calls from zero', async () => {
   const { topics, guest } = await withGuest();
   await guest.say(request(0, call(0)));
   expect(topics.broadcastsOn('actions')).toHaveLength(1);
-});
-
-test('calls of a removed action do not reach the executor', async () => {
-  const { topics, guest } = await open();
-  await guest.say(request(1, call(1), call(2, 'old'), call(3)));
-  expect(topics.broadcastsOn('actions')).toMatchObject([{ calls: [call(1), call(3)] }]);
-});
-
-test('consecutive calls of a removed action are rejected together, once they are the oldest', async () => {
-  const { guest } = await open();
-  await guest.say(request(1, call(1), call(2, 'old'), call(3, 'old'), call(4), call(5, 'old')));
-  expect(guest.bodiesOn('executor')).toEqual([]);
-  await guest.say(request(2));
-  const error = {
-    name: 'ClusterError',
-    code: 'forbidden',
-    message: 'The invitation no longer covers this action.',
-  };
-  expect(guest.bodiesOn('executor')).toEqual([{ opening: guest.tab, last: 3, error }]);
 });

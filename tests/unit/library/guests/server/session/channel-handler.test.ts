@@ -1,7 +1,10 @@
 import { expect, test } from 'vitest';
 import { RIGHTS, times, withGuest } from '../fake-member.ts';
 
-const value = (json = '1', channel = 'chat') => ({ type: 'channel', body: [channel, 'claimed', json] });
+const value = (json = '1', channel = 'chat') => ({
+  type: 'channel',
+  body: [channel, 'claimed', json, '', 0],
+});
 const PACKET = { channel: 'chat', from: 'bob', json: '1', tab: 'page', count: 1 };
 
 test('a guest’s value reaches all members with its true sender and the revision of the grants', async () => {

@@ -20,7 +20,7 @@ const WATCH = {
 const FEED = { type: 'feed', id: 1, response: [SCOPE], windows: [RANGE], reach: 3 };
 const CALLS = { version: 1, epoch: 2, first: 3, since: 4, calls: [], wantsResponse: true };
 const ID = 'x'.repeat(22);
-const HELLO = { type: 'hello', version: 1, token: ID, secret: ID, tab: ID, sighting: 'token' };
+const HELLO = { type: 'hello', version: 1, token: ID, secret: ID, tab: ID, sighting: 'token', connection: 1 };
 
 test.each([WATCH, FEED, read({ ...RANGE, limit: 1 }), { type: 'actions', body: CALLS }])(
   'a $type request keeps exactly its known fields',
