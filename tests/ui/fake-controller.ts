@@ -431,7 +431,7 @@ export function lessonView(
       span: null,
     },
   ];
-  return { name: 'two-leaders', steps, now, isAnswered: false, ...change };
+  return { name: 'two-leaders', steps, now, ...change };
 }
 
 function linkCounters(from: string, to: string): LinkCounters {

@@ -60,7 +60,6 @@ const LESSON: PageView['lesson'] = {
   name: 'figure-8',
   steps: [{ tell: 'The leader has stored this entry on a majority, but '.repeat(5), seen: null, span: null }],
   now: { kind: 'ready', button: 'Continue' },
-  isAnswered: false,
 };
 
 /** Real tabs after a write from Present. C has not applied it. */

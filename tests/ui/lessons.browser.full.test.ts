@@ -252,8 +252,17 @@ describe('a running lesson', () => {
     await expect.poll(() => hasFocus('Begin: One value, three copies')).toBe(true);
   });
 
-  test('is marked as seen in this browser once its question is answered', async () => {
-    controller.change({ lesson: lessonView({ kind: 'busy', text: '' }, { isAnswered: true }) });
+  test('is marked as completed in this browser only once it has run to its end', async () => {
+    for (const now of [
+      { kind: 'busy', text: 'Past the question.' },
+      { kind: 'over', end: 'left', text: 'You left.' },
+      { kind: 'over', end: 'missed', text: 'It timed out.' },
+    ] as const) {
+      controller.change({ lesson: lessonView(now, { steps: [] }) });
+      await expect.element(page.getByText(now.text)).toBeVisible();
+      await expect.element(page.getByText(/0 of 7 completed/)).toBeVisible();
+    }
+    controller.change({ lesson: lessonView({ kind: 'over', end: 'done', text: '' }) });
     await expect.element(page.getByText(/1 of 7 completed/)).toBeVisible();
     app.remove();
     await open();

@@ -13,7 +13,7 @@ import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import { TurnToEvent } from './lesson.ts';
 import { openingLink } from './opening-link.ts';
 
-/** Stores the lessons that the user has seen, shared by all tabs of this origin. */
+/** Stores the lessons that the user has completed, shared by all tabs of this origin. */
 const SEEN_KEY = STORAGE_KEYS.labLessons.key();
 
 function seenLessons(): readonly string[] {
@@ -152,7 +152,7 @@ export class Lessons extends LitElement {
 
   override willUpdate(): void {
     const lesson = this.view?.lesson ?? null;
-    if (lesson?.isAnswered !== true || this.seen.includes(lesson.name)) return;
+    if (lesson?.now.kind !== 'over' || lesson.now.end !== 'done' || this.seen.includes(lesson.name)) return;
     rememberLesson(lesson.name);
     this.seen = [...this.seen, lesson.name];
   }

@@ -85,7 +85,7 @@ export class LessonPlayer {
   }
 
   #end(name: string, reason: string): void {
-    this.#show({ name, steps: [], isAnswered: false, now: { kind: 'over', end: 'missed', text: reason } });
+    this.#show({ name, steps: [], now: { kind: 'over', end: 'missed', text: reason } });
   }
 
   #show(view: LessonView): void {

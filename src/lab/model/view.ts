@@ -182,8 +182,6 @@ export interface LessonView {
   readonly name: string;
   readonly steps: readonly LessonStepView[];
   readonly now: LessonMoment;
-  /** The reader has given the right answer. */
-  readonly isAnswered: boolean;
 }
 
 /** A user action in a lesson. */

@@ -254,7 +254,7 @@ export const STORAGE_KEYS = {
   labTheme: define('localStorage', 'site', () => 'tabraft.theme'),
   /** Whether the diagram shows details. If lost, it hides them. */
   labDetails: define('localStorage', 'site', () => 'tabraft.details'),
-  /** The lessons that were opened. If lost, they appear as new. */
+  /** The lessons that were completed. If lost, they appear as new. */
   labLessons: define('localStorage', 'site', () => 'tabraft.lessons'),
   /** A completed step of the tour, or its verdict. If lost, that step appears unfinished. */
   labTour: define(

@@ -76,7 +76,7 @@ export class LessonRun {
     deps: StageDeps,
     private readonly onView: (view: LessonView) => void,
   ) {
-    this.#view = { name, steps: [], now: { kind: 'busy', text: '' }, isAnswered: false };
+    this.#view = { name, steps: [], now: { kind: 'busy', text: '' } };
     this.stage = new LessonStage(deps, {
       signal: this.#end.signal,
       narrate: (what) => this.#moment({ kind: 'busy', text: text.waitingFor(what) }),
@@ -137,7 +137,6 @@ export class LessonRun {
       const { right, seen } = judge(played.found);
       const details = thenShows?.(played.found);
       if (option === right) {
-        this.#show({ isAnswered: true });
         this.#seen(text.right(seen), details, played);
         return played.found;
       }

@@ -51,7 +51,7 @@ it('a student’s tab draws a scene from a teacher on 0.3.0, which has no entrie
 it('a student’s tab uses the teacher’s explicit details, and parses the text only for older releases', () => {
   const sceneWith = (tell: string, shows?: StageDetails): ClassScene => {
     const steps = [{ tell, shows, seen: null, span: null }];
-    const lesson = { name: 'figure-8', steps, now: { kind: 'busy', text: '' }, isAnswered: false } as const;
+    const lesson = { name: 'figure-8', steps, now: { kind: 'busy', text: '' } } as const;
     return sceneOf({ ...readyView(), lesson }, 0, null);
   };
   const shown = (scene: object): unknown[] => {

@@ -124,14 +124,13 @@ describe.concurrent('on three real nodes', () => {
         goOn(reader);
       });
       await run.play(findScript(name));
-      const { now, steps, isAnswered } = view();
+      const { now, steps } = view();
       const told = steps.map(({ tell, seen }) => `${tell}\n  ${seen ?? '(not seen)'}`).join('\n');
       expect(now, told).toEqual({
         kind: 'over',
         end: 'done',
         text: 'Lesson complete. All faults are healed.',
       });
-      expect(isAnswered).toBe(true);
       expect(steps).toHaveLength(LESSONS.find((one) => one.name === name)?.steps ?? 0);
       expect(steps.map(({ seen }) => seen)).toEqual(
         SEEN[name].map((text): unknown => expect.stringMatching(text)),
@@ -290,13 +289,12 @@ describe('a lesson run', () => {
     expect(port.rules).toEqual(['lesson:B:out', 'lesson:B:in']);
     await vi.advanceTimersByTimeAsync(1000);
     await playing;
-    const { now, steps, isAnswered } = view();
+    const { now, steps } = view();
     expect(now).toMatchObject({ kind: 'over', end: 'missed' });
     expect(now.kind === 'over' && now.text).toMatch(
       /^The lesson timed out after 20 s waiting for a miracle\. Current state: A: leader, term 7, log up to 4, committed up to 4; B: follower/,
     );
     expect(steps).toMatchObject([{ tell: 'Nothing will come of it.', seen: null, span: null }]);
-    expect(isAnswered).toBe(false);
     expect(port.rules).toEqual([]);
     expect(port.asked).toEqual(['crash C', 'raft.transact at A', 'restart C', 'raft.transact at A']);
   });
@@ -396,13 +394,12 @@ describe('a lesson run', () => {
     run.answer(1);
     await vi.advanceTimersByTimeAsync(1);
     const wrong = { option: 1, text: 'Not quite. Not Two.' };
-    expect(view()).toMatchObject({ isAnswered: false, now: { kind: 'asking', wrong } });
+    expect(view()).toMatchObject({ now: { kind: 'asking', wrong } });
     run.answer(0);
     await vi.advanceTimersByTimeAsync(1);
     await playing;
     expect(plays).toBe(1);
     expect(view()).toMatchObject({
-      isAnswered: true,
       steps: [{ tell: 'How many?', seen: 'Correct. There was 1.' }],
       now: { end: 'done' },
     });

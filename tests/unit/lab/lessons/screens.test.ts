@@ -28,7 +28,6 @@ const lesson = (steps: LessonStepView[], now: LessonMoment = READY): LessonView 
   name: 'two-leaders',
   steps,
   now,
-  isAnswered: false,
 });
 
 describe('the reader’s position in a lesson', () => {
