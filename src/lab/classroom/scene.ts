@@ -44,7 +44,10 @@ export function sceneOf(
       };
     }),
     entries: entriesOf(live),
-    calls: (live.calls ?? []).slice(-MAX_SCENE_CALLS).map(shortenCall),
+    calls: (live.calls ?? [])
+      .filter(({ outdatedAt }) => outdatedAt === undefined)
+      .slice(-MAX_SCENE_CALLS)
+      .map(shortenCall),
     ...(live.marks && { marks: live.marks }),
     lesson: lesson === null ? null : lessonScene(lesson, at, question),
   };

@@ -1,8 +1,9 @@
 import { messageOf } from '../../core/common/error-text.ts';
+import { scriptOf } from '../../shared/base/script-keys.ts';
 import { isOfLesson } from '../model/rule-prefix.ts';
 import type { LessonRun } from './common/run.ts';
 import type { StageDeps } from './common/stage.ts';
-import type { LessonAct, LessonView, PageView } from '../model/view.ts';
+import type { ClientCall, LessonAct, LessonView, PageView } from '../model/view.ts';
 import * as text from './texts/lessons/player.ts';
 
 export interface LessonsDeps {
@@ -92,4 +93,9 @@ export class LessonPlayer {
     this.view = view;
     this.deps.onChange();
   }
+}
+
+/** Marks the calls of a lesson that ended at `at`. A replay of the lesson still shows them. */
+export function afterLesson(calls: readonly ClientCall[], at: number): ClientCall[] {
+  return calls.map((call) => (scriptOf(call.key) === 'lesson' ? { outdatedAt: at, ...call } : call));
 }

@@ -266,6 +266,8 @@ export interface ClientCall {
   readonly askedAt: number;
   /** Null while the call is in flight. */
   readonly answer: { readonly outcome: 'ok' | 'failed' | 'unknown'; readonly at: number } | null;
+  /** When the lesson that made the call ended and deleted its keys. From then on, the call is not shown. */
+  readonly outdatedAt?: number;
 }
 
 /** Records the start of a call, and returns a function that records its result. */

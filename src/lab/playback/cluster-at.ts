@@ -34,6 +34,6 @@ export function clusterAt(
 /** The calls that were made by `until`, with the answers that had come by then. */
 export function callsUntil(calls: readonly ClientCall[], until: number): ClientCall[] {
   return calls
-    .filter(({ askedAt }) => askedAt <= until)
+    .filter(({ askedAt, outdatedAt }) => askedAt <= until && (outdatedAt === undefined || until < outdatedAt))
     .map((call) => ((call.answer?.at ?? 0) > until ? { ...call, answer: null } : call));
 }

@@ -17,6 +17,7 @@ import type { NodeNotice } from '../../node/contract/contract.ts';
 import type { Tabraft } from '../model/api.ts';
 import { invoke } from './api/cluster-port.ts';
 import { createApi, createPort, type ApiDeps } from './api/create-api.ts';
+import { pageTime } from '../model/page-time.ts';
 import { forgetInputs } from '../model/forget-inputs.ts';
 import { LabCallLog } from './call-log.ts';
 import { foundNext, takeCreation } from './viewers/creation.ts';
@@ -26,7 +27,7 @@ import { Tests } from '../consistency/page-tests.ts';
 import { StoragePersistence } from './persistence.ts';
 import { LabHandle, NO_NODE } from './tabs/lab-handle.ts';
 import type { LiveFeed } from './tabs/live.ts';
-import { LessonPlayer } from '../lessons/player.ts';
+import { afterLesson, LessonPlayer } from '../lessons/player.ts';
 import type { StatesExcerpt } from '../node/contract.ts';
 import { NoticeLog } from './notice-log.ts';
 import type { OfflineCopy } from '../site/offline-copy.ts';
@@ -344,7 +345,7 @@ export class LabController implements PageController {
       onChange: () => this.#changed(),
       onRunning: () => {
         // Each lesson starts with an empty call log.
-        if (this.#lessons.running !== null) this.#calls.list = [];
+        this.#calls.list = this.#lessons.running === null ? afterLesson(this.#calls.list, pageTime()) : [];
         this.#look();
         this.#member?.live.wake();
         this.#member?.tell();

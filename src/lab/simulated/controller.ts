@@ -13,7 +13,7 @@ import { Grader } from './challenges/grader.ts';
 import type { Moments } from '../playback/moments.ts';
 import { Playback } from '../playback/playback.ts';
 import type { ClusterPort } from '../model/cluster-port.ts';
-import { LessonPlayer } from '../lessons/player.ts';
+import { afterLesson, LessonPlayer } from '../lessons/player.ts';
 import { disorderIn, sceneOf } from '../lessons/common/scene.ts';
 import type { StatesExcerpt } from '../node/contract.ts';
 import { excerptOf } from '../node/excerpt.ts';
@@ -66,6 +66,7 @@ export class SimulatedController implements PageController {
   readonly #config = configOf();
   #lessons: LessonPlayer;
   #isInLesson = false;
+  #lessonEndedAt = Infinity;
   /** The view from just before the last rewind. A running lesson sees this view until the run catches up again. */
   #latestView: PageView | null = null;
   readonly #listeners = new Set<() => void>();
@@ -217,6 +218,7 @@ export class SimulatedController implements PageController {
     const former = this.#lessons;
     this.#lessons = this.#createLessons();
     this.#isInLesson = false;
+    this.#lessonEndedAt = Infinity;
     this.#watchers.clear();
     former.act({ do: 'leave' });
   }
@@ -267,7 +269,9 @@ export class SimulatedController implements PageController {
       testers: () => [],
       onChange: () => (this.#view = null),
       onRunning: () => {
-        if (this.#lessons === lessons) this.#isInLesson = lessons.running !== null;
+        if (this.#lessons !== lessons) return;
+        this.#isInLesson = lessons.running !== null;
+        if (!this.#isInLesson) this.#lessonEndedAt = this.now();
         this.#view = null;
       },
     });
@@ -287,7 +291,10 @@ export class SimulatedController implements PageController {
       status,
       rules,
       nodes,
-      live,
+      live:
+        this.now() < this.#lessonEndedAt
+          ? live
+          : { ...live, calls: afterLesson(live.calls ?? [], this.#lessonEndedAt) },
       links: observer.links(),
       notices: observer.notices,
       targetVoters: status.members.length,

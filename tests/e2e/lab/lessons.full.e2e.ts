@@ -85,6 +85,7 @@ async function expectHealed(
   await agreedLeader(tabs);
   const { states } = await page.evaluate(() => window.tabraft.raft.states());
   expect(Object.keys(states)).toEqual([]);
+  await expect(page.locator('tabraft-stage').getByRole('group', { name: 'Client' })).not.toContainText('†');
 }
 
 test.describe('in one shared cluster, since each lesson clears its faults:', () => {

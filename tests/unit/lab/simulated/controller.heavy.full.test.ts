@@ -45,6 +45,9 @@ describe.for(LESSONS)('the lesson $name', ({ name, steps }) => {
     const link = await linkOfNow(controller);
     expect(link.length).toBeLessThan(1000);
     expect(shownBy(await opened(link))).toEqual(shownBy(controller));
+    expect(new Set(controller.view.live.calls?.map(({ outdatedAt }) => typeof outdatedAt))).toEqual(
+      new Set(['number']),
+    );
   });
 
   test.for([1, 2, 3])('runs to its end while reader %i seeks at random', async (seed) => {
