@@ -360,6 +360,7 @@ export function testView(change: Partial<TestView> = {}): TestView {
     obstacles: [],
     report: null,
     earlier: [],
+    history: [],
     chart: null,
     check: null,
     historyBegin: performance.timeOrigin,

@@ -786,11 +786,17 @@ describe('the test panel', () => {
     expect(run).toHaveBeenCalledTimes(1);
   });
 
-  test('the table keeps earlier results, and says which tests need more tabs', async () => {
-    const earlier = [testReport({ name: 'read-after-write', checked: 36 }), testReport()];
+  test('an earlier result can be reopened, and the table says which tests need more tabs', async () => {
+    const earlier = [testView({ name: 'read-after-write', report: testReport({ checked: 36 }) })];
     controller.change({ test: { ...failedTest(), earlier }, nodes: [{ name: 'A', state: 'running' }] });
-    await expect.element(button('Run Read-after-write with Raft: passed with 36 operations')).toBeEnabled();
-    await expect.element(button('Run Random faults with Raft: failed')).toBeDisabled();
+    const passed = button('Show the result of Read-after-write with Raft: passed with 36 operations');
+    await expect.element(passed).toHaveTextContent('36 operations');
+    await passed.click();
+    await expect.element(verdict()).toHaveTextContent(/^Consistent Read-after-write, with Raft/);
+    await button('Show the result of Random faults with Raft: failed').click();
+    await expect.element(verdict()).toHaveTextContent(/^Failed Random faults/);
+    expect(controller.asked).toEqual([]);
+    await expect.element(button('Run Random faults with Raft')).toBeDisabled();
     await expect.element(tests()).toHaveTextContent('Requires 3 open tabs.');
   });
 
@@ -933,8 +939,9 @@ describe('the test panel', () => {
       },
       { ...own(3), time: Date.now() - 1000, ...result, outcome: 'unknown', reason: 'late' },
     ] as TraceEvent[];
-    const test = unansweredTest(performance.now() - 3000);
+    const test = { ...measuredTest(), earlier: [unansweredTest(performance.now() - 3000)] };
     controller.change({ test, live: { ...controller.view.live, events } });
+    await button('Show the result of Random faults with Raft: passed with 2 operations').click();
     const entry = { index: 12, term: 5, kind: 'transaction', data: [{ op: 'SET', key: 'k', val: 'v' }] };
     vi.spyOn(controller.api.raft, 'log').mockResolvedValue([entry]);
     await button('Operations and their order').click();

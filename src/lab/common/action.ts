@@ -1,7 +1,7 @@
 import type { FaultRule, NodeAction, TestRunOptions } from '../model/api.ts';
 import type { PageOperation } from '../model/operation.ts';
 import type { Steer } from '../model/simulation.ts';
-import type { LessonAct } from '../model/view.ts';
+import type { LessonAct, TestView } from '../model/view.ts';
 
 /** A command that acts on the cluster, a node or the fault rules. */
 export type PageCommand =
@@ -17,7 +17,8 @@ export type PageCommand =
   /** `clear-all-rules` also resumes or restarts the nodes that are not running. */
   | { kind: 'clear-all-rules' | 'split-vote' }
   | { kind: 'start-over' }
-  | { kind: 'new-cluster' | 'start-anew' | 'cancel-test' | 'save-history' }
+  | { kind: 'new-cluster' | 'start-anew' | 'cancel-test' }
+  | { kind: 'save-history'; test: TestView }
   /** Wipes a removed member without confirmation, because its data is no longer usable. */
   | { kind: 'rejoin' };
 

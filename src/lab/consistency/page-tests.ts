@@ -1,9 +1,8 @@
 import * as Comlink from 'comlink';
 import type { TestReport, TestRunOptions, Tabraft } from '../model/api.ts';
-import type { HistoryEvent } from '../../instruments/check/history/history.ts';
 import type { ClusterCondition, ClusterPort, MemberAction } from '../model/cluster-port.ts';
-import type { InterruptedTest } from './interrupted-test.ts';
-import { reportsOf } from './report.ts';
+import type { SavedTests } from './saved-tests.ts';
+import { runsOf } from './report.ts';
 import type { TestResult } from './runner.ts';
 import type { TestOptions } from './common/test-run.ts';
 import { findTest, RULE_PREFIX, TESTS } from './common/catalog.ts';
@@ -25,7 +24,7 @@ const RELOADED = 'The test could not finish, because its tab was reloaded.';
 
 export interface TestsDeps {
   readonly port: ClusterPort;
-  readonly interrupted: InterruptedTest;
+  readonly saved: SavedTests;
   condition(): ClusterCondition;
   /** The ids of the fault rules in force. */
   ruleIds(): readonly string[];
@@ -41,17 +40,25 @@ export interface TestsDeps {
 /** Runs the consistency tests in this page, one at a time. */
 export class Tests {
   /** The most recent test, whether running or finished. */
-  view: TestView | null = null;
+  view: TestView | null;
   /** Keeps the proxy alive while the test runs, because Comlink closes the channel of a garbage-collected proxy. */
   #worker: Comlink.Remote<TestWorkerApi> | null = null;
   #running: Promise<unknown> | null = null;
   #abandon: ((error: Error) => void) | null = null;
-  #history: readonly HistoryEvent[] = [];
 
   constructor(private readonly deps: TestsDeps) {
-    const last = deps.interrupted.take();
-    if (last !== null)
-      this.view = { ...startOf(last.name, last), report: broken(last.name, last, [], RELOADED) };
+    const earlier = deps.saved.results();
+    const last = earlier.at(-1);
+    this.view = last === undefined ? null : { ...last, earlier: earlier.slice(0, -1) };
+    const run = deps.saved.interrupted();
+    if (run === null) return;
+    this.view = { ...startOf(run.name, run), earlier, report: broken(run.name, run, [], RELOADED) };
+    deps.saved.saveResults(runsOf(this.view));
+  }
+
+  /** Drops the results, because the tab has moved to another cluster. A running test will report the move. */
+  forgetResults(): void {
+    this.view = this.view?.report === null ? { ...this.view, earlier: [] } : null;
   }
 
   /**
@@ -59,7 +66,7 @@ export class Tests {
    * opened from this one, because they get a copy of its `sessionStorage`.
    */
   readonly onPageHide = (): void => {
-    if (this.view?.report === null) this.deps.interrupted.save(this.view);
+    if (this.view?.report === null) this.deps.saved.saveRunning(this.view);
   };
 
   get running(): string | null {
@@ -71,7 +78,7 @@ export class Tests {
       list: () => TESTS.map(({ name, about, algorithms }) => ({ name, about, algorithms: [...algorithms] })),
       run: (name, options) => this.run(name, options ?? {}),
       cancel: () => this.cancel(),
-      history: () => Promise.resolve(this.#history.map((event) => ({ ...event }))),
+      history: () => Promise.resolve(structuredClone([...(runsOf(this.view).at(-1)?.history ?? [])])),
     };
   }
 
@@ -87,23 +94,22 @@ export class Tests {
       throw new Error('A lesson is running. Finish it or leave it first.');
     if (other !== undefined)
       throw new Error(`The tab of ${other} is running a test or a lesson. Only one can run at a time.`);
-    this.#show({ ...startOf(test.name, checked), earlier: reportsOf(this.view) });
+    const earlier = runsOf(this.view).map((run) => ({ ...run, earlier: [] }));
+    this.#show({ ...startOf(test.name, checked), earlier });
     const running = this.#run(test, checked);
     this.#running = running;
     this.deps.onRunning();
     try {
-      const { report, history, historyBegin, openWrites, check, chart } = await running;
-      this.#history = history;
-      this.#change({ report, check, chart, historyBegin: pageTimeOf(historyBegin), openWrites });
-      return report;
+      const result = await running;
+      this.#change({ ...result, historyBegin: pageTimeOf(result.historyBegin) });
+      return result.report;
     } catch (error) {
       const steps = [...(this.view?.steps ?? [])];
       this.#change({ report: broken(test.name, checked, steps, messageOf(error)) });
       throw error;
     } finally {
       this.#running = null;
-      // Discard any record saved on `pagehide`: the page may since have returned from the back/forward cache.
-      this.deps.interrupted.forget();
+      this.deps.saved.saveResults(runsOf(this.view));
       this.deps.onRunning();
     }
   }
@@ -192,6 +198,7 @@ function startOf(name: string, options: TestOptions): TestView {
     progress: { fraction: 0, text: 'starting' },
     isCancelling: false,
     report: null,
+    history: [],
     check: null,
     historyBegin: 0,
     openWrites: [],

@@ -15,11 +15,15 @@ export function countOf({ checked, operations }: TestReport): number {
   return checked ?? operations;
 }
 
-/** The last report of each test and algorithm that this page has run. */
-export function reportsOf(test: TestView | null): readonly TestReport[] {
+/** The last finished run of each test and algorithm, oldest first. */
+export function runsOf(test: TestView | null): readonly TestView[] {
   if (test === null) return [];
-  const others = test.earlier.filter(
-    ({ name, algorithm }) => name !== test.name || algorithm !== test.algorithm,
-  );
-  return test.report === null ? others : [...others, test.report];
+  if (test.report === null) return test.earlier;
+  return [...test.earlier.filter((run) => !isSameTest(run, test)), test];
+}
+
+export type TestChoice = Pick<TestView, 'name' | 'algorithm'>;
+
+export function isSameTest(one: TestChoice, other: TestChoice): boolean {
+  return one.name === other.name && one.algorithm === other.algorithm;
 }

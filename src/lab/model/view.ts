@@ -9,6 +9,7 @@ import type {
   Algorithm,
 } from './api.ts';
 import { whyNotStartAnew } from '../../tab/index.ts';
+import type { HistoryEvent } from '../../instruments/check/history/history.ts';
 import type { CheckResult } from '../../instruments/check/linearizability.ts';
 import type { RunChart } from './run-chart.ts';
 import type { OpenWrite } from './open-write.ts';
@@ -109,8 +110,11 @@ export interface TestView {
   /** The active faults that the test did not inject. */
   obstacles: readonly TestObstacle[];
   report: TestReport | null;
-  /** The reports of the runs before this one: the last for each test and algorithm. */
-  earlier: readonly TestReport[];
+  /** The runs before this one, oldest first: the last for each test and algorithm. Their own `earlier` is empty. */
+  earlier: readonly TestView[];
+  /** The run ended before the page was reloaded, so `history`, `check` and `openWrites` are gone. */
+  isRestored?: true;
+  history: readonly HistoryEvent[];
   chart: RunChart | null;
   /** The linearizability checker's result, used to draw the history. */
   check: CheckResult | null;

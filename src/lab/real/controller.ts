@@ -22,7 +22,7 @@ import { forgetInputs } from '../model/forget-inputs.ts';
 import { LabCallLog } from './call-log.ts';
 import { foundNext, takeCreation } from './viewers/creation.ts';
 import type { ClusterPort } from '../model/cluster-port.ts';
-import { InterruptedTest } from '../consistency/interrupted-test.ts';
+import { SavedTests } from '../consistency/saved-tests.ts';
 import { Tests } from '../consistency/page-tests.ts';
 import { StoragePersistence } from './persistence.ts';
 import { LabHandle, NO_NODE } from './tabs/lab-handle.ts';
@@ -254,6 +254,7 @@ export class LabController implements PageController {
         if (options.keys.clusterId !== keys.clusterId) {
           verdicts = this.#createVerdicts(options.keys.clusterId);
           live = null;
+          this.#tests.forgetResults();
         }
         ({ keys } = options);
         this.#notices.onLinksClosed();
@@ -317,7 +318,7 @@ export class LabController implements PageController {
   #createTests(port: ClusterPort): Tests {
     return new Tests({
       port,
-      interrupted: new InterruptedTest(this.tab.setup.platform.tabStorage),
+      saved: new SavedTests(this.tab.setup.platform.tabStorage, () => this.tab.supervisor.keys.clusterId),
       condition: () => this.#buildView(),
       ruleIds: () => this.#ruleIds(),
       testers: () => this.#testers(),

@@ -3,7 +3,7 @@ import { saveText } from '../common/save.ts';
 import * as text from '../common/texts/action.ts';
 import type { PageController } from '../model/page-controller.ts';
 import { isHeldByLesson, isOfLesson } from '../model/rule-prefix.ts';
-import type { PageView } from '../model/view.ts';
+import type { PageView, TestView } from '../model/view.ts';
 
 /** Carries a command out. Resolves with a message for the user, or null. Throws if it fails. */
 export async function perform(command: PageCommand, controller: PageController): Promise<string | null> {
@@ -73,7 +73,7 @@ export async function perform(command: PageCommand, controller: PageController):
       await api.tests.cancel();
       return text.cancelled;
     case 'save-history':
-      return saveHistory(controller);
+      return saveHistory(command.test);
     case 'new-cluster':
       await controller.newCluster();
       return text.newCluster;
@@ -98,12 +98,11 @@ async function bringBack({ api, view }: PageController): Promise<void> {
 }
 
 /** Saves the history as a file for `npm run check`. */
-async function saveHistory({ api, view }: PageController): Promise<string> {
+async function saveHistory({ name, algorithm, seed, history }: TestView): Promise<string> {
   const { formatHistory } = await import('../../instruments/check/history/history.ts');
-  const history = formatHistory(await api.tests.history());
-  const name = `history-${view.test?.algorithm ?? 'raft'}-${view.test?.name ?? 'test'}-${view.test?.seed ?? 0}.jsonl`;
-  saveText(history, name);
-  return text.saved(name);
+  const file = `history-${algorithm}-${name}-${seed}.jsonl`;
+  saveText(formatHistory(history), file);
+  return text.saved(file);
 }
 
 function expectOk(

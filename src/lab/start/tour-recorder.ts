@@ -59,7 +59,8 @@ export class TourRecorder implements ReactiveController {
     this.#tickIf('write', () => hasUserWrite(view));
     this.#tickIf('fault', () => hasUserFault(view, this.#haltedByScript));
     this.#tickIf('reload', () => isBackAfterReload(view, this.#formerId));
-    this.#recordTest(view.test?.report ?? null);
+    // A restored result has been recorded before, and another tab may have recorded a newer one since.
+    if (view.test?.isRestored !== true) this.#recordTest(view.test?.report ?? null);
   }
 
   #tickIf(step: TourStep, isDone: () => boolean): void {

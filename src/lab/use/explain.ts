@@ -6,6 +6,7 @@ import { storyOf } from '../../instruments/trace/story/story.ts';
 import type { TraceStory, Telling } from '../../instruments/trace/story/telling.ts';
 import { storyOfTries } from '../../instruments/trace/story/tried-story.ts';
 import { timeOfDay } from '../common/time-labels.ts';
+import { runsOf } from '../consistency/report.ts';
 import type { OperationRecord } from '../model/operation.ts';
 import type { PageController } from '../model/page-controller.ts';
 import { deviceTime } from '../model/page-time.ts';
@@ -36,12 +37,16 @@ export async function storyOfRecord(
   return storyOf(await eventsSince(from, controller), asked, tellingOf(controller));
 }
 
-/** Explains the `unknown` outcome of an operation in this page's last consistency test. */
+/** Explains the `unknown` outcome of an operation in one of this page's consistency tests. */
 export async function storyOfTested(
-  { call, key }: HistoryOperation,
+  operation: HistoryOperation,
   controller: PageController,
 ): Promise<TraceStory> {
-  const { status, test } = controller.view;
+  const { call, key } = operation;
+  const { status } = controller.view;
+  const test = runsOf(controller.view.test).find(({ check }) =>
+    check?.keys.some(({ operations }) => operations.includes(operation)),
+  );
   const write = test?.openWrites.find((one) => one.call === call);
   const tries = (write?.tries ?? []).flatMap(({ member, from, to }) => {
     const node = status.members.find(({ name }) => name === member)?.id;

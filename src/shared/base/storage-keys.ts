@@ -248,6 +248,8 @@ export const STORAGE_KEYS = {
   labViolations: define('sessionStorage', 'tab', () => 'tabraft.violations'),
   /** The running consistency test. If lost, a reload does not report it as interrupted. */
   labRunningTest: define('sessionStorage', 'tab', () => 'tabraft.interrupted-test'),
+  /** The results of this tab's consistency tests. If lost, a reload erases them. */
+  labTestResults: define('sessionStorage', 'tab', () => 'tabraft.test-results'),
   /** A component's inputs. If lost, a reload resets them. */
   labInputs: define('sessionStorage', 'tab', (component: string) => `tabraft.typed.${component}`),
   /** The chosen theme. `public/theme.js` reads it too. If lost, the page follows the system. */

@@ -14,7 +14,8 @@ test('the page runs a test by keyboard alone, and shows the verdict with a diagr
   const { page } = tab;
   await tab.show();
   await goTo(page, 'Inspect', 'Tests');
-  await page.getByRole('button', { name: 'Run Fault-tolerant linearizability with Raft' }).focus();
+  const start = page.getByRole('button', { name: 'Run Fault-tolerant linearizability with Raft' });
+  await start.focus();
   await page.keyboard.press('Enter');
   await expect(page.getByRole('progressbar')).toBeVisible();
   const result = page.getByRole('status', { name: 'Result' });
@@ -22,7 +23,7 @@ test('the page runs a test by keyboard alone, and shows the verdict with a diagr
     /Consistent\s+Fault-tolerant linearizability, with Raft. The history of 18 operations is linearizable/,
     { timeout: 60_000 },
   );
-  await expect(page.getByRole('button', { name: 'with Raft: passed with 18 operations' })).toBeFocused();
+  await expect(start).toBeFocused();
   const faults = page.getByRole('list', { name: 'Faults during the run' }).getByRole('listitem');
   await expect(faults).toHaveText(['A is cut off', 'B is cut off', 'C is cut off']);
   await page.getByRole('button', { name: 'Operations and their order' }).press('Enter');
@@ -33,6 +34,15 @@ test('the page runs a test by keyboard alone, and shows the verdict with a diagr
   await bar.focus();
   await page.keyboard.press('ArrowRight');
   await expect(page.getByRole('status', { name: 'Selected operation' })).toHaveText(/writer at .*Position 2/);
+
+  await run(tab, 'read-after-write', { algorithm: 'abd' });
+  await tab.reload();
+  await expect(result).toHaveText(
+    /Read-after-write, with ABD. The history of \d+ operations is linearizable\.\s*$/,
+  );
+  await page.getByRole('button', { name: 'with Raft: passed with 18 operations' }).press('Enter');
+  await expect(result).toContainText('Fault-tolerant linearizability, with Raft');
+  await expect(faults).toHaveCount(3);
 });
 
 test('a test reports the user-injected fault that blocks it, and passes once that fault is healed', async () => {

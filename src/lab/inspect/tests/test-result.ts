@@ -74,10 +74,12 @@ export class TestResultCard extends LitElement {
       ></tabraft-run-picture>
       ${figures.length === 0 ? nothing : figuresTable(figures)}
       ${test.check === null ? nothing : this.#renderHistory(test)}
+      ${test.isRestored === true && test.report?.verdict !== null ? html`<p class="small soft">${text.restored}</p>` : nothing}
     `;
   }
 
-  #renderHistory({ check, chart, historyBegin, algorithm }: TestView): unknown {
+  #renderHistory(test: TestView): unknown {
+    const { check, chart, historyBegin, algorithm } = test;
     return html`<div class="row">
         <p class="small soft" ?hidden=${chart === null}>${picture.hint}</p>
         <button
@@ -89,7 +91,7 @@ export class TestResultCard extends LitElement {
         </button>
         <button
           class="text-button"
-          @click=${() => this.dispatchEvent(new ActionEvent({ kind: 'save-history' }))}
+          @click=${() => this.dispatchEvent(new ActionEvent({ kind: 'save-history', test }))}
         >
           ${text.save}
         </button>

@@ -1,21 +1,18 @@
 import { css, html, nothing } from 'lit';
 import type { Algorithm } from '../../model/api.ts';
 import { icon } from '../../common/look/icons.ts';
-import { formatCount } from '../../model/texts/format.ts';
-import { countOf, endOf, reportsOf } from '../../consistency/report.ts';
+import { countOf, endOf, isSameTest, runsOf, type TestChoice } from '../../consistency/report.ts';
 import { TESTS, type TestDescription, type TestName } from '../../consistency/common/catalog.ts';
 import type { TestView } from '../../model/view.ts';
 import * as text from '../texts/test-table.ts';
 import { algorithmName, titleOf } from './words.ts';
 
-export interface TestChoice {
-  readonly name: string;
-  readonly algorithm: Algorithm;
-}
-
 export interface TestTable {
   readonly test: TestView | null;
+  /** The run that the panel shows. */
+  readonly shown: TestView | null;
   readonly openTabs: number;
+  open(run: TestView): void;
   run(choices: readonly TestChoice[]): void;
 }
 
@@ -49,13 +46,17 @@ export const testTableStyles = css`
     font-weight: 400;
   }
   td {
-    inline-size: 18%;
-    white-space: nowrap;
+    inline-size: 22%;
   }
   td .text-button {
+    display: block;
+    text-align: start;
     min-inline-size: 2.5rem;
     min-block-size: 2rem;
     color: inherit;
+  }
+  td [aria-current='true'] {
+    font-weight: 650;
   }
   td [aria-disabled='true'] {
     text-decoration: none;
@@ -66,7 +67,7 @@ export const testTableStyles = css`
   }
 `;
 
-/** A table of tests by algorithm. Each cell shows the last result and starts a new run. */
+/** A table of tests by algorithm. Each cell starts a run, and opens the last result. */
 export function testTable(table: TestTable): unknown {
   const all = ROWS.filter(({ voters }) => voters <= table.openTabs).flatMap(({ name, algorithms }) =>
     algorithms.map((algorithm) => ({ name, algorithm })),
@@ -92,7 +93,7 @@ export function testTable(table: TestTable): unknown {
       <tbody>
         ${ROWS.map(
           (test) =>
-            html`<tr class=${test.name === table.test?.name ? 'current' : ''}>
+            html`<tr class=${test.name === table.shown?.name ? 'current' : ''}>
               <th scope="row">
                 <strong>${titleOf(test.name)}</strong>
                 <p class="small soft">
@@ -114,33 +115,40 @@ function cell(
   algorithm: Algorithm,
 ): unknown {
   if (!algorithms.includes(algorithm)) return html`<td class="small soft">${text.raftOnly}</td>`;
-  const { shown, said, tone = '' } = lastRun(table.test, { name, algorithm });
+  const choice = { name, algorithm };
   // Use `aria-disabled`, because a disabled button would lose focus when its test starts.
   const isOff = table.test?.report === null || voters > table.openTabs;
-  return html`<td class=${tone}>
+  return html`<td>
     <button
-      class="text-button number"
-      aria-label=${text.runOne(titleOf(name), algorithmName(algorithm), said)}
+      class="text-button"
+      aria-label=${text.startOne(titleOf(name), algorithmName(algorithm))}
       aria-disabled=${isOff}
-      @click=${isOff ? null : () => table.run([{ name, algorithm }])}
+      @click=${isOff ? null : () => table.run([choice])}
     >
-      ${shown}
+      ${text.run}
     </button>
+    ${lastResult(table, choice)}
   </td>`;
 }
 
-function lastRun(
-  test: TestView | null,
-  { name, algorithm }: TestChoice,
-): { shown: unknown; said: string | null; tone?: string | undefined } {
-  const isOfCell = (run: { name: string; algorithm: string }): boolean =>
-    run.name === name && run.algorithm === algorithm;
-  if (test?.report === null && isOfCell(test)) return { shown: text.running, said: text.running };
-  const report = reportsOf(test).find(isOfCell);
-  if (report === undefined) return { shown: text.run, said: null };
-  const end = endOf(report);
-  const tone = TONES[end];
-  if (end !== 'passed') return { shown: text.ends[end], said: text.ends[end], tone };
-  const count = countOf(report);
-  return { shown: html`${icon('ok')}${formatCount(count)}`, said: text.passed(count), tone };
+function lastResult(table: TestTable, choice: TestChoice): unknown {
+  const { test } = table;
+  const isRunning = test?.report === null;
+  if (isRunning && isSameTest(test, choice)) return html`<span class="small">${text.running}</span>`;
+  const run = runsOf(test).find((other) => isSameTest(other, choice));
+  if (!run?.report) return nothing;
+  const end = endOf(run.report);
+  const count = countOf(run.report);
+  const said = end === 'passed' ? text.passed(count) : text.ends[end];
+  return html`<div class="small ${TONES[end] ?? ''}">
+    <button
+      class="text-button number"
+      aria-label=${text.showOne(titleOf(run.name), algorithmName(run.algorithm), said)}
+      aria-current=${run === table.shown}
+      aria-disabled=${isRunning}
+      @click=${isRunning ? null : () => table.open(run)}
+    >
+      ${end === 'passed' ? html`${icon('ok')} ${text.operations(count)}` : said}
+    </button>
+  </div>`;
 }

@@ -9,6 +9,7 @@ import { icon } from '../../common/look/icons.ts';
 import { TabMemory } from '../../common/tab-memory.ts';
 import * as actions from '../../model/texts/actions.ts';
 import { TESTS } from '../../consistency/common/catalog.ts';
+import { runsOf, type TestChoice } from '../../consistency/report.ts';
 import * as views from '../../common/texts/views.ts';
 import type { PageView, TestView } from '../../model/view.ts';
 import * as result from '../texts/test-result.ts';
@@ -17,7 +18,7 @@ import './code-block.ts';
 import { healingOf, nextStepOf, type NextStep } from './healing.ts';
 import { commandOf, playwrightTestOf } from './scripts.ts';
 import './test-result.ts';
-import { testTable, testTableStyles, TONES, type TestChoice } from './test-table.ts';
+import { testTable, testTableStyles, TONES } from './test-table.ts';
 import { faultName, shownVerdict, titleOf } from './words.ts';
 
 const MARKS: Readonly<Record<string, 'ok' | 'unknown' | 'failed'>> = {
@@ -34,12 +35,14 @@ const NEXT_LABELS: Record<NextStep, string> = {
   cancel: text.cancel,
 };
 
-/** Consistency tests of the running cluster: the last verdict, its run, and a table of all tests. */
+/** Consistency tests of the running cluster: a verdict, its run, and a table of all tests. */
 @customElement('tabraft-tests')
 export class TestsPanel extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
   @state() private seed = '';
   @state() private seconds = '30';
+  /** The result that the user has opened. It is shown until the next test starts. */
+  @state() private opened: TestView | null = null;
 
   readonly #memory = new TabMemory(this, 'test', () => ({ seed: this.seed, seconds: this.seconds }));
 
@@ -92,7 +95,8 @@ export class TestsPanel extends LitElement {
   override render(): unknown {
     const { view } = this;
     if (view === null) return nothing;
-    const { test } = view;
+    // Starting a test copies the earlier runs, so `opened` is then no longer among them.
+    const test = runsOf(view.test).find((run) => run === this.opened) ?? view.test;
     const { kind, sentences } = shownVerdict(test);
     const mark = MARKS[kind];
     const openTabs = Math.max(1, view.nodes.filter((node) => node.state !== 'gone').length);
@@ -105,10 +109,10 @@ export class TestsPanel extends LitElement {
             </h2>
             <p class="soft">${sentences.join(' ')}</p>
           </div>
-          ${this.#renderButton(view)}
+          ${this.#renderButton({ ...view, test })}
         </header>
         ${test === null ? nothing : this.#renderRun(view, test)}
-        ${testTable({ test, openTabs, run: (choices) => this.#run(choices) })}
+        ${testTable({ test: view.test, shown: test, openTabs, open: (run) => this.#open(run), run: (choices) => this.#run(choices) })}
         <div>
           ${this.#renderOptions()} ${scripts(test, openTabs)} ${test === null ? nothing : steps(test)}
         </div>
@@ -212,6 +216,11 @@ export class TestsPanel extends LitElement {
       },
     }));
     this.#ask({ kind: 'run-tests', runs });
+    this.#open(null);
+  }
+
+  #open(run: TestView | null): void {
+    this.opened = run;
     this.renderRoot.querySelector('.verdict')?.scrollIntoView({ block: 'nearest' });
   }
 

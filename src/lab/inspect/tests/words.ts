@@ -20,7 +20,10 @@ export function shownVerdict(test: TestView | null): ShownVerdict {
   const kind = endOf(report);
   const error = sentence((report.error ?? '').replace(/^./, (first) => first.toUpperCase()));
   const count = countOf(report);
-  const traces = report.traceEvents === undefined ? [] : [text.invariants(report.traceEvents)];
+  const traces =
+    test.algorithm === 'raft' && report.traceEvents !== undefined
+      ? [text.invariants(report.traceEvents)]
+      : [];
   switch (kind) {
     case 'cancelled':
       return { kind, sentences: [subject] };

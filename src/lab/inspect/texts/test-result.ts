@@ -4,6 +4,7 @@ import { formatMs, plural } from '../../model/texts/format.ts';
 export const result = 'Result';
 export const save = 'Save the history';
 export const history = 'Operations and their order';
+export const restored = 'This test ran before the reload. Run it again to inspect or save its history.';
 export const invitation = 'Tests check that the tabs behave like a single server.';
 export const noBrokenGuarantee = 'No violations were found.';
 

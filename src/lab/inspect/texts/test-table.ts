@@ -41,15 +41,23 @@ export const claims = {
 
 export const ends = { failed: 'failed', inconclusive: 'inconclusive', cancelled: 'cancelled' } as const;
 
-export function passed(operations: number): string {
-  return `passed with ${plural(operations, 'operation')}`;
+export function operations(count: number): string {
+  return plural(count, 'operation');
+}
+
+export function passed(count: number): string {
+  return `passed with ${operations(count)}`;
 }
 
 export function needsTabs(count: number): string {
   return `Requires ${plural(count, 'open tab')}.`;
 }
 
-/** The accessible name of a cell. `last`: how its last run ended. */
-export function runOne(title: string, algorithm: string, last: string | null): string {
-  return `Run ${title} with ${algorithm}${last === null ? '' : `: ${last}`}`;
+export function startOne(title: string, algorithm: string): string {
+  return `Run ${title} with ${algorithm}`;
+}
+
+/** The accessible name of a result. `end`: how the run ended. */
+export function showOne(title: string, algorithm: string, end: string): string {
+  return `Show the result of ${title} with ${algorithm}: ${end}`;
 }

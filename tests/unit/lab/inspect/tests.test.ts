@@ -64,6 +64,12 @@ it('the CLI command requests no more tabs than the client supports', () => {
   expect(commandOf(testView({}), 12)).toContain('--tabs 9 ');
 });
 
+it.each([0, 5])('only a verdict on Raft mentions its invariants, after %i trace events', (traceEvents) => {
+  const report = testReport({ traceEvents });
+  expect(shownVerdict(testView({ report })).sentences.join(' ')).toContain('Raft’s invariants');
+  expect(shownVerdict(testView({ report, algorithm: 'abd' })).sentences.join(' ')).not.toContain('Raft');
+});
+
 it('a measurement does not claim consistency', () => {
   expect(shownVerdict(measuredTest()).kind).toBe('measured');
 });
