@@ -2,7 +2,6 @@ import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import type { ClassScene } from '../model/classroom.ts';
 import type { Trouble } from '../real/viewers/follower.ts';
-import { detailsOf } from './lesson-details.ts';
 import { pictureOf } from './scene.ts';
 import * as text from './texts/follow.ts';
 import { controls } from '../common/look/controls.ts';
@@ -65,7 +64,7 @@ export class FollowPage extends LitElement {
     return html`<main>
       <h1>tabraft</h1>
       ${this.isHeard ? nothing : html`<p role="status">${this.#lookingFor(scene)}</p>`}
-      ${scene === null ? nothing : html`<tabraft-stage .isFixed=${true} .view=${pictureOf(scene)} .sentence=${scene.lesson?.text ?? ''} .shows=${detailsOf(scene.lesson)}></tabraft-stage>`}
+      ${scene === null ? nothing : html`<tabraft-stage .isFixed=${true} .view=${pictureOf(scene)} .sentence=${scene.lesson?.text ?? ''} .shows=${scene.lesson?.shows}></tabraft-stage>`}
       ${scene?.lesson ? this.#lesson(scene.lesson) : nothing}
       ${scene?.lesson === null ? html`<p class="text">${text.noLesson}</p>` : nothing}
     </main>`;

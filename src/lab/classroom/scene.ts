@@ -60,8 +60,8 @@ export function pictureOf({
   nodes,
   rules,
   live,
-  entries = [],
-  calls = [],
+  entries,
+  calls,
   marks,
 }: ClassScene): Picture {
   const reports = live.map((node) => ({ ...node, at: 0, seq: 0 }));

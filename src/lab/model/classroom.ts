@@ -8,8 +8,7 @@ export interface LessonScene {
   step: number;
   steps: number;
   text: string;
-  /** Absent if the teacher runs a release before 0.5.0. */
-  shows?: StageDetails | undefined;
+  shows: StageDetails;
   question: {
     id: string;
     options: string[];
@@ -26,10 +25,9 @@ export interface ClassScene {
   nodes: PageView['nodes'];
   rules: FaultRule[];
   live: Omit<LiveNode, 'at' | 'seq'>[];
-  /** `entries` and `calls` are absent if the teacher runs an earlier release. */
-  entries?: BriefEntry[] | undefined;
-  calls?: ClientCall[] | undefined;
-  /** The first violation. Absent if there is none, or if the teacher runs a release before 1.0.0. */
+  entries: BriefEntry[];
+  calls: ClientCall[];
+  /** The first violation. Absent if there is none. */
   marks?: Omit<Marks, 'at'> | undefined;
   lesson: LessonScene | null;
 }

@@ -1,4 +1,3 @@
-import { topicsIn } from '../../../src/lab/classroom/texts/stage/topics.ts';
 import { namedIn } from '../../../src/lab/diagram/texts/ring/named.ts';
 import type { StageDetails } from '../../../src/lab/model/view.ts';
 
@@ -9,5 +8,12 @@ export function stated({ entries = [], ...switches }: StageDetails = {}): Set<st
 
 /** The same, as English words mention them. */
 export function mentionedIn(words: string): Set<string | number> {
-  return stated({ ...topicsIn(words), entries: namedIn(words, []).indexes });
+  return stated({
+    votes: /\bvot(?:e|es|ed|ing)\b/i.test(words),
+    voters: /\b(?:old|new) voters\b/i.test(words),
+    indexes: /\b(?:commit|match|next) index/i.test(words),
+    heartbeats: /\bheartbeat/i.test(words),
+    noOps: /\bno-op\b/i.test(words),
+    entries: namedIn(words, []).indexes,
+  });
 }

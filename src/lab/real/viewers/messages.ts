@@ -31,7 +31,7 @@ const LessonSceneSchema = v.object({
   step: Count,
   steps: Count,
   text: Text,
-  shows: v.optional(DetailsSchema),
+  shows: DetailsSchema,
   question: v.nullable(
     v.object({
       id: Text,
@@ -65,8 +65,8 @@ const SceneSchema = v.object({
   ),
   rules: v.pipe(v.array(Rule), v.maxLength(256)),
   live: v.pipe(v.array(v.object({ memberId: Id, ...LiveNodeSchema })), v.maxLength(MAX_MEMBERS)),
-  entries: v.optional(v.pipe(v.array(BriefEntrySchema), v.maxLength(MAX_SCENE_ENTRIES))),
-  calls: v.optional(v.pipe(v.array(CallSchema), v.maxLength(MAX_SCENE_CALLS))),
+  entries: v.pipe(v.array(BriefEntrySchema), v.maxLength(MAX_SCENE_ENTRIES)),
+  calls: v.pipe(v.array(CallSchema), v.maxLength(MAX_SCENE_CALLS)),
   marks: v.optional(
     v.object({
       invariant: Name,

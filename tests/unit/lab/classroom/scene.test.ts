@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { detailsOf } from '../../../../src/lab/classroom/lesson-details.ts';
 import type { ClassScene } from '../../../../src/lab/model/classroom.ts';
 import { parseToFollower } from '../../../../src/lab/real/viewers/messages.ts';
 import { pictureOf, sceneOf } from '../../../../src/lab/classroom/scene.ts';
@@ -43,12 +42,7 @@ it('a scene stays small after many long writes and includes the tail of each log
   ]);
 });
 
-it('a student’s tab draws a scene from a teacher on 0.3.0, which has no entries or calls', async () => {
-  const scene = { ...sceneFrom(await Played.start()), entries: undefined, calls: undefined };
-  expect(received(scene)).toMatchObject({ nodes: { length: 3 }, entries: [], calls: [] });
-});
-
-it('a student’s tab uses the teacher’s explicit details, and parses the text only for older releases', () => {
+it('a student’s tab uses the teacher’s explicit details, whatever the text says', () => {
   const sceneWith = (tell: string, shows?: StageDetails): ClassScene => {
     const steps = [{ tell, shows, seen: null, span: null }];
     const lesson = { name: 'figure-8', steps, now: { kind: 'busy', text: '' } } as const;
@@ -56,16 +50,13 @@ it('a student’s tab uses the teacher’s explicit details, and parses the text
   };
   const shown = (scene: object): unknown[] => {
     const { lesson } = parseToFollower(JSON.parse(JSON.stringify(scene)) as object) as ClassScene;
-    return [...stated(detailsOf(lesson))];
+    return [...stated(lesson?.shows)];
   };
   expect(shown(sceneWith('B stimmt ab, ohne Eintrag 3.', { votes: true, entries: [3] }))).toEqual([
     'votes',
     3,
   ]);
-  const english = sceneWith('B votes, without entry 4.');
-  expect(shown(english)).toEqual([]);
-  expect(shown({ ...english, lesson: { ...english.lesson, shows: undefined } })).toEqual(['votes', 4]);
-  expect(shown({ ...english, lesson: null })).toEqual([]);
+  expect(shown(sceneWith('B votes, without entry 4.'))).toEqual([]);
 });
 
 const NOOP = { index: 1, term: 1, kind: 'noop', data: null };

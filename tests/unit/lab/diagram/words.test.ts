@@ -1,7 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
-import { topicsIn } from '../../../../src/lab/classroom/texts/stage/topics.ts';
 import { namedIn } from '../../../../src/lab/diagram/texts/ring/named.ts';
 
 test('a label shows a key’s last change, and marks lesson keys', () => {
@@ -26,16 +25,6 @@ describe('a caption', () => {
       isClient: false,
       algorithm: 'raft',
     });
-  });
-
-  test.each([
-    ['B has voted for A.', 'votes'],
-    ['The old voters are A and B.', 'voters'],
-    ['B lowers its commit index.', 'indexes'],
-    ['Heartbeats are late.', 'heartbeats'],
-    ['A appends its no-op.', 'noOps'],
-  ])('"%s" mentions only the topic %s', (sentence, topic) => {
-    expect(Object.entries(topicsIn(sentence)).filter(([, isOn]) => isOn)).toEqual([[topic, true]]);
   });
 
   test('in a lesson never starts with the article "A", which would highlight member A', () => {
