@@ -5,7 +5,7 @@ import type { SavedTests } from './saved-tests.ts';
 import { runsOf } from './report.ts';
 import type { TestResult } from './runner.ts';
 import type { TestOptions } from './common/test-run.ts';
-import { findTest, RULE_PREFIX, TESTS } from './common/catalog.ts';
+import { findTest, TESTS } from './common/catalog.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { pageTimeOf } from '../model/page-time.ts';
 import type { TestView } from '../model/view.ts';
@@ -26,8 +26,8 @@ export interface TestsDeps {
   readonly port: ClusterPort;
   readonly saved: SavedTests;
   condition(): ClusterCondition;
-  /** The ids of the fault rules in force. */
-  ruleIds(): readonly string[];
+  /** Called when a test was terminated, and could not clear its fault rules. */
+  onAbandoned(): Promise<void>;
   /** The names of other members whose tabs run a test or a lesson. */
   testers(): readonly string[];
   /** The name of the lesson running in this page, or null. */
@@ -125,12 +125,6 @@ export class Tests {
     clearTimeout(timer);
   }
 
-  /** Clears the fault rules left by a test whose tab closed during the run. Nothing else would remove them. */
-  async heal(): Promise<void> {
-    const ids = this.deps.ruleIds().filter((id) => id.startsWith(RULE_PREFIX));
-    if (ids.length > 0 && this.running === null) await this.deps.port.clearRules(ids);
-  }
-
   async #run(test: Exclude<ReturnType<typeof findTest>, string>, options: TestOptions): Promise<TestResult> {
     const worker = new Worker(new URL('./test-worker.ts', import.meta.url), {
       type: 'module',
@@ -174,7 +168,7 @@ export class Tests {
       'Its fault rules were cleared, but its keys remain, and nodes that it paused or crashed were not restored.';
     this.#abandon?.(new Error(`The test did not respond to cancellation, and was terminated. ${left}`));
     await this.#running?.catch(() => undefined);
-    await this.heal();
+    await this.deps.onAbandoned();
   }
 
   #show(view: TestView): void {

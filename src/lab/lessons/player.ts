@@ -1,6 +1,5 @@
 import { messageOf } from '../../core/common/error-text.ts';
 import { scriptOf } from '../../shared/base/script-keys.ts';
-import { isOfLesson } from '../model/rule-prefix.ts';
 import type { LessonRun } from './common/run.ts';
 import type { StageDeps } from './common/stage.ts';
 import type { ClientCall, LessonAct, LessonView, PageView } from '../model/view.ts';
@@ -11,8 +10,6 @@ export interface LessonsDeps {
   view(): PageView;
   /** The names of other members whose tabs run a test or a lesson. */
   testers(): readonly string[];
-  /** The ids of the fault rules in force. */
-  ruleIds(): readonly string[];
   onChange(): void;
   /** Called when a lesson starts or ends, so that the other tabs can be notified immediately. */
   onRunning(): void;
@@ -48,12 +45,6 @@ export class LessonPlayer {
       case 'leave':
         this.#run?.leave();
     }
-  }
-
-  /** Clears the fault rules left by a lesson whose tab closed while it ran. Nothing else would remove them. */
-  async heal(): Promise<void> {
-    const ids = this.deps.ruleIds().filter((id) => isOfLesson({ id }));
-    if (ids.length > 0 && this.#run === null) await this.deps.stage.port.clearRules(ids);
   }
 
   async #begin(name: string): Promise<void> {

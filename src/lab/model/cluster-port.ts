@@ -1,6 +1,6 @@
 import type { MemberAction } from '../../instruments/proxy/kinds.ts';
 import type { FaultRule, LinkCounters, Status } from './api.ts';
-import { endpointOf, type Endpoint, type Method } from './endpoint.ts';
+import type { Method } from './endpoint.ts';
 
 export type { MemberAction };
 
@@ -30,15 +30,6 @@ export interface ClusterCondition {
     readonly name: string;
     readonly state: 'running' | 'paused' | 'stopped' | 'asleep' | 'gone';
   }[];
-}
-
-/** A cluster of tabs, with an endpoint for each member. */
-export class ClusterUnderTest {
-  constructor(readonly port: ClusterPort) {}
-
-  member(name: string): Endpoint {
-    return endpointOf((method, args) => this.port.call(name, method, args));
-  }
 }
 
 /**

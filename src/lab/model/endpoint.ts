@@ -21,15 +21,15 @@ export type Method =
   | 'trace.page'
   | 'tests.agent';
 
-/** Forwards a call to a member's tab and returns the response. Expected failures are returned, not thrown. */
-export type MethodCaller = (method: Method, args: readonly unknown[]) => Promise<unknown>;
-
-/** An endpoint that sends all its calls through `carry`. */
-export function endpointOf(carry: MethodCaller): Endpoint {
+/** The member's endpoint. Expected failures are returned, not thrown. */
+export function endpointOf(
+  port: { call(member: string, method: Method, args: readonly unknown[]): Promise<unknown> },
+  member: string,
+): Endpoint {
   const method =
     <F extends (...args: never[]) => Promise<unknown>>(name: Method) =>
     async (...args: Parameters<F>): Promise<Awaited<ReturnType<F>>> =>
-      (await carry(name, args)) as Awaited<ReturnType<F>>;
+      (await port.call(member, name, args)) as Awaited<ReturnType<F>>;
   return {
     raft: {
       get: method<Tabraft['raft']['get']>('raft.get'),

@@ -2,7 +2,7 @@ import { messageOf } from '../../core/common/error-text.ts';
 import type { Clock } from '../../shared/base/clock.ts';
 import type { Algorithm, FaultRule } from './api.ts';
 import type { ClusterPort, MemberAction } from './cluster-port.ts';
-import { endpointOf } from './endpoint.ts';
+import { endpointOf, type Endpoint } from './endpoint.ts';
 
 /** The script could not stage or observe what it needs. This says nothing about the cluster's correctness. */
 export class Inconclusive extends Error {}
@@ -58,6 +58,10 @@ export abstract class ScriptDriver<State> {
 
   get clock(): DriverDeps['clock'] {
     return this.driver.clock;
+  }
+
+  at(member: string): Endpoint {
+    return endpointOf(this.driver.port, member);
   }
 
   checkCancelled(signal = this.signal): void {
@@ -150,7 +154,7 @@ export abstract class ScriptDriver<State> {
     for (const member of members)
       for (const algorithm of ['raft', 'abd'] as const)
         for (const key of this.#keys[algorithm]) {
-          const { raft, abd } = endpointOf((...call) => this.driver.port.call(member, ...call));
+          const { raft, abd } = this.at(member);
           const deleting =
             algorithm === 'abd'
               ? abd.put(key, null, { timeoutMs })

@@ -22,6 +22,8 @@ import { forgetInputs } from '../model/forget-inputs.ts';
 import { LabCallLog } from './call-log.ts';
 import { foundNext, takeCreation } from './viewers/creation.ts';
 import type { ClusterPort } from '../model/cluster-port.ts';
+import { isOfLesson } from '../model/rule-prefix.ts';
+import { RULE_PREFIX } from '../consistency/common/catalog.ts';
 import { SavedTests } from '../consistency/saved-tests.ts';
 import { Tests } from '../consistency/page-tests.ts';
 import { StoragePersistence } from './persistence.ts';
@@ -267,7 +269,7 @@ export class LabController implements PageController {
           canReload: () => this.#canReload,
           onReload: () => this.#reload(),
           onStartOver: (secret) => this.#startOverIn(secret),
-          onTestAbandoned: () => this.#healAfterTest(),
+          onTestAbandoned: () => void this.#clearAbandonedRules(),
         });
         if (live !== null) handle.live.resume(live);
         ({ live } = handle);
@@ -320,7 +322,7 @@ export class LabController implements PageController {
       port,
       saved: new SavedTests(this.tab.setup.platform.tabStorage, () => this.tab.supervisor.keys.clusterId),
       condition: () => this.#buildView(),
-      ruleIds: () => this.#ruleIds(),
+      onAbandoned: () => this.#clearAbandonedRules(),
       testers: () => this.#testers(),
       runningLesson: () => this.#lessons.running,
       onChange: () => this.#changed(),
@@ -341,7 +343,6 @@ export class LabController implements PageController {
         replaceVoterMs: this.config.timing.replaceVoterMs,
       },
       view: () => this.#buildView(),
-      ruleIds: () => this.#ruleIds(),
       testers: () => this.#testers(),
       onChange: () => this.#changed(),
       onRunning: () => {
@@ -399,10 +400,6 @@ export class LabController implements PageController {
     return (this.#tests.running ?? this.#lessons.running) !== null || this.#testers().length > 0;
   }
 
-  #ruleIds(): string[] {
-    return (this.#member?.rules() ?? []).map(({ id }) => id);
-  }
-
   /** The names of other members whose tabs run a test or a lesson. */
   #testers(): string[] {
     const testing = this.#member?.testers() ?? [];
@@ -410,9 +407,17 @@ export class LabController implements PageController {
     return members.filter(({ id }) => testing.includes(id)).map(({ name }) => name);
   }
 
-  #healAfterTest(): void {
-    for (const healing of [this.#tests.heal(), this.#lessons.heal()])
-      healing.catch((error: unknown) => this.#notify({ level: 'error', text: String(error) }));
+  /** Clears the fault rules of a test or lesson that could not finish. Nothing else would remove them. */
+  async #clearAbandonedRules(): Promise<void> {
+    const isAbandoned = (id: string): boolean =>
+      isOfLesson({ id })
+        ? this.#lessons.running === null
+        : id.startsWith(RULE_PREFIX) && this.#tests.running === null;
+    const ids = (this.#member?.rules() ?? []).map(({ id }) => id).filter(isAbandoned);
+    if (ids.length === 0) return;
+    await this.api.faults
+      .clear(ids)
+      .catch((error: unknown) => this.#notify({ level: 'error', text: String(error) }));
   }
 }
 

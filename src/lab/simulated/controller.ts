@@ -265,7 +265,6 @@ export class SimulatedController implements PageController {
         waitsForever: true,
       },
       view,
-      ruleIds: () => [],
       testers: () => [],
       onChange: () => (this.#view = null),
       onRunning: () => {

@@ -2,8 +2,8 @@ import type { Consistency, Failure, LabInstruction, ReadResult, WriteResult } fr
 import type { HistoryEvent } from '../../../instruments/check/history/history.ts';
 import { nextFraction, nextInteger, type Random } from '../../../core/common/random.ts';
 import { ClientSession } from '../../../core/session/client.ts';
-import type { ClusterUnderTest } from '../../model/cluster-port.ts';
-import type { Algorithm, Endpoint } from '../../model/endpoint.ts';
+import type { ClusterPort } from '../../model/cluster-port.ts';
+import { endpointOf, type Algorithm, type Endpoint } from '../../model/endpoint.ts';
 import { digestOf, type OpenWrite, type Try } from '../../model/open-write.ts';
 import { Recorder, type RecordedRequest } from '../../../instruments/check/history/recorder.ts';
 import { sleep } from './time.ts';
@@ -24,7 +24,7 @@ export interface TestClientParts {
   /** The client's process name in the history. */
   readonly name: string;
   readonly algorithm: Algorithm;
-  readonly cluster: ClusterUnderTest;
+  readonly port: ClusterPort;
   readonly random: Random;
   /** The members that the client may use. It picks one per attempt, and avoids those that failed recently. */
   members(): readonly string[];
@@ -199,7 +199,7 @@ export class TestClient {
     tries: Try[] = [],
     { attemptMs, totalMs, backoffMs } = this.#retryPolicy,
   ): Promise<Exclude<R, Failure> | Failure> {
-    const { cluster, random, signal } = this.parts;
+    const { port, random, signal } = this.parts;
     const [firstPauseMs, longestPauseMs] = backoffMs;
     const deadline = performance.now() + totalMs;
     let pauseMs = firstPauseMs;
@@ -207,7 +207,7 @@ export class TestClient {
     for (;;) {
       const member = this.#choose();
       const from = performance.now();
-      const result = member === null ? NOBODY : await ask(cluster.member(member), attemptMs);
+      const result = member === null ? NOBODY : await ask(endpointOf(port, member), attemptMs);
       if (member !== null) tries.push({ member, from, to: performance.now() });
       if (isOk<R>(result)) return result;
       const failure = result as Failure;

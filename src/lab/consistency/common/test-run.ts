@@ -8,7 +8,6 @@ import { presetRules } from '../../../instruments/proxy/presets.ts';
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { TestClient, type RetryPolicy } from './client.ts';
 import {
-  ClusterUnderTest,
   unsettled,
   type ClusterCondition,
   type ClusterPort,
@@ -77,7 +76,6 @@ const TRACE_POLL_MS = 25;
 
 /** Drives the cluster for a test, and observes it through the nodes' traces, which `onTraceEvent` delivers. */
 export class TestRun extends ScriptDriver<void> {
-  readonly cluster: ClusterUnderTest;
   readonly history: HistoryEvent[] = [];
   /** The writes in the history that ended without an answer. */
   readonly openWrites: OpenWrite[] = [];
@@ -107,7 +105,6 @@ export class TestRun extends ScriptDriver<void> {
     private readonly deps: TestRunDeps,
   ) {
     super({ port: deps.port, signal: deps.signal, clock: systemClock, rulePrefix: RULE_PREFIX });
-    this.cluster = new ClusterUnderTest(deps.port);
   }
 
   get random(): Random {
@@ -159,7 +156,7 @@ export class TestRun extends ScriptDriver<void> {
     const client = new TestClient({
       name,
       algorithm: this.options.algorithm,
-      cluster: this.cluster,
+      port: this.deps.port,
       random: this.random,
       members: () => at ?? this.members,
       history: isRecorded ? this.history : null,
@@ -303,7 +300,7 @@ export class TestRun extends ScriptDriver<void> {
   /** Asks another voter to remove the member. Retries while a different configuration change is in progress. */
   async removeMember(name: string): Promise<WriteResult> {
     // Pick the voter outside the loop, so that the number of retries does not affect later seeded random choices.
-    const { raft } = this.cluster.member(this.pick(this.voters.filter((other) => other !== name)));
+    const { raft } = this.at(this.pick(this.voters.filter((other) => other !== name)));
     const deadline = performance.now() + SETTLE_TIMEOUT_MS;
     for (;;) {
       const result = await raft.removeMember(name);

@@ -17,8 +17,8 @@ export async function performanceFigures(run: TestRun): Promise<void> {
   );
   const key = (number: number): string => run.key(`number-${number % 10}`);
   const kinds: readonly (readonly [string, Ask])[] = [
-    ['call to a node, which does nothing', async (member) => isOk(run.cluster.member(member).ping(member))],
-    ['ping from node to node', async (member) => isOk(run.cluster.member(member).ping(otherOf(run, member)))],
+    ['call to a node, which does nothing', async (member) => isOk(run.at(member).ping(member))],
+    ['ping from node to node', async (member) => isOk(run.at(member).ping(otherOf(run, member)))],
     ['write', async (member, number) => isDone(clients.get(member)?.put(key(number), `value ${number}`))],
     ['read', async (member, number) => isDone(clients.get(member)?.get(key(number)))],
   ];

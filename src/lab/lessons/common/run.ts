@@ -70,6 +70,8 @@ export class LessonRun {
   #view: LessonView;
   #awaited: Awaited = null;
   readonly #end = new AbortController();
+  /** Rejects when the lesson ends early. */
+  readonly #aborted = new Promise<never>((_, reject) => this.#end.signal.addEventListener('abort', reject));
 
   constructor(
     readonly name: string,
@@ -95,20 +97,19 @@ export class LessonRun {
   }
 
   async #play(script: LessonScript): Promise<{ end: 'done' | 'missed' | 'left'; text: string }> {
-    const { signal } = this.#end;
     const playing = (async (): Promise<void> => {
       await this.stage.gather();
       await script(this);
     })();
     try {
       // Race the script against the signal, so that the user can leave even if a step hangs.
-      await Promise.race([playing, aborted(signal)]);
+      await Promise.race([playing, this.#aborted]);
       return { end: 'done', text: text.thatWasIt };
     } catch (thrown) {
       playing.catch(() => undefined); // reported here, or ended by the reader
       this.#end.abort(thrown);
       // The first reason counts, because an aborted script only throws `Cancelled`.
-      const error: unknown = signal.reason;
+      const error: unknown = this.#end.signal.reason;
       if (error instanceof Left) return { end: 'left', text: text.youLeft };
       if (error instanceof Inconclusive) return { end: 'missed', text: error.message };
       return { end: 'missed', text: text.failed(messageOf(error)) };
@@ -167,7 +168,7 @@ export class LessonRun {
     const answered = new Promise<number>((done) => {
       this.#awaited = { kind, done };
     });
-    const option = await Promise.race([answered, aborted(this.#end.signal)]);
+    const option = await Promise.race([answered, this.#aborted]);
     this.#awaited = null;
     return option;
   }
@@ -206,13 +207,4 @@ export class LessonRun {
     this.#view = { ...this.#view, ...change };
     this.onView(this.#view);
   }
-}
-
-/** Rejects with the reason once `signal` is aborted. */
-async function aborted(signal: AbortSignal): Promise<never> {
-  return new Promise<never>((_, reject) => {
-    const onAbort = (): void => reject(signal.reason as Error);
-    if (signal.aborted) onAbort();
-    else signal.addEventListener('abort', onAbort, { once: true });
-  });
 }

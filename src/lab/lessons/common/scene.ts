@@ -56,6 +56,10 @@ export function actorIn({ actors }: Scene, name: string): SceneMember | null {
   return actors.find((actor) => actor.name === name) ?? null;
 }
 
+export function isFollowing({ role, leader }: SceneMember): boolean {
+  return role === 'follower' && leader !== null;
+}
+
 /** How many messages the fault rules have held so far. */
 export function heldBetween({ links }: Scene, from: string, to: string): number {
   return links.find((link) => link.from === from && link.to === to)?.held ?? 0;

@@ -1,5 +1,6 @@
 import type { FaultRule, Failure, LabInstruction, ReadResult, WriteResult } from '../../model/api.ts';
 import type { ClusterPort } from '../../model/cluster-port.ts';
+import type { Endpoint } from '../../model/endpoint.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
 import { sleep, systemClock, type Clock } from '../../../shared/base/clock.ts';
 import { timeOf, type FollowCall, type PageView, type Picture } from '../../model/view.ts';
@@ -7,7 +8,16 @@ import { LESSON_KEY } from '../../../shared/base/script-keys.ts';
 import { LESSON_VOTERS } from './catalog.ts';
 import { LESSON_RULE_PREFIX } from '../../model/rule-prefix.ts';
 import { Inconclusive, ScriptDriver, STEP_MS } from '../../model/script-driver.ts';
-import { describeScene, disorderIn, holders, leaderIn, sceneOf, type Scene } from './scene.ts';
+import {
+  actorIn,
+  describeScene,
+  disorderIn,
+  holders,
+  leaderIn,
+  sceneOf,
+  type Scene,
+  type SceneMember,
+} from './scene.ts';
 import * as text from '../texts/lessons/stage.ts';
 
 /** The voters' roles at the start of a lesson. */
@@ -115,6 +125,14 @@ export class LessonStage extends ScriptDriver<Scene> {
 
   protected describeTimeout(what: string): string {
     return text.inVain(STEP_MS, what, describeScene(this.scene));
+  }
+
+  /** Like `until`, for a condition on one voter. */
+  untilAt<T>(name: string, what: string, find: (actor: SceneMember) => T | false | null): Promise<T> {
+    return this.until(what, (scene) => {
+      const actor = actorIn(scene, name);
+      return actor !== null && find(actor);
+    });
   }
 
   /** Waits until the cluster is healthy, and assigns the roles. */
@@ -261,7 +279,7 @@ export class LessonStage extends ScriptDriver<Scene> {
     const key = this.ownKey('raft', LESSON_KEY + name);
     const instructions = values.map((val): LabInstruction => ({ op: 'SET', key, val }));
     const call = { at, algorithm: 'raft', kind: 'write', key, value: values.at(-1) ?? null } as const;
-    return this.#call<WriteResult>(call, 'raft.transact', [instructions, { timeoutMs }]);
+    return this.#call(call, ({ raft }) => raft.transact(instructions, { timeoutMs }));
   }
 
   /**
@@ -289,14 +307,9 @@ export class LessonStage extends ScriptDriver<Scene> {
     consistency: 'linearizable' | 'local' = 'linearizable',
   ): Promise<Timed<ReadResult>> {
     const key = LESSON_KEY + name;
-    const call = {
-      at,
-      algorithm: 'raft',
-      kind: consistency === 'local' ? 'local-read' : 'read',
-      key,
-      value: null,
-    } as const;
-    return this.#call<ReadResult>(call, 'raft.get', [key, { consistency, timeoutMs: STEP_MS }]);
+    const kind = consistency === 'local' ? 'local-read' : 'read';
+    const call = { at, algorithm: 'raft', kind, key, value: null } as const;
+    return this.#call(call, ({ raft }) => raft.get(key, { consistency, timeoutMs: STEP_MS }));
   }
 
   async putRegister(
@@ -306,26 +319,22 @@ export class LessonStage extends ScriptDriver<Scene> {
     timeoutMs = CALL_MS,
   ): Promise<Timed<WriteResult>> {
     const key = this.ownKey('abd', LESSON_KEY + name);
-    return this.#call<WriteResult>({ at, algorithm: 'abd', kind: 'write', key, value }, 'abd.put', [
-      key,
-      value,
-      { timeoutMs },
-    ]);
+    const call = { at, algorithm: 'abd', kind: 'write', key, value } as const;
+    return this.#call(call, ({ abd }) => abd.put(key, value, { timeoutMs }));
   }
 
   async #call<R extends WriteResult | ReadResult>(
     call: Parameters<FollowCall>[0] & { readonly at: string },
-    method: 'raft.transact' | 'raft.get' | 'abd.put',
-    args: readonly unknown[],
+    ask: (endpoint: Endpoint) => Promise<R>,
   ): Promise<Timed<R>> {
     this.checkCancelled();
     const begun = this.clock.now();
     const { at } = call;
     const onResult = this.deps.follow?.(call);
-    const result = (await this.deps.port.call(at, method, args).catch((error: unknown) => {
+    const result = await ask(this.at(at)).catch((error: unknown) => {
       onResult?.({ outcome: 'unknown' });
       throw error;
-    })) as R;
+    });
     onResult?.(result);
     // End the lesson if the call never reached a node, because that failure demonstrates nothing about the algorithm.
     if (result.outcome === 'failed' && result.code === 'unreachable')

@@ -4,6 +4,7 @@ import type { LessonRun } from '../common/run.ts';
 import {
   actorIn,
   heldBetween,
+  isFollowing,
   leaderIn,
   termAt,
   uncommitted,
@@ -52,11 +53,12 @@ export async function figure8(run: LessonRun): Promise<void> {
     button: actions.heal,
     play: async () => {
       await stage.clear();
-      return stage.until(text.toFollow(s5), (scene) => {
-        const actor = actorIn(scene, s5);
-        const follows = actor?.role === 'follower' && actor.leader !== null;
-        return follows && termAt(actor.log, index) === term && actor.log.commitIndex >= index ? actor : null;
-      });
+      return stage.untilAt(
+        s5,
+        text.toFollow(s5),
+        (actor) =>
+          isFollowing(actor) && termAt(actor.log, index) === term && actor.log.commitIndex >= index && actor,
+      );
     },
     seen: ({ leader: now }) => text.follows(s5, now, index, term),
     thenShows: () => ({ entries: [index] }),
@@ -137,26 +139,18 @@ async function comeBack(run: LessonRun, { s1, s2, s5, index, term, otherTerm }: 
       await stage.disturb('answers', 'hold', answers);
       await stage.clear('appends');
       await stage.rejoin(s1);
-      await stage.until(text.toLeadAgain(s1), (scene) => {
-        const actor = actorIn(scene, s1);
-        return actor?.role === 'leader' && actor.term > otherTerm ? actor : null;
-      });
+      await stage.untilAt(s1, text.toLeadAgain(s1), (now) => now.role === 'leader' && now.term > otherTerm);
       // The leader first sends its newest entry, which S2 rejects because it lacks the previous one. Deliver only that
       // response.
-      await stage.until(text.answerOf(s2), (scene) =>
-        heldBetween(scene, s2, s1) > heldBefore ? true : null,
-      );
+      await stage.until(text.answerOf(s2), (scene) => heldBetween(scene, s2, s1) > heldBefore);
       await stage.disturb('later-answers', 'hold', answers);
       await stage.clear('answers');
-      await stage.until(text.entryAt(index, s2), (scene) =>
-        termAtEnd(scene, s2, index) === term ? true : null,
-      );
+      await stage.until(text.entryAt(index, s2), (scene) => termAtEnd(scene, s2, index) === term);
       await stage.disturb('first-entry', 'drop', { from: s1, to: s2, messages: ['appendRequest'] });
       await stage.clear('later-answers');
-      return stage.until(text.toHear(s1, s2), (scene) => {
-        const actor = actorIn(scene, s1);
-        const match = actor?.progress.find(({ name }) => name === s2)?.matchIndex ?? 0;
-        return actor?.role === 'leader' && match === index ? actor : null;
+      return stage.untilAt(s1, text.toHear(s1, s2), (actor) => {
+        const match = actor.progress.find(({ name }) => name === s2)?.matchIndex;
+        return actor.role === 'leader' && match === index && actor;
       });
     },
     seen: (leader) => text.partC(s1, leader.term, s2, index, term),
@@ -180,11 +174,8 @@ async function ask(run: LessonRun, plot: Plot): Promise<void> {
     ],
     play: async () => {
       const told = new Set<number>();
-      return stage.until(text.toCommitOrLeave(s1), (scene) => {
-        const actor = actorIn(scene, s1);
-        if (actor === null) return null;
-        told.add(actor.at);
-        const { commitIndex } = actor.log;
+      return stage.untilAt(s1, text.toCommitOrLeave(s1), ({ at, log: { commitIndex } }) => {
+        told.add(at);
         return commitIndex >= index || told.size > STILL_TOLD ? commitIndex : null;
       });
     },
@@ -205,10 +196,7 @@ async function letThrough(run: LessonRun, { s1, s2, index }: Plot, now: number):
     button: text.letThrough(index + 1),
     play: async () => {
       await stage.clear('first-entry');
-      return stage.until(text.toCommit(s1), (scene) => {
-        const actor = actorIn(scene, s1);
-        return actor !== null && actor.log.commitIndex > index ? actor.log.commitIndex : null;
-      });
+      return stage.untilAt(s1, text.toCommit(s1), ({ log }) => log.commitIndex > index && log.commitIndex);
     },
     seen: (commitIndex) => text.partE(s1, s2, commitIndex),
     thenShows: (commitIndex) => ({ entries: [commitIndex] }),

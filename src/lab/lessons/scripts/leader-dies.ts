@@ -1,5 +1,5 @@
 import type { LessonRun } from '../common/run.ts';
-import { actorIn, leaderIn, type Scene } from '../common/scene.ts';
+import { isFollowing, leaderIn, type Scene } from '../common/scene.ts';
 import * as text from '../texts/lessons/scripts/leader-dies.ts';
 
 interface Election {
@@ -17,26 +17,26 @@ export async function leaderDies(run: LessonRun): Promise<void> {
   const { leader: victim } = stage.cast;
   const handed = first === self ? text.handedOver(self) : '';
   await ask(run, victim, handed);
-  const written = await run.step({
+  const { index } = await run.step({
     tell: text.isEnough,
     button: text.write,
     play: () => stage.store(self, 'x', '1'),
-    seen: ({ index, held }) => text.written(index, held),
-    thenShows: ({ index }) => ({ entries: [index] }),
+    seen: (written) => text.written(written.index, written.held),
+    thenShows: (written) => ({ entries: [written.index] }),
   });
   await run.step({
     tell: text.missed(victim),
     button: text.restart(victim),
     play: async () => {
       await stage.bringBack(victim);
-      return stage.until(text.toHave(victim, written.index), (scene) => {
-        const actor = actorIn(scene, victim);
-        const follows = actor?.role === 'follower' && actor.leader !== null;
-        return follows && actor.log.commitIndex >= written.index ? actor : null;
-      });
+      return stage.untilAt(
+        victim,
+        text.toHave(victim, index),
+        (actor) => isFollowing(actor) && actor.log.commitIndex >= index && actor,
+      );
     },
-    seen: ({ leader }) => text.caughtUp(victim, leader, written.index),
-    thenShows: () => ({ entries: [written.index] }),
+    seen: ({ leader }) => text.caughtUp(victim, leader, index),
+    thenShows: () => ({ entries: [index] }),
   });
 }
 

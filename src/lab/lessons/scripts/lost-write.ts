@@ -1,7 +1,7 @@
 import type { ReadResult, WriteResult } from '../../model/api.ts';
 import { Inconclusive } from '../../model/script-driver.ts';
 import type { LessonRun } from '../common/run.ts';
-import { actorIn, holders, leaderIn, termAt, uncommitted } from '../common/scene.ts';
+import { actorIn, holders, isFollowing, leaderIn, termAt, uncommitted } from '../common/scene.ts';
 import { expectOk } from '../common/stage.ts';
 import { shownOutcome, shownRead } from '../texts/lessons/words.ts';
 import * as text from '../texts/lessons/scripts/lost-write.ts';
@@ -110,10 +110,9 @@ async function comeBack({ stage }: LessonRun, index: number): Promise<After> {
     return termAt(leader.log, commitIndex) === leader.term && commitIndex >= index ? leader : null;
   });
   await stage.clear();
-  const there = await stage.until(text.toFollow(old), (scene) => {
-    const actor = actorIn(scene, old);
-    const follows = actor?.role === 'follower' && actor.leader !== null && actor.term >= elected.term;
-    return follows && actor.log.commitIndex >= index ? termAt(actor.log, index) : null;
+  const there = await stage.untilAt(old, text.toFollow(old), (actor) => {
+    const follows = isFollowing(actor) && actor.term >= elected.term;
+    return follows && actor.log.commitIndex >= index && termAt(actor.log, index);
   });
   const first = await stage.get(self, KEPT);
   const second = await stage.get(self, LOST);

@@ -29,10 +29,7 @@ export async function oneValue(run: LessonRun): Promise<void> {
     play: async () => {
       const last = actorIn(stage.scene, leader)?.log.last ?? 0;
       await stage.clear();
-      return stage.until(text.toHaveAll(away), (scene) => {
-        const actor = actorIn(scene, away);
-        return actor !== null && actor.log.commitIndex >= last ? actor.log.last : null;
-      });
+      return stage.untilAt(away, text.toHaveAll(away), ({ log }) => log.commitIndex >= last && log.last);
     },
     seen: (last) => text.caughtUp(away, last),
     thenShows: (last) => ({ entries: [last] }),
@@ -40,16 +37,13 @@ export async function oneValue(run: LessonRun): Promise<void> {
   await run.step({
     tell: text.askEach,
     button: text.readThrice,
-    play: async () => {
-      const names = [leader, ...followers];
-      const reads = await Promise.all(names.map((name) => stage.get(name, KEY)));
-      return names.map((name, at) => {
-        const read = reads[at];
-        if (read === undefined) throw new Inconclusive(text.noAnswer(name));
-        expectOk(read, text.readAt(name));
-        return text.says(name, shownRead(read));
-      });
-    },
+    play: () =>
+      Promise.all(
+        [leader, ...followers].map(async (name) => {
+          const read = expectOk(await stage.get(name, KEY), text.readAt(name));
+          return text.says(name, shownRead(read));
+        }),
+      ),
     seen: text.likeOne,
   });
 }

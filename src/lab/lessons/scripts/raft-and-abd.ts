@@ -1,7 +1,7 @@
 import type { WriteResult } from '../../model/api.ts';
 import { Inconclusive } from '../../model/script-driver.ts';
 import type { LessonRun } from '../common/run.ts';
-import { actorIn, leaderIn, type SceneMember } from '../common/scene.ts';
+import { isFollowing, leaderIn, type SceneMember } from '../common/scene.ts';
 import { expectOk } from '../common/stage.ts';
 import { shownOutcome } from '../texts/lessons/words.ts';
 import * as actions from '../../model/texts/actions.ts';
@@ -50,10 +50,7 @@ export async function raftAndAbd(run: LessonRun): Promise<void> {
     button: actions.heal,
     play: async () => {
       await stage.clear();
-      return stage.until(text.toFollow(leader), (scene) => {
-        const actor = actorIn(scene, leader);
-        return actor?.role === 'follower' && actor.leader !== null ? actor : null;
-      });
+      return stage.untilAt(leader, text.toFollow(leader), (actor) => isFollowing(actor) && actor);
     },
     seen: ({ leader: now, term }) => text.follows(leader, now, term),
   });

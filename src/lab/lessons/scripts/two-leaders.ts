@@ -1,7 +1,7 @@
 import type { WriteResult } from '../../model/api.ts';
 import { Inconclusive } from '../../model/script-driver.ts';
 import type { LessonRun } from '../common/run.ts';
-import { actorIn, holders, termAt, uncommitted, type Scene } from '../common/scene.ts';
+import { actorIn, holders, isFollowing, termAt, uncommitted, type Scene } from '../common/scene.ts';
 import { expectOk } from '../common/stage.ts';
 import { shownOutcome } from '../texts/lessons/words.ts';
 import * as actions from '../../model/texts/actions.ts';
@@ -38,9 +38,8 @@ export async function twoLeaders(run: LessonRun): Promise<void> {
     button: actions.heal,
     play: async () => {
       await stage.clear();
-      return stage.until(text.toFollow(name), (scene) => {
-        const actor = actorIn(scene, name);
-        if (actor?.role !== 'follower' || actor.leader === null || actor.term < young.term) return null;
+      return stage.untilAt(name, text.toFollow(name), (actor) => {
+        if (!isFollowing(actor) || actor.term < young.term) return null;
         const now = termAt(actor.log, index);
         return now !== null && now !== term && actor.log.commitIndex >= index ? { ...actor, now } : null;
       });
@@ -76,10 +75,11 @@ function leaderAfter({ actors }: Scene, before: number): Leader | null {
 async function standStill({ stage }: LessonRun, old: Leader): Promise<void> {
   await stage.takeDown(old.name, 'pause');
   const { now } = stage.scene;
-  const actor = await stage.until(text.toPause(old.name), (scene) => {
-    const told = actorIn(scene, old.name);
-    return told?.state === 'paused' && told.at > now ? told : null;
-  });
+  const actor = await stage.untilAt(
+    old.name,
+    text.toPause(old.name),
+    (told) => told.state === 'paused' && told.at > now && told,
+  );
   if (actor.role !== 'leader' || actor.term !== old.term) throw new Inconclusive(text.gaveUp(old.name));
 }
 

@@ -4,7 +4,7 @@ import { parseHistory } from '../../../../src/instruments/check/formats/read-his
 import { formatHistory, type HistoryEvent } from '../../../../src/instruments/check/history/history.ts';
 import { TestClient } from '../../../../src/lab/consistency/common/client.ts';
 import type { OpenWrite } from '../../../../src/lab/model/open-write.ts';
-import { ClusterUnderTest, type ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
+import type { ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
 import { endOf } from '../../../../src/lab/consistency/report.ts';
 import { runTest, type TestResult } from '../../../../src/lab/consistency/runner.ts';
 import { TestRun } from '../../../../src/lab/consistency/common/test-run.ts';
@@ -31,7 +31,7 @@ function clientOf(
   return new TestClient({
     name: 'c',
     algorithm,
-    cluster: new ClusterUnderTest(port),
+    port,
     random: createRandom(1),
     members: () => MEMBERS,
     history,

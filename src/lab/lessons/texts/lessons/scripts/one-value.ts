@@ -69,10 +69,6 @@ export function caughtUp(away: string, last: number): string {
 export const askEach = 'Now read the colour from each of the three tabs.';
 export const readThrice = 'Read it three times';
 
-export function noAnswer(name: string): string {
-  return `${name} did not respond.`;
-}
-
 export function readAt(name: string): string {
   return `The read at ${name}`;
 }
