@@ -339,16 +339,17 @@ describe('storage persistence', () => {
 describe('operations on data', () => {
   beforeEach(openData);
 
-  test('the Ephemeral checkbox makes Put write an ephemeral key', async () => {
+  test('Put ephemeral writes an ephemeral key, and does not affect the next Put', async () => {
     await field('Key').fill('online/ada');
-    await field('Ephemeral: delete when this tab closes').click();
-    await button('Put').click();
+    await button('Put ephemeral').click();
     await vi.waitFor(() =>
       expect(lastCall()).toEqual({ name: 'cluster.put', args: ['online/ada', '', { ephemeral: true }] }),
     );
     await expect
       .element(page.getByRole('status', { name: 'Latest outcome' }).first())
       .toHaveTextContent('ok');
+    await button('Put').click();
+    expect(lastCall()).toEqual({ name: 'raft.put', args: ['online/ada', ''] });
   });
 
   test('a lock can be acquired, is listed with its token, and can be released', async () => {

@@ -14,7 +14,7 @@ import { SHOWN_CHARACTERS } from '../model/texts/format.ts';
 import { longValueOf, wholeValue, wholeValueStyles } from '../common/whole-value.ts';
 import * as text from './texts/key-value-form.ts';
 
-type Kind = 'get' | 'put' | 'put-cut-off' | 'cas' | 'delete';
+type Kind = 'get' | 'put' | 'put-cut-off' | 'put-ephemeral' | 'cas' | 'delete';
 
 /** A form for single-key operations. Incoming data never overwrites the user's input. */
 @customElement('tabraft-key-value-form')
@@ -27,13 +27,11 @@ export class KeyValueForm extends LitElement {
     value: this.valueField?.value ?? null,
     expected: this.expectedField?.value ?? null,
     consistency: this.consistency?.value ?? '',
-    isEphemeral: this.ephemeral?.checked ?? false,
   }));
 
   @query('#key') private readonly key?: WaInput;
   @query('#value') private readonly valueField?: ValueField;
   @query('#expected') private readonly expectedField?: ValueField;
-  @query('#ephemeral') private readonly ephemeral?: HTMLInputElement;
   @query('#consistency') private readonly consistency?: HTMLSelectElement;
 
   static override readonly styles = [
@@ -83,7 +81,7 @@ export class KeyValueForm extends LitElement {
 
   override render(): unknown {
     const isRaft = this.algorithm === 'raft';
-    const { key = '', value = '', expected = '', consistency, isEphemeral = false } = this.#memory.before;
+    const { key = '', value = '', expected = '', consistency } = this.#memory.before;
     return html`
       <form @submit=${this.#submit}>
         <wa-input
@@ -108,7 +106,9 @@ export class KeyValueForm extends LitElement {
             <wa-button type="submit" appearance="outlined" value="get">${text.get}</wa-button>
             <select id="consistency" aria-label=${text.consistency} ?disabled=${!isRaft}>
               <option value="linearizable">${text.linearizable}</option>
-              <option value="local" ?selected=${consistency === 'local'}>${text.local}</option>
+              <option value="local" ?selected=${consistency === 'local'}>
+                ${isRaft ? text.local : text.linearizable}
+              </option>
             </select>
           </div>
           <wa-button type="submit" variant="brand" value="put">${text.put}</wa-button>
@@ -131,15 +131,11 @@ export class KeyValueForm extends LitElement {
               <wa-button type="submit" appearance="outlined" value="cas" ?disabled=${!isRaft}
                 >${text.compareAndSet}</wa-button
               >
-              <label class="check"
-                ><input
-                  id="ephemeral"
-                  type="checkbox"
-                  ?disabled=${!isRaft}
-                  .checked=${isEphemeral}
-                />${text.ephemeral}</label
+              <wa-button type="submit" appearance="outlined" value="put-ephemeral" ?disabled=${!isRaft}
+                >${text.putEphemeral}</wa-button
               >
             </div>
+            <p class="small soft">${text.aboutEphemeral}</p>
           </div>
         </details>
       </form>
@@ -172,13 +168,9 @@ export class KeyValueForm extends LitElement {
           consistency: algorithm === 'raft' && this.consistency?.value === 'local' ? 'local' : 'linearizable',
         };
       case 'put':
-        return {
-          kind,
-          algorithm,
-          key,
-          value,
-          isEphemeral: algorithm === 'raft' && this.ephemeral?.checked === true,
-        };
+        return { kind, algorithm, key, value };
+      case 'put-ephemeral':
+        return { kind: 'put', algorithm, key, value, isEphemeral: value !== null };
       case 'put-cut-off':
         return { kind: 'put', algorithm, key, value, isCutOff: true };
       case 'cas':

@@ -14,7 +14,8 @@ export const putCutOff = 'Write while cut off';
 
 export const moreOfRaft = 'Compare-and-swap, ephemeral keys';
 export const compareAndSet = 'Compare and swap';
-export const ephemeral = 'Ephemeral: delete when this tab closes';
+export const putEphemeral = 'Put ephemeral';
+export const aboutEphemeral = 'An ephemeral key is deleted when this tab closes or reloads.';
 
 export const raftHint = 'Any tab accepts requests. The leader commits a write once a majority has stored it.';
 export const abdHint = 'ABD registers need no leader. Their keys are separate from Raft’s.';
