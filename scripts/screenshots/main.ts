@@ -158,7 +158,7 @@ async function takeViews(page: Page, take: (name: string) => Promise<void>): Pro
 
 async function takeFaults(page: Page, take: (name: string) => Promise<void>): Promise<void> {
   await button(page, 'Faults').click();
-  await button(page, /Isolate one/).click();
+  await button(page, /^Isolate no way/).click();
   await untilSaid(page, 'can still write');
   await take('faults');
   await button(page, 'Heal all').click();

@@ -24,9 +24,9 @@ afterEach(() => {
 });
 
 test('a preset button injects its fault, and Heal clears it and keeps the focus in the panel', async () => {
-  await button('Isolate one isolate').click();
+  await button('Isolate no way in or out').click();
   await expect.element(heading('One active fault')).toBeVisible();
-  await expect.element(button('Isolate one isolate')).toHaveAttribute('aria-pressed', 'true');
+  await expect.element(button('Isolate no way in or out')).toHaveAttribute('aria-pressed', 'true');
   expectReachable();
   await button('Heal: C is cut off').click();
   await expect.element(heading('No active faults')).toBeVisible();

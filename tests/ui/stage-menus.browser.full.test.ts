@@ -110,7 +110,7 @@ describe('a link’s menu', () => {
   test('has three choices, and the rest under More', async () => {
     await link('A', 'B').click();
     await expect.element(menu()).toHaveAccessibleName('Actions for the link between A and B');
-    expect(textsOf('.menu button')).toEqual(['Cut', 'Slow', 'Lossy', 'More']);
+    expect(textsOf('.menu button')).toEqual(['Cut', 'Slow', 'Flaky', 'More']);
     await offer('More').click();
     expect(textsOf('.more button')).toEqual(['Hold', 'Duplicate', 'Reorder', 'Heal']);
     await expect.element(offer('Heal')).toBeDisabled();
@@ -132,8 +132,8 @@ describe('a link’s menu', () => {
     }
   });
 
-  test('applies the preset’s rules for Lossy, and replaces them all with the next fault', async () => {
-    const actions = await actionsOf(link('B', 'C'), 'Lossy');
+  test('applies the preset’s rules for Flaky, and replaces them all with the next fault', async () => {
+    const actions = await actionsOf(link('B', 'C'), 'Flaky');
     const rules = actions.flatMap((action) => (action.kind === 'set-rule' ? action.rule : []));
     expect(rules.map(({ from, kind, probability }) => [from, kind, probability])).toEqual(
       ['B', 'C'].flatMap((from) => [

@@ -678,13 +678,13 @@ describe('actions', () => {
   test('presets apply to the selected members, and inapplicable presets are disabled', async () => {
     await goTo('faults');
     await page.getByText('More presets').click();
-    await expect.element(button('Ring of majorities majorities-ring')).toBeEnabled();
+    await expect.element(button('Majorities-ring majorities differ')).toBeEnabled();
     await page
       .getByRole('group', { name: /^Presets/ })
       .getByLabelText('B')
       .click();
-    await expect.element(button('Ring of majorities select other members')).toBeDisabled();
-    await button('Bridged halves bridge').click();
+    await expect.element(button('Majorities-ring select other members')).toBeDisabled();
+    await button('Bridge halves share a member').click();
     expect(lastCall()).toEqual({ name: 'faults.preset', args: ['bridge', 'B'] });
   });
 
@@ -863,7 +863,7 @@ describe('the test panel', () => {
     await expect.element(page.getByRole('img', { name: /^client 2: / })).toHaveAttribute('tabindex', '0');
     moment.element().focus();
     await userEvent.keyboard('{ArrowRight}');
-    await expect.element(moment).toHaveAttribute('aria-valuetext', expect.stringContaining('B is cut off'));
+    await expect.element(moment).toHaveAttribute('aria-valuetext', expect.stringContaining('Isolate B'));
     await expect.element(page.getByRole('img', { name: /^client 1: / })).toHaveAttribute('tabindex', '0');
   });
 

@@ -1,4 +1,4 @@
-/** The Inspect view, loaded on demand. */
+/** The Faults and Inspect views, loaded on demand. */
 import '@awesome.me/webawesome/dist/components/input/input.js';
 import '@awesome.me/webawesome/dist/components/progress-bar/progress-bar.js';
 import './curves/curves.ts';

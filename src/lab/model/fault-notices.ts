@@ -1,4 +1,5 @@
 import type { FaultRule } from './api.ts';
+import { faultName } from './fault-name.ts';
 import type { Notice, PageView, ShownNodeState } from './view.ts';
 import * as text from './texts/fault-notices.ts';
 import { faultSentence } from './texts/fault-rule.ts';
@@ -8,7 +9,7 @@ export type NewNotice = Omit<Notice, 'id' | 'time'>;
 
 /** Reports when each link or member fault starts and ends, regardless of which tab caused it. */
 export class FaultNotices {
-  #faults: readonly string[] = [];
+  #rules: readonly FaultRule[] = [];
   readonly #states = new Map<string, ShownNodeState>();
   /** The members that this tab's node has heard from since it started. */
   readonly #heard = new Set<string>();
@@ -25,11 +26,10 @@ export class FaultNotices {
     return [...this.#ofRules(now), ...this.#ofNodes(now)];
   }
 
-  #ofRules(now: PresentFaults): NewNotice[] {
-    const faults = describeRules(now);
-    const ended = this.#faults.filter((fault) => !faults.includes(fault));
-    const begun = faults.filter((fault) => !this.#faults.includes(fault));
-    this.#faults = faults;
+  #ofRules({ rules }: PresentFaults): NewNotice[] {
+    const ended = describeRules(without(this.#rules, rules));
+    const begun = describeRules(without(rules, this.#rules));
+    this.#rules = rules;
     const notices: NewNotice[] = [];
     if (ended.length > 0) notices.push(noticeOf(text.ended(ended), false));
     if (begun.length > 0) notices.push(noticeOf(text.began(begun), true));
@@ -60,17 +60,18 @@ function noticeOf(sentence: string, isFault: boolean): NewNotice {
   return { level: isFault ? 'warning' : 'info', text: sentence, isFault };
 }
 
-/** The two rules that isolate a member count as one fault. */
-function describeRules({ rules, nodes }: PresentFaults): string[] {
-  const cuts = rules.filter(
-    ({ kind, messages, probability = 1 }) => kind === 'drop' && messages === undefined && probability === 1,
-  );
-  const isolations = new Map<FaultRule, string>();
-  for (const { name } of nodes) {
-    const outgoing = cuts.find(({ from, to }) => String(from) === name && to === undefined);
-    const incoming = cuts.find(({ from, to }) => String(to) === name && from === undefined);
-    if (outgoing === undefined || incoming === undefined) continue;
-    for (const rule of [outgoing, incoming]) isolations.set(rule, text.isolation(name));
+function without(rules: readonly FaultRule[], others: readonly FaultRule[]): FaultRule[] {
+  const keyOf = (rule: FaultRule): string => `${rule.id} ${faultSentence(rule)}`;
+  const known = new Set(others.map(keyOf));
+  return rules.filter((rule) => !known.has(keyOf(rule)));
+}
+
+/** Rules with the same name, such as those of a preset, count as one fault. */
+function describeRules(rules: readonly FaultRule[]): string[] {
+  const sentences = new Map<string, string[]>();
+  for (const rule of rules) {
+    const name = faultName(rule.id);
+    sentences.set(name, [...(sentences.get(name) ?? []), faultSentence(rule)]);
   }
-  return [...new Set(rules.map((rule) => isolations.get(rule) ?? faultSentence(rule)))];
+  return [...sentences].map(([name, own]) => text.fault(name, own));
 }

@@ -122,6 +122,7 @@ export const styles = css`
       grid-template: minmax(0, 1fr) / minmax(0, 1fr) clamp(min(24rem, 46vw), 24vw, 29rem);
     }
     /* The Inspect view needs a wider panel. */
+    [data-view='faults'],
     [data-view='inspect'] {
       grid-template-columns: minmax(0, 3fr) minmax(0, 4fr);
     }

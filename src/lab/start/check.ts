@@ -4,7 +4,7 @@ import type { Algorithm, TestRunOptions } from '../model/api.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import { cancel } from '../model/texts/actions.ts';
-import { sentence } from '../model/texts/format.ts';
+import { capitalized, sentence } from '../model/texts/format.ts';
 import { GoToEvent } from '../common/go-to.ts';
 import type { PageView, TestView } from '../model/view.ts';
 import { haltedIn, openTabsIn, TOUR_TABS, type EvidenceVerdict } from './evidence.ts';
@@ -156,7 +156,7 @@ function verdictView(verdict: EvidenceVerdict, view: PageView): unknown {
   const passed =
     end === verdict.end ? text.passed(operations, faults) : text.missed(view.exercise?.wrong ?? []);
   return html`<strong class=${VERDICT_TONES[end]}>${text.ends[end]}</strong>
-    ${error === null ? passed : sentence(error.charAt(0).toUpperCase() + error.slice(1))}`;
+    ${error === null ? passed : sentence(capitalized(error))}`;
 }
 
 declare global {

@@ -264,7 +264,7 @@ test('a tab whose node has crashed keeps its connections, and another tab restar
   await third.reload();
   await third.ready();
   await third.show();
-  await goTo(third.page, 'Inspect', 'Faults');
+  await goTo(third.page, 'Faults');
   await expect(third.page.getByRole('button', { name: 'Restart: B has crashed' })).toBeVisible();
   const states = (tab: Tab): Promise<string[]> =>
     tab.page.evaluate(() => window.connections.map(({ signalingState }) => signalingState));

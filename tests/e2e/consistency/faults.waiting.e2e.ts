@@ -179,7 +179,7 @@ test('fault rules outlive the tab that set them, reach tabs that join later, and
   await preset(c, 'slow', 'A');
   await c.page.close();
   await a.show();
-  await goTo(a.page, 'Inspect', 'Faults');
+  await goTo(a.page, 'Faults');
   await expect(a.page.locator('tabraft-faults').getByText('C is offline')).toBeVisible();
   const late = (await cluster.tabs()).find((tab) => !tabs.includes(tab));
   if (late === undefined) throw new Error('a new tab');
@@ -202,7 +202,7 @@ test('any tab can pause, crash and restart any node, and no acknowledged write i
   await act(a, 'crash', 'B');
   expect((await b.status()).role).toBe('stopped');
   await a.show();
-  await goTo(a.page, 'Inspect', 'Faults');
+  await goTo(a.page, 'Faults');
   await expect(a.page.getByRole('button', { name: 'Restart: B has crashed' })).toBeVisible();
   await expect.poll(() => canPing(a, 'B')).toBe(false);
   expect(await a.put('key', '2', 30_000)).toMatchObject({ outcome: 'ok' });
@@ -212,7 +212,7 @@ test('any tab can pause, crash and restart any node, and no acknowledged write i
 
   await act(c, 'pause', 'A');
   await b.show();
-  await goTo(b.page, 'Inspect', 'Faults');
+  await goTo(b.page, 'Faults');
   await expect(b.page.getByRole('button', { name: 'Resume: A is paused' })).toBeVisible();
   expect(await b.put('key', '3', 30_000)).toMatchObject({ outcome: 'ok' });
   await act(b, 'resume', 'A');

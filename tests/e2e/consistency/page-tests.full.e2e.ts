@@ -25,7 +25,7 @@ test('the page runs a test by keyboard alone, and shows the verdict with a diagr
   );
   await expect(start).toBeFocused();
   const faults = page.getByRole('list', { name: 'Faults during the run' }).getByRole('listitem');
-  await expect(faults).toHaveText(['A is cut off', 'B is cut off', 'C is cut off']);
+  await expect(faults).toHaveText(['Isolate A', 'Isolate B', 'Isolate C']);
   await page.getByRole('button', { name: 'Operations and their order' }).press('Enter');
   await expect(page.getByText('healed: C immediately read the write that it had missed')).toBeAttached();
   const bar = page.getByRole('img', {

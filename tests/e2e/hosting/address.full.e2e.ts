@@ -30,7 +30,7 @@ test('tabs form a cluster under an nginx subpath with the documented configurati
       await expect(tab.page.getByText(`wss://tabs.test:${port}/tabraft/signaling`)).toBeVisible();
     }
     await leader.show();
-    await goTo(leader.page, 'Inspect', 'Faults');
+    await goTo(leader.page, 'Faults');
     expect(leader.page.url()).toContain(`${site}/tabraft/?view=faults#c=`);
     await leader.reload();
     await expect(leader.page.getByRole('region', { name: 'Faults' })).toBeVisible();

@@ -29,7 +29,7 @@ test('the page makes no cross-origin requests, and never violates its Content Se
   await page.getByText('Transaction', { exact: true }).first().click();
   await button('Add row').click();
   await page.getByLabel('Filter keys').fill('k');
-  await goTo(page, 'Inspect', 'Faults');
+  await goTo(page, 'Faults');
   await page.getByText('Add or edit a rule').click();
   await button('Add rule').click();
   await button('Edit rule drop-1').click();

@@ -46,7 +46,9 @@ test('a tab that was hidden during an election shows the current state, and mark
   await expect(page.locator('tabraft-promises')).toContainText('holds');
   await expect(page.locator('tabraft-promises')).not.toContainText('violated');
   await goTo(page, 'Inspect', 'Events');
-  await expect(page.locator('tabraft-notice-list')).toContainText('Fault healed: isolation of A.');
+  await expect(page.locator('tabraft-notice-list')).toContainText(
+    'Fault healed: isolate (drop everything from A;',
+  );
   await goTo(page, 'Start');
   await expect(page.getByText('4 of 5 done')).toBeVisible();
 

@@ -117,7 +117,7 @@ test('a reload preserves a challenge, including the steps taken after opening it
   await tab.ready();
   for (const name of ['Simulated', 'Play', 'Challenges']) await button(page, name).click();
   await panel.getByRole('combobox').selectOption('two-at-once');
-  for (const name of ['Elect: A', 'Next commit', 'Cut off: A'])
+  for (const name of ['Elect: A', 'Next commit', 'Isolate: A'])
     await panel.getByRole('button', { name, exact: true }).click();
   await expect(panel.getByRole('button', { name: 'Heal: A' })).toBeVisible();
 

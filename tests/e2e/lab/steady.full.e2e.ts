@@ -56,7 +56,7 @@ async function write(tab: Tab, round: number): Promise<void> {
   );
 }
 
-const VIEWS = ['Start', 'Learn', 'Use', 'Inspect', 'Invite'] as const;
+const VIEWS = ['Start', 'Learn', 'Use', 'Faults', 'Inspect', 'Invite'] as const;
 
 async function focusedText(page: Page): Promise<string | null> {
   return page.evaluate(() => {

@@ -175,8 +175,8 @@ test('a member in the stage can be controlled by mouse, keyboard and touch', asy
   await expect(page.locator('tabraft-notice-list li')).toContainText([
     `${name} was paused.`,
     `${name} is running again.`,
-    `Fault injected: isolation of ${name}.`,
-    `Fault healed: isolation of ${name}.`,
+    `Fault injected: isolate (drop everything from ${name};`,
+    `Fault healed: isolate (drop everything from ${name};`,
   ]);
 });
 

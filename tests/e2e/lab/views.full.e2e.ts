@@ -18,7 +18,7 @@ test('Back and Forward switch views without a reload, and a view’s URL opens o
   await kept(tab);
   const link = page.url();
   const loaded = await loadedAt(page);
-  await goTo(page, 'Inspect', 'Faults');
+  await goTo(page, 'Faults');
   const address = link.replace('#', '&view=faults#');
   await expect(page).toHaveURL(address);
 
@@ -37,7 +37,7 @@ test('Back and Forward switch views without a reload, and a view’s URL opens o
   await expect(place(page, 'faults')).toBeVisible();
   await page.goForward();
   await expect(button(page, 'Real tabs')).toBeVisible();
-  for (const name of ['faults', 'timeline-section', 'start']) {
+  for (const name of ['faults', 'start']) {
     await page.goBack();
     await expect(place(page, name)).toBeVisible();
   }
@@ -48,7 +48,7 @@ test('Back and Forward switch views without a reload, and a view’s URL opens o
   await server.stop();
   await page.goForward();
   await tab.reload();
-  await expect(place(page, 'timeline-section')).toBeVisible();
+  await expect(place(page, 'faults')).toBeVisible();
   const copy = await Tab.open(context, address);
   await expect(place(copy.page, 'faults')).toBeVisible();
 });

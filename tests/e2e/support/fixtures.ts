@@ -82,7 +82,8 @@ export const PLACES = {
   Start: [null],
   Learn: [null],
   Use: [null],
-  Inspect: ['Timeline', 'Logs', 'Faults', 'Tests', 'Metrics', 'Invariants', 'Events'],
+  Faults: [null],
+  Inspect: ['Timeline', 'Logs', 'Tests', 'Metrics', 'Invariants', 'Events'],
   Invite: [null],
 } as const;
 

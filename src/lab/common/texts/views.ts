@@ -8,10 +8,11 @@ export const lessons = 'Lessons';
 export const use = 'Use';
 export const data = 'Data';
 
+export const faults = 'Faults';
+
 export const inspect = 'Inspect';
 export const timeline = 'Timeline';
 export const logs = 'Logs';
-export const faults = 'Faults';
 export const tests = 'Tests';
 export const curves = 'Metrics';
 export const promises = 'Invariants';

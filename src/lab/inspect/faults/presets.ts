@@ -4,6 +4,7 @@ import type { FaultRule } from '../../model/api.ts';
 import type { Preset } from '../../../instruments/proxy/presets.ts';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';
+import { capitalized } from '../../model/texts/format.ts';
 import type { PageView } from '../../model/view.ts';
 import { offerOf, type PresetOffer } from './preset-offer.ts';
 import { pictureStyles, presetPicture } from './preset-picture.ts';
@@ -71,8 +72,8 @@ export class Presets extends LitElement {
         @click=${() => this.#take(preset, offer)}
       >
         ${presetPicture(preset, offer, members)}
-        <strong>${text.plainNames[preset.name] ?? preset.name}</strong>
-        <span class="soft">${offer.kind === 'impossible' ? need : preset.name}</span>
+        <strong>${capitalized(preset.name)}</strong>
+        <span class="soft">${offer.kind === 'impossible' ? need : text.hints[preset.name]}</span>
       </button>`;
     });
   }

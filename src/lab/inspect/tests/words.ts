@@ -1,5 +1,6 @@
+import { PRESETS } from '../../../instruments/proxy/presets.ts';
 import * as algorithms from '../../model/texts/algorithms.ts';
-import { sentence } from '../../model/texts/format.ts';
+import { capitalized, sentence } from '../../model/texts/format.ts';
 import { countOf, endOf } from '../../consistency/report.ts';
 import type { TestView } from '../../model/view.ts';
 import * as picture from '../texts/run-picture.ts';
@@ -53,5 +54,7 @@ export function algorithmName(algorithm: TestView['algorithm']): string {
 }
 
 export function faultName({ kind, member }: { kind: string; member: string | null }): string {
+  const preset = PRESETS.find(({ name }) => name === kind);
+  if (preset !== undefined) return capitalized(preset.needsName === true ? `${kind} ${member ?? ''}` : kind);
   return picture.faults[kind]?.(member ?? '') ?? kind;
 }

@@ -6,14 +6,14 @@ export const what = 'What the presets do';
 export const needsMembers = 'too few members';
 export const needsOtherChoice = 'select other members';
 
-/** Display names, keyed by the preset's name in `window.tabraft`. */
-export const plainNames: Readonly<Record<string, string>> = {
-  isolate: 'Isolate one',
-  split: 'Partition',
-  bridge: 'Bridged halves',
-  'one-way': 'One-way loss',
-  flaky: 'Lossy',
-  slow: 'Slow',
-  'majorities-ring': 'Ring of majorities',
-  swizzle: 'Rolling stalls',
+/** What each preset does, in a few words. A preset's only name is the one in `window.tabraft`. */
+export const hints: Readonly<Record<string, string>> = {
+  isolate: 'no way in or out',
+  split: 'two groups',
+  bridge: 'halves share a member',
+  'one-way': 'loss in one direction',
+  flaky: 'drops 20%',
+  slow: 'up to 600 ms',
+  'majorities-ring': 'majorities differ',
+  swizzle: 'stalls in turn',
 };

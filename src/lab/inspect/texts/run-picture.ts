@@ -3,16 +3,8 @@ export const legend = 'green: succeeded · hollow: pending or failed';
 export const hint = 'Click the chart to see the operations at that time and their linearization.';
 export const faultList = 'Faults during the run';
 
-/** Each function receives the name of the member that the fault targets. */
+/** Each function receives the name of the member that the fault targets. Presets keep their own names. */
 export const faults: Readonly<Record<string, (member: string) => string>> = {
-  isolate: (member) => `${member} is cut off`,
-  split: (member) => `${member} is partitioned`,
-  'majorities-ring': () => 'Ring of majorities',
-  bridge: (member) => `Bridge through ${member}`,
-  'one-way': (member) => `One-way link at ${member}`,
-  flaky: () => 'Lossy links',
-  slow: () => 'Slow links',
-  swizzle: () => 'Rolling stalls',
   hold: (member) => `Stalled link at ${member}`,
   pause: (member) => `${member} is paused`,
   crash: (member) => `${member} has crashed`,

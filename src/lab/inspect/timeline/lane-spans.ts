@@ -1,5 +1,6 @@
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import type { Span } from '../../model/api.ts';
+import { faultName } from '../../model/fault-name.ts';
 import type { EventGap } from '../../model/view.ts';
 import * as text from '../texts/timeline/model.ts';
 
@@ -105,17 +106,4 @@ export class LaneSpans {
 /** Lists the faults' names without duplicates, so that a preset with several rules appears once. */
 function rulesText(ids: readonly string[]): string {
   return [...new Set(ids.map(faultName))].join(', ');
-}
-
-const FAULT_NAMES = new Map(Object.entries(text.faultNames));
-
-/**
- * Derives a label from a rule id, which is all that a trace records. Tests prefix preset ids with `test:`. A user's own
- * rule is labelled with its id.
- */
-function faultName(id: string): string {
-  const [source = '', detail] = id.split(':');
-  if (detail === undefined) return text.rule(id);
-  const preset = source === 'test' ? FAULT_NAMES.get(detail) : undefined;
-  return preset ?? FAULT_NAMES.get(source) ?? text.rule(id);
 }

@@ -67,7 +67,7 @@ export const moves = {
   elect: 'Elect',
   crash: 'Crash',
   restart: 'Restart',
-  cutOff: 'Cut off',
+  cutOff: 'Isolate',
   heal: 'Heal',
 };
 

@@ -132,7 +132,7 @@ export const styles = css`
     }
   }
   /* The views must fit into one row. */
-  @media (max-width: 23.99rem) {
+  @media (max-width: 29.99rem) {
     h1 {
       font-size: 0;
       margin: 0;

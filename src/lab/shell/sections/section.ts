@@ -12,7 +12,7 @@ import type { LocalStates } from '../../use/local-states.ts';
 import type { LockRequests } from '../../use/lock-requests.ts';
 
 /** The buttons of the header, in their order. Each opens the first of its sections. */
-export const VIEW_IDS = ['start', 'learn', 'use', 'inspect', 'invite', 'play'] as const;
+export const VIEW_IDS = ['start', 'learn', 'use', 'faults', 'inspect', 'invite', 'play'] as const;
 export type ViewId = (typeof VIEW_IDS)[number];
 
 export type ClusterKind = 'real' | 'simulated';

@@ -4,7 +4,7 @@ import { canStartAnew } from '../../model/view.ts';
 import type { FilterKeysEvent } from '../../use/states-table.ts';
 import type { Section } from './section.ts';
 
-/** The sections of Inspect share much code, so they are one download. */
+/** Faults and the sections of Inspect share much code, so they are one download. */
 const loadInspect = (): Promise<unknown> => import('../../inspect/inspect.ts');
 
 /** All sections of the page. Within a view, they are listed in navigation order. */
@@ -56,6 +56,15 @@ export const SECTIONS = [
       ></tabraft-data>`,
   },
   {
+    id: 'faults',
+    label: text.faults,
+    inView: 'faults',
+    showsHeartbeats: true,
+    load: loadInspect,
+    render: ({ id, isHidden, view }) =>
+      html`<tabraft-faults id=${id} ?hidden=${isHidden} .view=${view}></tabraft-faults>`,
+  },
+  {
     id: 'timeline',
     label: text.timeline,
     inView: 'inspect',
@@ -94,15 +103,6 @@ export const SECTIONS = [
         .playback=${playback}
         .read=${readEntry}
       ></tabraft-logs>`,
-  },
-  {
-    id: 'faults',
-    label: text.faults,
-    inView: 'inspect',
-    showsHeartbeats: true,
-    load: loadInspect,
-    render: ({ id, isHidden, view }) =>
-      html`<tabraft-faults id=${id} ?hidden=${isHidden} .view=${view}></tabraft-faults>`,
   },
   {
     id: 'tests',

@@ -16,6 +16,7 @@ const LABELS: Readonly<Record<ViewId, string>> = {
   start: text.start,
   learn: text.learn,
   use: text.use,
+  faults: text.faults,
   inspect: text.inspect,
   invite: text.invite,
   play: text.play,

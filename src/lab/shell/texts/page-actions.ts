@@ -1,5 +1,5 @@
 import type { PageCommand } from '../../common/action.ts';
-import { plural } from '../../model/texts/format.ts';
+import { capitalized, plural } from '../../model/texts/format.ts';
 
 export const waitingToReload = 'Waiting for pending operations before reloading…';
 
@@ -36,8 +36,7 @@ const NAMES: Readonly<Partial<Record<PageCommand['kind'], string>>> = {
 };
 
 function nameOf(command: PageCommand): string {
-  const words = NAMES[command.kind] ?? command.kind.replaceAll('-', ' ');
-  const verb = words.charAt(0).toUpperCase() + words.slice(1);
-  if (command.kind === 'preset') return [verb, command.preset, ...command.names].join(' ');
+  if (command.kind === 'preset') return [capitalized(command.preset), ...command.names].join(' ');
+  const verb = capitalized(NAMES[command.kind] ?? command.kind.replaceAll('-', ' '));
   return 'name' in command ? `${verb} ${command.name ?? 'this node'}` : verb;
 }

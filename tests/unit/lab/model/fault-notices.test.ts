@@ -16,24 +16,23 @@ function told(notices: FaultNotices, rules: FaultRule[], state: ShownNodeState =
 
 test('an isolation’s start and end are each reported once, even if this node restarts in between', () => {
   const notices = new FaultNotices();
-  expect(told(notices, isolation('B'))).toEqual(['warning: Fault injected: isolation of B.']);
+  expect(told(notices, isolation('B'))).toEqual([
+    'warning: Fault injected: isolate (drop everything from B; drop everything to B).',
+  ]);
   expect(notices.take({ rules: [], nodes: [] })).toEqual([]);
   expect(told(notices, isolation('B'))).toEqual([]);
-  expect(told(notices, [])).toEqual(['info: Fault healed: isolation of B.']);
+  expect(told(notices, [])).toEqual([
+    'info: Fault healed: isolate (drop everything from B; drop everything to B).',
+  ]);
 });
 
-test.each<Partial<FaultRule>>([
-  { probability: 0.5 },
-  { messages: ['heartbeat'] },
-  { kind: 'hold' },
-  { to: 'A' },
-])('rules with %j do not count as an isolation', (change) => {
-  const rules: FaultRule[] = [
-    { id: 'in', kind: 'drop', to: 'B' },
-    { id: 'out', kind: 'drop', from: 'B', ...change },
-  ];
-  expect(told(new FaultNotices(), rules)).toEqual([
-    expect.stringMatching(/injected: drop everything to B; .* from B/),
+test('a second isolation and a changed rule are reported without the faults that continue', () => {
+  const notices = new FaultNotices();
+  const own: FaultRule = { id: 'mine', kind: 'drop', to: 'B' };
+  told(notices, [own, ...isolation('B')]);
+  expect(told(notices, [{ ...own, kind: 'hold' }, ...isolation('B'), ...isolation('A')])).toEqual([
+    'info: Fault healed: rule “mine” (drop everything to B).',
+    'warning: Fault injected: rule “mine” (hold everything to B); isolate (drop everything from A; drop everything to A).',
   ]);
 });
 
@@ -53,7 +52,9 @@ test('a simulated cluster lists an isolation', async () => {
   await controller.api.faults.preset('isolate', 'C');
   await controller.perform({ do: 'pause' });
   const faults = controller.view.notices.filter(({ isFault }) => isFault === true);
-  expect(faults.map(({ text }) => text)).toEqual(['Fault injected: isolation of C.']);
+  expect(faults.map(({ text }) => text)).toEqual([
+    'Fault injected: isolate (drop everything from C; drop everything to C).',
+  ]);
 });
 
 test('restarting this tab’s node reports no faults for other members', () => {

@@ -8,8 +8,15 @@ test('section ids are unique, and differ from the stage and presentation ids', (
 });
 
 test('each cluster type offers only the views that have a section for that type', () => {
-  expect(viewsOf(false).map(({ label }) => label)).toEqual(['Start', 'Learn', 'Use', 'Inspect', 'Invite']);
-  expect(viewsOf(true).map(({ label }) => label)).toEqual(['Learn', 'Use', 'Inspect', 'Play']);
+  expect(viewsOf(false).map(({ label }) => label)).toEqual([
+    'Start',
+    'Learn',
+    'Use',
+    'Faults',
+    'Inspect',
+    'Invite',
+  ]);
+  expect(viewsOf(true).map(({ label }) => label)).toEqual(['Learn', 'Use', 'Faults', 'Inspect', 'Play']);
   expect([false, true].map((isSimulated) => viewOf('tests', isSimulated)?.id)).toEqual([
     'inspect',
     undefined,

@@ -36,7 +36,7 @@ const MAX_DIRECT_CAPTIONS = 3;
 const FAULTS = {
   cut: [{ kind: 'drop' }],
   slow: effectsOfPreset('slow'),
-  lossy: effectsOfPreset('flaky'),
+  flaky: effectsOfPreset('flaky'),
   hold: [{ kind: 'hold' }],
   duplicate: [{ kind: 'duplicate' }],
   reorder: [{ kind: 'reorder' }],
@@ -201,7 +201,7 @@ function linkMenu(scene: StageScene, ends: Ends, at: Area, heal: Offer | null): 
     first: [
       offer(panelText.cut, FAULTS.cut),
       offer(panelText.slow, FAULTS.slow),
-      offer(text.lossy, FAULTS.lossy),
+      offer(text.flaky, FAULTS.flaky),
     ],
     more: [
       offer(panelText.hold, FAULTS.hold),

@@ -1,5 +1,5 @@
 export const more = 'More';
-export const lossy = 'Lossy';
+export const flaky = 'Flaky';
 export const duplicate = 'Duplicate';
 export const reorder = 'Reorder';
 

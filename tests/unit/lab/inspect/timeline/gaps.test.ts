@@ -18,7 +18,7 @@ const at = (time: number, detail: Parameters<typeof eventOf>[0]): TraceEvent => 
 const ISOLATED = ['isolate:A:in'];
 const HEALTHY = { isPaused: false, rules: [] };
 const EARLIER = [at(10, { kind: 'faults', own: ISOLATED }), at(15, { kind: 'paused' })];
-const UNTIL_GAP_ENDS = ['cut off 10-20', 'paused 15-20', 'not observed 20-80'];
+const UNTIL_GAP_ENDS = ['isolate 10-20', 'paused 15-20', 'not observed 20-80'];
 
 /** A reports as the leader at 20, and as a follower at 80, with these events. */
 function laneAfter(
@@ -52,14 +52,14 @@ it('roles and faults do not extend across a gap in the trace', () => {
 
 it('faults resume after a gap, unless the node reports that they have ended', () => {
   const faults = { isPaused: true, rules: ISOLATED };
-  expect(laneAfter([], faults).bands).toEqual([...UNTIL_GAP_ENDS, 'paused 80-100', 'cut off 80-100']);
+  expect(laneAfter([], faults).bands).toEqual([...UNTIL_GAP_ENDS, 'paused 80-100', 'isolate 80-100']);
   const healed = [at(70, { kind: 'faults', own: [] }), at(71, { kind: 'resumed' })];
   expect(laneAfter(healed, faults).bands).toEqual(UNTIL_GAP_ENDS);
 });
 
 it('a restart ends a node’s faults, and leaves a trace gap only if the page was hidden', () => {
   const restart = [at(70, { kind: 'start' })];
-  expect(laneAfter(restart, HEALTHY, {}).bands).toEqual(['cut off 10-15', 'paused 15-15']);
+  expect(laneAfter(restart, HEALTHY, {}).bands).toEqual(['isolate 10-15', 'paused 15-15']);
   expect(laneAfter(restart, HEALTHY).bands).toEqual(UNTIL_GAP_ENDS);
 });
 

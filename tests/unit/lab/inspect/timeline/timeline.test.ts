@@ -128,14 +128,14 @@ describe('the timeline model', () => {
     ];
     const { lanes } = timelineModel(events, new Map(), 100);
     expect(lanes[0]?.faults).toEqual([
-      { kind: 'rules', from: 10, to: 30, label: 'cut off' },
+      { kind: 'rules', from: 10, to: 30, label: 'isolate' },
       { kind: 'paused', from: 20, to: 100, label: 'paused' },
     ]);
   });
 
   it.each([
-    [['test:flaky:drop:all', 'test:flaky:reorder:all'], 'lossy'],
-    [['isolate:A:in:transient', 'link:A>B', 'link:B>A'], 'cut off, faulty link'],
+    [['test:flaky:drop:all', 'test:flaky:reorder:all'], 'flaky'],
+    [['isolate:A:in:transient', 'link:A>B', 'link:B>A'], 'isolate, faulty link'],
     [['lesson:A:out', 'test:other'], 'lesson fault, test fault'],
     [['slow', 'constructor:1'], 'rule “slow”, rule “constructor:1”'],
   ])('labels the span for the fault rules %j as %s', (own, label) => {
