@@ -347,7 +347,7 @@ const PLACES: Readonly<Record<string, string>> = {
   'rules and presets': 'faults',
   'faults and notices': 'faults',
   'a rule that is edited': 'faults',
-  stopped: 'events',
+  stopped: 'timeline',
   removed: 'curves',
   'a test that runs': 'tests',
   'a test that failed': 'tests',

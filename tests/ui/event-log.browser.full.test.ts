@@ -25,7 +25,7 @@ let controller: FakeController;
 beforeEach(async () => {
   await page.viewport(1280, 900);
   sessionStorage.setItem('tabraft.typed.place', JSON.stringify({ here: 'timeline' }));
-  controller = new FakeController(readyView());
+  controller = new FakeController({ ...readyView(), notices: [] });
   app = document.createElement('tabraft-app');
   app.controller = controller;
   document.body.append(app);

@@ -65,6 +65,6 @@ test('the stage drops closed learners, but keeps closed voters and crashed learn
 test('the signaling URL and the loss counters appear only under Inspect', async () => {
   const diagnostics = page.getByText(/ws:\/\/localhost|Nothing rejected or lost/);
   expect(diagnostics.elements()).toEqual([]);
-  await goTo('events');
+  await goTo('promises');
   await expect.poll(() => diagnostics.elements()).toHaveLength(2);
 });

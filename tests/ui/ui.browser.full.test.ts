@@ -913,7 +913,8 @@ describe('the test panel', () => {
     } as TraceEvent;
     controller.change({ test: failedTest(), live: { ...controller.view.live, events: [event] } });
     await button('Trace events for this key').click();
-    await expect.element(page.getByRole('list', { name: 'Search results' })).toHaveTextContent(/A .*k/);
+    await expect.element(page.getByRole('option', { name: /A .*"k"/ })).toBeVisible();
+    await expect.element(field('Search events')).toHaveValue('k');
   });
 
   test('links an unanswered write to its eventual outcome and to the timeline', async () => {
@@ -1204,7 +1205,7 @@ describe('the search', () => {
     controller.change({ live });
     await goTo('timeline');
     await field('Search events').fill('votes term 3');
-    await page.getByRole('button', { name: /B votes for A in term 3/ }).click();
+    await page.getByRole('option', { name: /B votes for A in term 3/ }).click();
     await expect.element(button('Range to here')).toBeVisible();
     await expect.element(button('Play')).toBeVisible();
     await field('Search events').fill('nonsense');

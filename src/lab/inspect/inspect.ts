@@ -4,8 +4,6 @@ import '@awesome.me/webawesome/dist/components/progress-bar/progress-bar.js';
 import './curves/curves.ts';
 import './faults/faults.ts';
 import './logs/logs.ts';
-import './notice-list.ts';
 import './promises.ts';
-import './search.ts';
 import './tests/tests.ts';
 import './timeline/section.ts';

@@ -42,9 +42,13 @@ export class FaultNotices {
       // A member is unreachable until its link first opens, which is not a fault.
       if (state === 'gone' && !this.#heard.has(name)) continue;
       this.#heard.add(name);
-      if (state === (this.#states.get(name) ?? 'running')) continue;
+      const before = this.#states.get(name) ?? 'running';
+      if (state === before) continue;
       this.#states.set(name, state);
-      notices.push(noticeOf(text.became(name, state), state !== 'running'));
+      const isRestart = before === 'stopped' && state === 'running';
+      notices.push(
+        noticeOf(isRestart ? text.restarted(name) : text.became(name, state), state !== 'running'),
+      );
     }
     // Forget removed members, because a new member may reuse one of their names.
     for (const known of this.#heard) {

@@ -340,6 +340,7 @@ export class LabApp extends LitElement {
     this.arriveAt('timeline');
     // Reset first, so that a repeated query still replaces anything that the user has typed since.
     this.wanted = '';
+    this.#views.renew('timeline');
     await this.updateComplete;
     this.wanted = words;
   }

@@ -23,7 +23,6 @@ import { describeEntry } from '../node/log-view.ts';
 import { newerWrite } from '../node/newer-write.ts';
 import { runUpTo } from '../node/script-runs.ts';
 import { FaultNotices, type NewNotice } from '../model/fault-notices.ts';
-import { describeEvent } from '../node/notices.ts';
 import type { ClientCall, LiveNode, Marks, Notice, ShownNodeState, Picture } from '../model/view.ts';
 import type { MessageView } from '../model/simulation.ts';
 
@@ -56,12 +55,7 @@ export class WorldView {
   };
   #shownEntries: readonly LogEntryView[] = [];
 
-  constructor(private readonly run: SteeredRun) {
-    run.onNodeEvent = ({ id }, event) => {
-      const notice = describeEvent(event, nameOf);
-      if (notice !== null) this.#notify({ ...notice, text: `${nameOf(id)}: ${notice.text}` });
-    };
-  }
+  constructor(private readonly run: SteeredRun) {}
 
   #notify(notice: NewNotice): void {
     const added = { ...notice, id: (this.notices.at(-1)?.id ?? 0) + 1, time: this.run.now() };

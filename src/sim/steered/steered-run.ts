@@ -128,8 +128,6 @@ export class SteeredRun implements Steering, TraceWatcher {
   readonly counts = new Map<string, LinkCounts>();
   /** Events before this virtual time are not traced. */
   traceFromMs: number;
-  /** Gets the events of the drivers, unless the trace is muted. */
-  onNodeEvent: (node: SimNode, event: DriverEvent) => void = () => undefined;
   /** Called after each event and each act, whatever the pace. It may be called again in the same state. */
   onStep: () => void = () => undefined;
   #violation: Violation | null = null;
@@ -261,7 +259,6 @@ export class SteeredRun implements Steering, TraceWatcher {
       if (event.role !== 'follower' && event.role !== 'leader') this.#candidates.add(node.id);
       if ((hasAsked || event.role !== 'follower') && this.#goal.until === 'election') this.#reach();
     }
-    if (!this.isMuted()) this.onNodeEvent(node, event);
   }
 
   onDelivered(): void {

@@ -7,7 +7,7 @@ import {
   openCluster,
   test,
   type Tab,
-  goTo,
+  searchEvents,
 } from '../support/fixtures.ts';
 import { shareCluster, shareRealCluster } from '../support/shared-cluster.ts';
 import { missingWrites, Writer } from '../support/writer.ts';
@@ -47,10 +47,8 @@ async function closeDatabase(tab: Tab, before: () => Promise<void> = () => Promi
 /** How often the tab has told of this in its events. */
 async function noticesOf(tab: Tab, text: string): Promise<number> {
   await tab.show();
-  await goTo(tab.page, 'Inspect', 'Events');
-  const list = tab.page.locator('tabraft-notice-list');
-  await list.locator('.scroller').waitFor();
-  return list.locator('li', { hasText: text }).count();
+  await searchEvents(tab.page, text);
+  return Number.parseInt(await tab.page.getByText(/^\d+ events?, newest last$/).innerText(), 10);
 }
 
 const AGAIN = 'This tab’s node is running again.';

@@ -8,6 +8,7 @@ import {
   Tab,
   test,
   goTo,
+  searchEvents,
   openMembers,
 } from '../support/fixtures.ts';
 import { hasInterface } from '../support/loopback.ts';
@@ -145,10 +146,9 @@ test('an ICE server URL that the browser rejects is reported, and tabs still con
     const { counters } = await tab.status();
     const rejected = counters['refused-connection'] ?? 0;
     rejections.push(rejected);
-    const notice = tab.page.getByText(/Refused \(connection\): the browser cannot create it/).first();
     await tab.show();
-    await goTo(tab.page, 'Inspect', 'Events');
-    if (rejected > 0) await expect(notice).toBeVisible();
+    const notices = await searchEvents(tab.page, 'Refused (connection): the browser cannot create it');
+    if (rejected > 0) await expect(notices.first()).toBeVisible();
   }
   // Of two tabs one dials.
   expect(rejections.filter((rejected) => rejected > 0)).toHaveLength(2);

@@ -1,6 +1,6 @@
 import type { Page } from '@playwright/test';
 import type { TimelineSection } from '../../../src/lab/inspect/timeline/section.ts';
-import { agreedLeader, expect, goTo, test } from '../support/fixtures.ts';
+import { agreedLeader, expect, goTo, searchEvents, test } from '../support/fixtures.ts';
 import { shareRealCluster } from '../support/shared-cluster.ts';
 
 // Playwright's own launch makes every tab look visible.
@@ -45,8 +45,7 @@ test('a tab that was hidden during an election shows the current state, and mark
   await goTo(page, 'Inspect', 'Invariants');
   await expect(page.locator('tabraft-promises')).toContainText('holds');
   await expect(page.locator('tabraft-promises')).not.toContainText('violated');
-  await goTo(page, 'Inspect', 'Events');
-  await expect(page.locator('tabraft-notice-list')).toContainText(
+  await expect(await searchEvents(page, 'healed')).toContainText(
     'Fault healed: isolate (drop everything from A;',
   );
   await goTo(page, 'Start');

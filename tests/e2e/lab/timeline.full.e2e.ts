@@ -1,7 +1,15 @@
 import { readFile } from 'node:fs/promises';
 import type { Locator, Page } from '@playwright/test';
 import { parseTrace } from '../../../src/instruments/trace/events/lines.ts';
-import { agreedLeader, expect, test, type Tab, goTo, showDetails } from '../support/fixtures.ts';
+import {
+  agreedLeader,
+  expect,
+  test,
+  type Tab,
+  goTo,
+  searchEvents,
+  showDetails,
+} from '../support/fixtures.ts';
 import { shareCluster } from '../support/shared-cluster.ts';
 
 async function looked(tabs: readonly Tab[]): Promise<Tab> {
@@ -171,10 +179,9 @@ test('a member in the stage can be controlled by mouse, keyboard and touch', asy
   await touch(stage.getByRole('button', { name: `Heal ${name}` }));
   await expect.poll(() => page.evaluate(() => window.tabraft.faults.list())).toHaveLength(0);
 
-  await goTo(page, 'Inspect', 'Events');
-  await expect(page.locator('tabraft-notice-list li')).toContainText([
-    `${name} was paused.`,
-    `${name} is running again.`,
+  for (const notice of [`${name} was paused.`, `${name} is running again.`])
+    await expect((await searchEvents(page, notice)).last()).toContainText(notice);
+  await expect(await searchEvents(page, 'isolate everything')).toContainText([
     `Fault injected: isolate (drop everything from ${name};`,
     `Fault healed: isolate (drop everything from ${name};`,
   ]);

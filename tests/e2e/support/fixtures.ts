@@ -1,7 +1,7 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { test as base, expect, type BrowserContext, type Page } from '@playwright/test';
+import { test as base, expect, type BrowserContext, type Locator, type Page } from '@playwright/test';
 import { LAUNCH } from './launch.ts';
 import { keepBehind, openWindow, show } from './window.ts';
 import { startServer, type RunningServer } from '../../../signaling/http.ts';
@@ -83,7 +83,7 @@ export const PLACES = {
   Learn: [null],
   Use: [null],
   Faults: [null],
-  Inspect: ['Timeline', 'Logs', 'Tests', 'Metrics', 'Invariants', 'Events'],
+  Inspect: ['Timeline', 'Logs', 'Tests', 'Metrics', 'Invariants'],
   Invite: [null],
 } as const;
 
@@ -97,6 +97,15 @@ export async function goTo(
     page.getByRole('navigation', { name: navigation }).getByRole('button', { name }).click();
   await press('Views', view);
   if (place !== null) await press('Sections', place);
+}
+
+/** Searches the timeline's event list, and returns the matching rows. */
+export async function searchEvents(page: Page, words: string): Promise<Locator> {
+  await goTo(page, 'Inspect', 'Timeline');
+  await page.getByRole('searchbox', { name: 'Search events' }).fill(words);
+  const list = page.getByRole('listbox', { name: 'Event list' });
+  await list.scrollIntoViewIfNeeded();
+  return list.getByRole('option');
 }
 
 export async function showDetails(page: Page): Promise<void> {

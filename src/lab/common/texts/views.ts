@@ -16,7 +16,6 @@ export const logs = 'Logs';
 export const tests = 'Tests';
 export const curves = 'Metrics';
 export const promises = 'Invariants';
-export const events = 'Events';
 
 export const invite = 'Invite';
 export const join = 'Join';

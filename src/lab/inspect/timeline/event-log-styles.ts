@@ -67,6 +67,9 @@ export const styles = css`
   .relation {
     white-space: nowrap;
   }
+  .notice .words {
+    font-style: italic;
+  }
   .row.self {
     border-color: var(--focus);
     background: color-mix(in oklab, var(--sunken), var(--focus) 12%);

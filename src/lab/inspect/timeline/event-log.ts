@@ -2,10 +2,12 @@ import { VirtualizerController, type VirtualItem } from '@tanstack/lit-virtual';
 import { LitElement, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import { repeat } from '../../common/look/repeat.ts';
-import { describeTraceEvent, Names } from '../../../instruments/trace/events/describe.ts';
+import { Names } from '../../../instruments/trace/events/describe.ts';
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { controls } from '../../common/look/controls.ts';
 import { VisibilityObserver, SELDOM_MS } from '../../common/visibility-observer.ts';
+import { labelsOf, type LabelOf } from '../../common/entry-label.ts';
+import { icon } from '../../common/look/icons.ts';
 import { label } from '../../common/look/label.ts';
 import '../../common/look/library.ts';
 import { Resized } from '../../common/resized.ts';
@@ -13,7 +15,8 @@ import { timeLabel } from '../../common/time-labels.ts';
 import { deviceTime } from '../../model/page-time.ts';
 import { styles } from './event-log-styles.ts';
 import { relationTo, type Group, type Relation } from './groups.ts';
-import { countNewer, keyOf, placeAt, placeOf, rowsOf } from './rows.ts';
+import { matcherOf, wordsOf } from './row-words.ts';
+import { countNewer, isEvent, keyOf, placeAt, placeOf, rowsOf, type Filter, type Row } from './rows.ts';
 import * as text from '../texts/timeline/event-log.ts';
 
 /** How often the list picks up new events. User input is handled immediately. */
@@ -27,11 +30,14 @@ const MAX_HEIGHTS = 5000;
 /** Within this many pixels of the bottom, the list counts as scrolled to the end. */
 const END_REACH = ROW_HEIGHT / 2;
 const PAGE_ROWS = 10;
+/** The properties that change many times a second. */
+const THROTTLED: ReadonlySet<PropertyKey> = new Set(['events', 'labelOf', 'cursor']);
+const TONES = { warning: 'doubt', error: 'bad' } as const;
 
-/** Asks the timeline to select this event. */
-export class ChooseEvent extends CustomEvent<TraceEvent> {
-  constructor(event: TraceEvent) {
-    super('tabraft-choose', { detail: event, bubbles: true, composed: true });
+/** Asks the timeline to select this row. */
+export class ChooseEvent extends CustomEvent<Row> {
+  constructor(row: Row) {
+    super('tabraft-choose', { detail: row, bubbles: true, composed: true });
   }
 }
 
@@ -41,30 +47,32 @@ export class ChooseEvent extends CustomEvent<TraceEvent> {
  */
 @customElement('tabraft-event-log')
 export class EventLog extends LitElement {
-  /** The timeline's events, sorted by time. */
-  @property({ attribute: false }) events: readonly TraceEvent[] = [];
+  /** The timeline's events and this tab's notices, sorted by time. */
+  @property({ attribute: false }) events: readonly Row[] = [];
   @property({ attribute: false }) groups: ReadonlySet<Group> = new Set();
   @property({ attribute: false }) leftOut: ReadonlySet<string> = new Set();
+  @property({ attribute: false }) query = '';
+  @property({ attribute: false }) labelOf: LabelOf = labelsOf();
   @property({ attribute: false }) chosen: TraceEvent | null = null;
   /** The timeline's cursor. Null if the timeline shows a whole trace, so that there is nothing to follow. */
   @property({ attribute: false }) cursor: number | null = null;
   /** The events shown while the list is paused, or null while it follows new events. */
-  @state() private held: readonly TraceEvent[] | null = null;
+  @state() private held: readonly Row[] | null = null;
   /** The row with keyboard focus. */
-  @state() private active: TraceEvent | null = null;
+  @state() private active: Row | null = null;
   @query('.scroller') private readonly scroller!: HTMLElement | null;
 
   /** The events from which the rows were made. */
-  #source: readonly TraceEvent[] = [];
-  #rows: readonly TraceEvent[] = [];
+  #source: readonly Row[] = [];
+  #rows: readonly Row[] = [];
   readonly #names = new Names();
-  #heldBefore: readonly TraceEvent[] | null = null;
+  #heldBefore: readonly Row[] | null = null;
   /** How many events have arrived since the list was paused. */
   #newer = 0;
   /** The row to scroll to on each update, until it is visible. */
-  #wanted: TraceEvent | null = null;
+  #wanted: Row | null = null;
   /** The first visible row when the filter changed. The list scrolls back to that row's time after filtering. */
-  #firstSeen: TraceEvent | null = null;
+  #firstSeen: Row | null = null;
   #scrollTop = 0;
   #renewal: ReturnType<typeof setTimeout> | null = null;
   #isDue = false;
@@ -108,9 +116,10 @@ export class EventLog extends LitElement {
    */
   override shouldUpdate(changed: Map<PropertyKey, unknown>): boolean {
     if (!this.hasUpdated) return true;
-    if (changed.has('events') || changed.has('cursor')) this.#renewSoon();
+    const keys = [...changed.keys()];
+    if (keys.some((key) => THROTTLED.has(key))) this.#renewSoon();
     const isMoved = this.#virtual.getVirtualizer().getVirtualItems() !== this.#items;
-    return this.#isDue || isMoved || [...changed.keys()].some((key) => key !== 'events' && key !== 'cursor');
+    return this.#isDue || isMoved || keys.some((key) => !THROTTLED.has(key));
   }
 
   #renewSoon(): void {
@@ -132,7 +141,8 @@ export class EventLog extends LitElement {
   }
 
   override willUpdate(changed: Map<PropertyKey, unknown>): void {
-    const isFiltered = changed.has('groups') || changed.has('leftOut');
+    const isFiltered = changed.has('groups') || changed.has('leftOut') || changed.has('query');
+    if (changed.has('query')) this.#follow();
     if (isFiltered) this.#firstSeen = this.#topRow();
     if (changed.has('chosen') && this.chosen !== null) this.#showChosen(this.chosen);
     if (this.cursor === null) this.held = this.events;
@@ -142,7 +152,7 @@ export class EventLog extends LitElement {
     const isOther = isFiltered || this.held !== this.#heldBefore;
     this.#heldBefore = this.held;
     if (isOther || (isNews && this.held === null)) this.#renewRows();
-    if (isOther || isNews) this.#newer = countNewer(this.events, this.held ?? this.events, this);
+    if (isOther || isNews) this.#newer = countNewer(this.events, this.held ?? this.events, this.#filter);
   }
 
   override updated(): void {
@@ -163,7 +173,7 @@ export class EventLog extends LitElement {
    * Scrolls to a row, and tries again on the next update if it is not visible. Until the next frame, the virtualizer
    * applies row height corrections to its old offset, which can undo the scroll.
    */
-  #reveal(wanted: TraceEvent): void {
+  #reveal(wanted: Row): void {
     const virtualizer = this.#virtual.getVirtualizer();
     const place = placeOf(this.#rows, wanted);
     if (place < 0) return;
@@ -180,9 +190,12 @@ export class EventLog extends LitElement {
     return html`
       <div class="head">
         <h3 id="heading">${text.inWords}</h3>
-        <span class="small soft number">${text.count(this.#rows.length, this.#newer)}</span>
+        <span class="small soft number" aria-live=${this.query === '' ? 'off' : 'polite'}
+          >${text.count(this.#rows.length, this.#newer)}</span
+        >
         ${this.cursor === null ? nothing : this.#followButton()}
       </div>
+      <slot></slot>
       <div class="box">
         <div
           class="scroller small"
@@ -203,7 +216,7 @@ export class EventLog extends LitElement {
             )}
           </div>
         </div>
-        ${this.#rows.length > 0 ? nothing : html`<p class="empty small soft">${text.noEvent}</p>`}
+        ${this.#rows.length > 0 ? nothing : html`<p class="empty small soft">${this.query === '' ? text.noEvent : text.noMatch}</p>`}
       </div>
     `;
   }
@@ -230,9 +243,9 @@ export class EventLog extends LitElement {
   #row(index: number, start: number): unknown {
     const event = this.#rows[index];
     if (event === undefined) return nothing;
-    const relation = this.chosen === null ? null : relationTo(this.chosen, event);
+    const relation = this.chosen === null || !isEvent(event) ? null : relationTo(this.chosen, event);
     return html`<div
-      class="row ${relation ?? ''} ${event === this.active ? 'active' : ''}"
+      class="row ${isEvent(event) ? (relation ?? '') : 'notice'} ${event === this.active ? 'active' : ''}"
       role="option"
       id=${keyOf(event)}
       style="transform: translateY(${start}px)"
@@ -244,16 +257,32 @@ export class EventLog extends LitElement {
       <time class="number" datetime=${new Date(deviceTime(event.time)).toISOString()}
         >${timeLabel(event.time, 1)}</time
       >
-      <strong title=${this.#names.of(event.node)}>${this.#names.of(event.node)}</strong>
-      <span class="words">${describeTraceEvent(event, this.#names.of)}${relationText(relation)}</span>
+      ${this.#subject(event)}
+      <span class="words">${wordsOf(event, this.#names.of, this.labelOf)}${relationText(relation)}</span>
     </div>`;
+  }
+
+  /** An event's member, or a notice's level. */
+  #subject(row: Row): unknown {
+    if (isEvent(row))
+      return html`<strong title=${this.#names.of(row.node)}>${this.#names.of(row.node)}</strong>`;
+    if (row.level === 'info') return html`<span></span>`;
+    return html`<span class=${TONES[row.level]}
+      >${icon(row.level)}<span class="hidden-text">${row.level}</span></span
+    >`;
+  }
+
+  get #filter(): Filter {
+    const { groups, leftOut, query, labelOf } = this;
+    return { groups, leftOut, matches: matcherOf(query, this.#names.of, labelOf) };
   }
 
   #renewRows(): void {
     this.#source = this.held ?? this.events;
-    for (const event of this.#source) this.#names.add(event);
-    const until = this.held === null ? (this.cursor ?? undefined) : undefined;
-    const rows = rowsOf(this.#source, this, until);
+    for (const row of this.#source) if (isEvent(row)) this.#names.add(row);
+    // A search also covers the events after the cursor.
+    const until = this.held === null && this.query === '' ? (this.cursor ?? undefined) : undefined;
+    const rows = rowsOf(this.#source, this.#filter, until);
     this.#rows = rows;
     const virtualizer = this.#virtual.getVirtualizer();
     // Passing a new function tells the virtualizer that the rows' indexes have changed.
@@ -282,7 +311,7 @@ export class EventLog extends LitElement {
     this.active = null;
   };
 
-  #topRow(): TraceEvent | null {
+  #topRow(): Row | null {
     const virtualizer = this.#virtual.getVirtualizer();
     const item = virtualizer.getVirtualItemForOffset(virtualizer.scrollOffset ?? 0);
     return item === undefined ? null : (this.#rows[item.index] ?? null);
@@ -309,7 +338,7 @@ export class EventLog extends LitElement {
     this.#choose(this.#rows[Number(row?.dataset['index'] ?? -1)]);
   };
 
-  #choose(event: TraceEvent | null | undefined): void {
+  #choose(event: Row | null | undefined): void {
     if (event !== null && event !== undefined) this.dispatchEvent(new ChooseEvent(event));
   }
 

@@ -8,6 +8,7 @@ export const GROUPS = [
   'log',
   'clients',
   'storage',
+  'status',
   'faults',
   'errors',
   'votes',
@@ -20,33 +21,32 @@ export type Group = (typeof GROUPS)[number];
 /** The groups shown by default. Heartbeats are excluded, because they would outnumber all other events. */
 export const MAIN_GROUPS: readonly Group[] = GROUPS.filter((group) => group !== 'heartbeats');
 
-const OF_KIND: Readonly<Record<Exclude<EventKind, 'send' | 'receive' | 'proxy'>, Group>> = {
-  role: 'elections',
-  leader: 'elections',
-  vote: 'elections',
-  campaign: 'elections',
-  'quorum-lost': 'elections',
-  transfer: 'elections',
-  append: 'log',
-  truncate: 'log',
-  commit: 'log',
-  apply: 'log',
-  snapshot: 'log',
-  configuration: 'log',
-  write: 'storage',
-  invoke: 'clients',
-  result: 'clients',
-  start: 'faults',
-  stop: 'faults',
-  faults: 'faults',
-  paused: 'faults',
-  resumed: 'faults',
-  gap: 'faults',
-  link: 'faults',
-  removed: 'faults',
-  refused: 'errors',
-  error: 'errors',
-};
+const OF_KIND: Readonly<Record<Exclude<EventKind, 'send' | 'receive' | 'proxy' | 'faults' | 'link'>, Group>> =
+  {
+    role: 'elections',
+    leader: 'elections',
+    vote: 'elections',
+    campaign: 'elections',
+    'quorum-lost': 'elections',
+    transfer: 'elections',
+    append: 'log',
+    truncate: 'log',
+    commit: 'log',
+    apply: 'log',
+    snapshot: 'log',
+    configuration: 'log',
+    write: 'storage',
+    invoke: 'clients',
+    result: 'clients',
+    start: 'status',
+    stop: 'faults',
+    paused: 'faults',
+    resumed: 'status',
+    gap: 'faults',
+    removed: 'status',
+    refused: 'errors',
+    error: 'errors',
+  };
 
 export function groupOf(event: TraceEvent): Group {
   switch (event.kind) {
@@ -60,6 +60,10 @@ export function groupOf(event: TraceEvent): Group {
       if (kind === 'append') return 'appends';
       return kind === 'heartbeat' ? 'heartbeats' : 'other messages';
     }
+    case 'faults':
+      return event.rules.length > 0 ? 'faults' : 'status';
+    case 'link':
+      return event.state === 'closed' ? 'faults' : 'status';
     default:
       return OF_KIND[event.kind];
   }

@@ -4,6 +4,7 @@ import { firstAt } from '../../../shared/base/first-at.ts';
 import type { ColourOf } from '../../common/look/palette.ts';
 import { groupOf, relationTo, type Group } from './groups.ts';
 import type { FaultSpan, LaneRole } from './lane-spans.ts';
+import { markOf } from './marks.ts';
 import type { Arrow, Lane, TimelineModel } from './model.ts';
 import { ticks } from './scale.ts';
 
@@ -318,7 +319,7 @@ function paintMarks(
     if (last.get(group) === x && relation !== 'self') continue;
     last.set(group, x);
     context.globalAlpha = relation === 'concurrent' ? 0.2 : 1;
-    mark(context, group, event, x, y, colour);
+    paintMark(context, event, x, y, colour);
     if (relation !== 'self') continue;
     context.strokeStyle = colour('--focus');
     context.lineWidth = 2.5;
@@ -329,45 +330,23 @@ function paintMarks(
   context.globalAlpha = 1;
 }
 
-/** Each group has its own shape and height as well as its own colour. */
-function mark(
+function paintMark(
   context: CanvasRenderingContext2D,
-  group: Group,
   event: TraceEvent,
   x: number,
   y: number,
   colour: ColourOf,
 ): void {
-  context.textAlign = 'center';
-  const letter = (text: string, token: string, dy: number): void => {
-    context.fillStyle = colour(token);
-    context.fillText(text, x, y + dy);
-  };
-  switch (group) {
-    case 'elections':
-      letter(event.kind === 'role' && event.role === 'leader' ? '★' : '◇', '--doubt', -16);
-      return;
-    case 'log':
-      letter(event.kind === 'commit' ? '✓' : event.kind === 'truncate' ? '✂' : '▪', '--good', 14);
-      return;
-    case 'clients':
-      letter(event.kind === 'invoke' ? '▾' : '▴', '--calm', -14);
-      return;
-    case 'storage':
-      letter('▬', '--ink-soft', 22);
-      return;
-    case 'faults':
-      letter('⚑', '--bad', -20);
-      return;
-    case 'errors':
-      letter('✕', '--bad', -12);
-      return;
-    default:
-      context.fillStyle = colour('--ink-soft');
-      context.beginPath();
-      context.arc(x, y, 1.75, 0, 2 * Math.PI);
-      context.fill();
+  const mark = markOf(event);
+  context.fillStyle = colour(mark?.token ?? '--ink-soft');
+  if (mark === null) {
+    context.beginPath();
+    context.arc(x, y, 1.75, 0, 2 * Math.PI);
+    context.fill();
+    return;
   }
+  context.textAlign = 'center';
+  context.fillText(mark.glyph, x, y + mark.dy);
 }
 
 function paintCursor(context: CanvasRenderingContext2D, layout: Layout, colour: ColourOf): void {

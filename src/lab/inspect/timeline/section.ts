@@ -1,12 +1,15 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property, query } from 'lit/decorators.js';
+import { labelsOf } from '../../common/entry-label.ts';
 import { isCalm } from '../../common/look/reduced-motion.ts';
 import { controls } from '../../common/look/controls.ts';
 import { VisibilityObserver } from '../../common/visibility-observer.ts';
 import type { Moments } from '../../playback/moments.ts';
 import type { Playback } from '../../playback/playback.ts';
 import { drawn, noneDrawn } from '../../diagram/texts/ring/ring.ts';
-import { isAway, stateOf, type PageView } from '../../model/view.ts';
+import type { OperationRecord } from '../../model/operation.ts';
+import { describeOperation } from '../../use/texts/operation.ts';
+import { isAway, stateOf, type Notice, type PageView } from '../../model/view.ts';
 import type { ReadEntry } from '../logs/entry.ts';
 import { answerStyles, panelHeading } from '../../common/panel-answer.ts';
 import { firstRolesOf } from './first-roles.ts';
@@ -22,6 +25,10 @@ export class TimelineSection extends LitElement {
   @property({ attribute: false }) playback: Playback | null = null;
   @property({ attribute: false }) moments: Moments | null = null;
   @property({ attribute: false }) read: ReadEntry | null = null;
+  /** The user's operations. */
+  @property({ attribute: false }) records: readonly OperationRecord[] = [];
+  /** A search query supplied by another component. */
+  @property({ attribute: false }) wanted = '';
   @query('tabraft-timeline') private readonly timeline!: Timeline | null;
 
   #frame: number | null = null;
@@ -80,8 +87,10 @@ export class TimelineSection extends LitElement {
           .away=${awayIn(view)}
           .cursor=${playback.at}
           .read=${this.read}
+          .notices=${[...view.notices, ...this.records.map(noticeOf)]}
+          .labelOf=${labelsOf(view.live.entries)}
+          .wanted=${this.wanted}
           @tabraft-seek=${({ detail }: SeekEvent) => playback.seek(detail)}
-          ><slot></slot
         ></tabraft-timeline>
         <p class="small soft number flights">${flightCounts(view, playback)}</p>
       </section>
@@ -103,6 +112,11 @@ export class TimelineSection extends LitElement {
       this.#animate();
     });
   }
+}
+
+/** Lists a request with its value, which no trace contains. The negative id cannot collide with another notice's. */
+function noticeOf({ id, startedAt, operation }: OperationRecord): Notice {
+  return { id: -id, time: startedAt, level: 'info', text: text.requested(describeOperation(operation)) };
 }
 
 function awayIn({ status, nodes }: PageView): Set<string> {

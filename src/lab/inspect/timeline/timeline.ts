@@ -1,8 +1,11 @@
+import '@awesome.me/webawesome/dist/components/input/input.js';
+import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
 import { LitElement, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
+import { labelsOf, type LabelOf } from '../../common/entry-label.ts';
 import { timeLabel } from '../../common/time-labels.ts';
 import type { Span } from '../../model/api.ts';
-import type { EventGap } from '../../model/view.ts';
+import type { EventGap, Notice } from '../../model/view.ts';
 import { Names } from '../../../instruments/trace/events/describe.ts';
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { TRACE_FORMATS, type TraceFormatName } from '../../../instruments/trace/merging/formats.ts';
@@ -17,11 +20,11 @@ import './event-log.ts';
 import type { ChooseEvent } from './event-log.ts';
 import { filters } from './filters.ts';
 import { LANDMARKS, MAIN_GROUPS, groupOf, type Group } from './groups.ts';
-import { legend } from './legend.ts';
+import { legend } from './marks.ts';
 import { timelineModel, type FirstRoles, type TimelineMembers, type TimelineModel } from './model.ts';
 import { Layout, paint, type Painted } from './paint.ts';
 import { Pointing } from './pointing.ts';
-import type { Filter } from './rows.ts';
+import { isEvent, withNotices, type Filter, type Row } from './rows.ts';
 import { centred, pan, spanOf, spanText, zoom } from './scale.ts';
 import { styles } from './styles.ts';
 import { summaryOf } from './summary.ts';
@@ -73,6 +76,12 @@ export class Timeline extends LitElement {
   @property({ attribute: false }) cursor: number | null = null;
   /** Reads a log entry. Null if no log is available. */
   @property({ attribute: false }) read: ReadEntry | null = null;
+  /** What this tab observed besides the nodes' events. Only the event list shows it. */
+  @property({ attribute: false }) notices: readonly Notice[] = [];
+  @property({ attribute: false }) labelOf: LabelOf = labelsOf();
+  /** A search query supplied by another component. */
+  @property({ attribute: false }) wanted = '';
+  @state() private query = '';
   @state() private groups: ReadonlySet<Group> = new Set(MAIN_GROUPS);
   @state() private leftOut: ReadonlySet<string> = new Set();
   @state() private chosen: TraceEvent | null = null;
@@ -84,6 +93,7 @@ export class Timeline extends LitElement {
   @query('canvas') private readonly canvas!: HTMLCanvasElement | null;
   @query('.export select') private readonly formatField?: HTMLSelectElement;
 
+  #rows: readonly Row[] = [];
   #modelled: readonly TraceEvent[] | null = null;
   #modelledAt = Number.NEGATIVE_INFINITY;
   #modelledMembers = '';
@@ -127,9 +137,13 @@ export class Timeline extends LitElement {
   override willUpdate(changed: Map<PropertyKey, unknown>): void {
     this.#renewModel();
     if (changed.has('cursor')) this.#at = this.cursor;
+    if (changed.has('events') || changed.has('notices')) this.#rows = withNotices(this.events, this.notices);
+    if (changed.has('wanted') && this.wanted !== '') this.query = this.wanted;
   }
 
-  override updated(): void {
+  override updated(changed: Map<PropertyKey, unknown>): void {
+    // Focus the search field, because the control that requested the search is in a panel that is now hidden.
+    if (changed.has('wanted') && this.wanted !== '') this.renderRoot.querySelector('wa-input')?.focus();
     this.#saidAt = performance.now();
     this.#repaint();
   }
@@ -178,7 +192,6 @@ export class Timeline extends LitElement {
     const { lanes } = this.#model;
     return html`
       ${this.#answer()}
-      <slot></slot>
       <div class="row tools" data-repeatable role="toolbar" aria-label=${text.timeline}>
         <wa-button appearance="plain" size="s" @click=${() => this.#zoomBy(1 / ZOOM_STEP)}
           >${label('+', text.zoomIn)}</wa-button
@@ -225,13 +238,25 @@ export class Timeline extends LitElement {
       </div>
       <div class="chosen" id="chosen" aria-live="polite">${this.#details()}</div>
       <tabraft-event-log
-        .events=${this.events}
+        .events=${this.#rows}
+        .query=${this.query.trim()}
+        .labelOf=${this.labelOf}
         .groups=${this.groups}
         .leftOut=${this.leftOut}
         .chosen=${this.chosen}
         .cursor=${this.cursor}
-        @tabraft-choose=${({ detail }: ChooseEvent) => this.#choose(detail)}
-      ></tabraft-event-log>
+        @tabraft-choose=${({ detail }: ChooseEvent) => this.#chooseRow(detail)}
+      >
+        <wa-input
+          class="unlabelled"
+          type="search"
+          label=${text.search}
+          placeholder=${text.examples}
+          autocomplete="off"
+          .value=${this.query}
+          @input=${({ currentTarget }: Event) => (this.query = (currentTarget as WaInput).value ?? '')}
+        ></wa-input>
+      </tabraft-event-log>
       <details ?open=${this.range !== null}>
         <summary>${text.exporting}</summary>
         ${this.#exportRow()}
@@ -419,6 +444,13 @@ export class Timeline extends LitElement {
     const event = this.#layout()?.eventAt(x, y, REACH) ?? null;
     if (event === null) this.chosen = null;
     else this.#choose(event);
+  }
+
+  /** A search result also rewinds the page to its time, and so does a notice, which has no mark to select. */
+  #chooseRow(row: Row): void {
+    if (isEvent(row)) this.#choose(row);
+    else this.#follow();
+    if (!isEvent(row) || this.query !== '') this.dispatchEvent(new SeekEvent(row.time));
   }
 
   #choose(event: TraceEvent): void {

@@ -1,13 +1,17 @@
 const STATES = {
   running: 'is running again',
   paused: 'was paused',
-  stopped: 'stopped',
+  stopped: 'crashed',
   asleep: 'went to sleep',
   gone: 'went offline',
 };
 
 export function became(name: string, state: keyof typeof STATES): string {
   return `${name} ${STATES[state]}.`;
+}
+
+export function restarted(name: string): string {
+  return `${name} restarted.`;
 }
 
 /** The names of faults other than presets, keyed by rule id prefix. */

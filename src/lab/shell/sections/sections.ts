@@ -71,7 +71,7 @@ export const SECTIONS = [
     isList: true,
     showsHeartbeats: true,
     load: loadInspect,
-    render: ({ id, isHidden, view }, { current, playback, moments, readEntry, exportRange, wanted }) =>
+    render: ({ id, isHidden, view }, { records, playback, moments, readEntry, exportRange, wanted }) =>
       html`<tabraft-timeline-section
         id=${id}
         ?hidden=${isHidden}
@@ -79,14 +79,10 @@ export const SECTIONS = [
         .playback=${playback}
         .moments=${moments}
         .read=${readEntry}
+        .records=${records}
+        .wanted=${wanted}
         @tabraft-export-range=${exportRange}
-      >
-        <tabraft-search
-          .events=${current.live.events}
-          .playback=${playback}
-          .wanted=${wanted}
-        ></tabraft-search>
-      </tabraft-timeline-section>`,
+      ></tabraft-timeline-section>`,
   },
   {
     id: 'logs',
@@ -140,14 +136,6 @@ export const SECTIONS = [
         .moments=${moments}
         .playback=${playback}
       ></tabraft-promises>`,
-  },
-  {
-    id: 'events',
-    label: text.events,
-    inView: 'inspect',
-    load: loadInspect,
-    render: ({ id, isHidden, view }) =>
-      html`<tabraft-notice-list id=${id} ?hidden=${isHidden} .notices=${view.notices}></tabraft-notice-list>`,
   },
   {
     id: 'join',

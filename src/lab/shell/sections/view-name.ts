@@ -14,6 +14,8 @@ export function destinationOf(name: string | null): Destination {
   const isSimulated = name?.startsWith(SIMULATED) === true;
   const ids = sectionsOf(isSimulated).map(({ id }) => id);
   if (!isSimulated) ids.push(PRESENT);
-  const named = ids.find((place) => viewName({ isSimulated, place }) === name);
+  // The timeline has the content of the former Events section.
+  const wanted = name?.replace(/events$/, 'timeline') ?? null;
+  const named = ids.find((place) => viewName({ isSimulated, place }) === wanted);
   return { isSimulated, place: named ?? firstPlace(isSimulated) };
 }

@@ -38,12 +38,13 @@ test('a second isolation and a changed rule are reported without the faults that
 
 test('a member’s state changes are reported, but not its first connection', () => {
   const notices = new FaultNotices();
-  const states = ['gone', 'running', 'paused', 'stopped', 'stopped', 'running', 'gone'] as const;
+  const states = ['gone', 'running', 'paused', 'stopped', 'stopped', 'running', 'gone', 'running'] as const;
   expect(states.flatMap((state) => told(notices, [], state))).toEqual([
     'warning: B was paused.',
-    'warning: B stopped.',
-    'info: B is running again.',
+    'warning: B crashed.',
+    'info: B restarted.',
     'warning: B went offline.',
+    'info: B is running again.',
   ]);
 });
 

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { SECTIONS } from '../../../../src/lab/shell/sections/sections.ts';
+import { destinationOf } from '../../../../src/lab/shell/sections/view-name.ts';
 import { PRESENT, sectionNamed, viewOf, viewsOf } from '../../../../src/lab/shell/sections/views.ts';
 
 test('section ids are unique, and differ from the stage and presentation ids', () => {
@@ -31,4 +32,13 @@ test.each([
   [undefined, false, 'start'],
 ])('a tab with the saved view %s (simulated: %s) opens %s', (name, isSimulated, section) => {
   expect(sectionNamed(name, isSimulated)).toBe(section);
+});
+
+test('every address of release 1.0.0 opens the section that has its content', () => {
+  const shared = ['lessons', 'data', 'timeline', 'logs', 'faults', 'curves', 'promises', 'events'];
+  const opened = (place: string): string => (place === 'events' ? 'timeline' : place);
+  for (const name of [...shared, 'tests', 'join', 'present'])
+    expect(destinationOf(name)).toEqual({ isSimulated: false, place: opened(name) });
+  for (const name of [...shared, 'play', 'challenges', 'rules'])
+    expect(destinationOf(`simulated-${name}`)).toEqual({ isSimulated: true, place: opened(name) });
 });

@@ -2,6 +2,7 @@ import { formatCount, plural } from '../../../model/texts/format.ts';
 
 export const inWords = 'Event list';
 export const noEvent = 'No events to show.';
+export const noMatch = 'No matching events.';
 export const follow = 'Follow';
 export const followInWords = 'Follow new events';
 export const followInWordsOn = 'Follow new events, on';
@@ -12,4 +13,8 @@ export const mayFollow = '→ happened after';
 export function count(events: number, newer: number): string {
   const shown = plural(events, 'event');
   return newer === 0 ? `${shown}, newest last` : `${shown}, paused; ${formatCount(newer)} newer`;
+}
+
+export function withoutEffect(write: string): string {
+  return `${write} (changed nothing)`;
 }

@@ -1,5 +1,4 @@
-export { events } from '../../../common/texts/views.ts';
-
+export const events = 'Events';
 export const members = 'Members';
 export const heartbeats = 'Heartbeats';
 

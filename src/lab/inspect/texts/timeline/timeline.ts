@@ -22,6 +22,9 @@ export const rangeFrom = 'Range from here';
 export const rangeTo = 'Range to here';
 export const letGo = 'Deselect';
 
+export const search = 'Search events';
+export const examples = 'Search: election, crash, a key or a value';
+
 export const exporting = 'Export';
 export const format = 'Format';
 export const exportShown = 'Export visible range';
@@ -33,10 +36,13 @@ export const marks = {
   elected: 'elected',
   election: 'election',
   call: 'request',
+  response: 'response',
   entry: 'entry',
+  truncation: 'truncation',
   commit: 'commit',
   disk: 'disk',
-  fault: 'fault, start or link',
+  status: 'status',
+  fault: 'fault',
   lost: 'lost or error',
 };
 

@@ -175,7 +175,11 @@ describe('the timeline model', () => {
 
 it('every kind of event belongs to a group', () => {
   for (const kind of EVENT_KINDS) {
-    const event = at(1, { kind, message: 'heartbeat' } as Partial<TraceDetail> & { kind: string }, 1);
+    const event = at(
+      1,
+      { kind, message: 'heartbeat', rules: [] } as Partial<TraceDetail> & { kind: string },
+      1,
+    );
     expect(GROUPS).toContain(groupOf(event));
   }
 });
