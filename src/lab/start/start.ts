@@ -8,6 +8,7 @@ import type { OperationRecord } from '../model/operation.ts';
 import { hasLeader, type PageView } from '../model/view.ts';
 import './client.ts';
 import { NO_PROGRESS, type TourProgress } from './progress.ts';
+import { aboutSwitch } from './texts/tour.ts';
 import './tour.ts';
 
 /** The Start view, loaded on demand: a welcome message, a client and the tour. */
@@ -65,6 +66,7 @@ export class Start extends LitElement {
         .view=${this.view}
         .progress=${this.progress ?? NO_PROGRESS}
       ></tabraft-tour>
+      <p class="soft">${aboutSwitch}</p>
     `;
   }
 }

@@ -30,3 +30,6 @@ export const learn = 'Learn why it works';
 export function doneOf(count: number, all: number): string {
   return `${count} of ${all} done`;
 }
+
+export const aboutSwitch =
+  'The Raft/ABD switch selects the algorithm. ABD is a simpler alternative without a leader or a log: it can only read and write single keys.';
