@@ -1,6 +1,7 @@
-import { afterEach, expect, test } from 'vitest';
+import { afterEach, expect, onTestFinished, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import './all-views.ts';
+import { ActionEvent } from '../../src/lab/common/action.ts';
 import { LabApp } from '../../src/lab/shell/app.ts';
 import '../../src/lab/common/look/theme.css';
 import { FakeController, readyView } from './fake-controller.ts';
@@ -81,3 +82,44 @@ test.each([
   for (const name of ['Dismiss', 'Use']) expectInSight(button(name).element());
   expectReachable();
 });
+
+test('the news that a trace was saved disappears by itself', async () => {
+  await open('timeline');
+  vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });
+  onTestFinished(() => void vi.useRealTimers());
+  await page.getByText('Export', { exact: true }).click();
+  await button('Export visible range').click();
+  await expect.element(page.getByText('Trace saved.')).toBeVisible();
+  vi.advanceTimersByTime(8000);
+  await expect.element(page.getByText('Trace saved.')).not.toBeInTheDocument();
+});
+
+test.each(['in place', 'by a reload'])(
+  'requests and errors stay behind when the cluster changes %s',
+  async (how) => {
+    const controller = new FakeController(readyView());
+    const app = await open('start', controller);
+    await button('Put').click();
+    const request = page.getByTitle(/^raft put/);
+    await expect.element(request).toBeVisible();
+    controller.nextError = new Error('It failed.');
+    app.dispatchEvent(new ActionEvent({ kind: 'isolate', name: 'B' }));
+    await expect.element(page.getByText('It failed.')).toBeVisible();
+    const reload = async (): Promise<void> => {
+      dispatchEvent(new Event('pagehide'));
+      document.querySelector('tabraft-app')?.remove();
+      await open('start', controller);
+    };
+    if (how === 'by a reload') {
+      await reload();
+      await expect.element(request).toBeVisible();
+      dispatchEvent(new Event('pagehide'));
+      document.querySelector('tabraft-app')?.remove();
+    }
+    controller.changeStatus({ clusterId: 'another' });
+    if (how === 'by a reload') await reload();
+    await expect.element(button('Put')).toBeVisible();
+    await expect.element(request).not.toBeInTheDocument();
+    await expect.element(page.getByText('It failed.')).not.toBeInTheDocument();
+  },
+);

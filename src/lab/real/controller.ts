@@ -257,6 +257,8 @@ export class LabController implements PageController {
           verdicts = this.#createVerdicts(options.keys.clusterId);
           live = null;
           this.#tests.forgetResults();
+          this.#calls.list = [];
+          this.#notices.clear();
         }
         ({ keys } = options);
         this.#notices.onLinksClosed();

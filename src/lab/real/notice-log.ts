@@ -19,7 +19,7 @@ const MAX_NOTICES = 200;
 export class NoticeLog {
   notices: readonly Notice[] = [];
   #next = 1;
-  readonly #faults = new FaultNotices();
+  #faults = new FaultNotices();
 
   constructor(
     private readonly servers: PageConfig['servers'],
@@ -30,6 +30,12 @@ export class NoticeLog {
   add({ level, text }: NodeNotice): void {
     this.#writeToConsole(level, text);
     this.#keep({ level, text });
+  }
+
+  /** Forgets the previous cluster. */
+  clear(): void {
+    this.notices = [];
+    this.#faults = new FaultNotices();
   }
 
   onLinksClosed(): void {

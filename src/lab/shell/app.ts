@@ -2,6 +2,7 @@ import { LitElement, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import type { ReadEntry } from '../inspect/logs/entry.ts';
 import { messageOf } from '../../core/common/error-text.ts';
+import { clusterOf } from '../model/news.ts';
 import type { PageController } from '../model/page-controller.ts';
 import type { OpenPairing } from '../model/pairing.ts';
 import type { Fatal } from '../site/start-error.ts';
@@ -172,8 +173,16 @@ export class LabApp extends LitElement {
     if (changed.has('here') && this.#isSeen) void this.#load();
     const view = this.controller?.view ?? null;
     if (view === null || view === this.#recorded) return;
+    if (this.#recorded === null) this.#actions.operations.enter(clusterOf(view));
+    else if (clusterOf(view) !== clusterOf(this.#recorded)) this.#enter(clusterOf(view));
     this.#recorded = view;
     if (view.live.nodes.length > 0 && !this.isSimulated) this.#moments.add(momentOf(view, pageTime()));
+  }
+
+  #enter(cluster: string): void {
+    this.#actions.enter(cluster);
+    this.#own.moments = new Moments();
+    this.#own.playback.live();
   }
 
   override updated(): void {

@@ -3,6 +3,7 @@ import type { TestRunOptions } from '../model/api.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { isAsked, type Action, type PageCommand } from '../common/action.ts';
 import type { ClassHost } from '../classroom/class-host.ts';
+import { NEWS_MS } from '../model/news.ts';
 import type { PageController } from '../model/page-controller.ts';
 import type { Confirmation } from './texts/confirmation.ts';
 import type { LockRequests } from '../use/lock-requests.ts';
@@ -12,8 +13,6 @@ import { whenVisible } from '../common/when-visible.ts';
 import type { BarReport } from './frame/report-bar.ts';
 import type { Question } from '../common/reveal.ts';
 import * as text from './texts/page-actions.ts';
-
-const GOOD_NEWS_MS = 8000;
 
 interface ActionDeps {
   controller(): PageController | null;
@@ -59,6 +58,17 @@ export class PageActions implements ReactiveController {
   tell(report: BarReport | null): void {
     this.report = report;
     this.host.requestUpdate();
+    if (report?.level !== 'done') return;
+    setTimeout(() => {
+      if (this.report === report) this.tell(null);
+    }, NEWS_MS);
+  }
+
+  /** Drops what was said about the previous cluster. The command that led here may still be reporting. */
+  enter(cluster: string): void {
+    this.operations.enter(cluster);
+    this.locks.forget();
+    if (this.report?.level === 'error') this.report = null;
   }
 
   get #controller(): PageController | null {
@@ -178,10 +188,6 @@ export class PageActions implements ReactiveController {
     const report = await this.#perform(command, controller);
     // Do not overwrite a later command's report, unless this command failed.
     if (this.report === running || report?.level === 'error') this.tell(report);
-    if (report?.level !== 'done') return;
-    setTimeout(() => {
-      if (this.report === report) this.tell(null);
-    }, GOOD_NEWS_MS);
   }
 
   async #isConfirmed(command: PageCommand): Promise<boolean> {

@@ -93,6 +93,13 @@ export class LockRequests implements ReactiveController {
     this.#own.get(name)?.end.abort(RELEASED);
   }
 
+  /** Drops the locks and the notice of the previous cluster. */
+  forget(): void {
+    this.#all = { held: [], pending: [] };
+    this.#readAtIndex = -1;
+    this.#notice = null;
+  }
+
   hostUpdated(): void {
     const controller = this.current();
     if (controller === null || this.#timer !== null || document.hidden || !this.isVisible()) return;

@@ -15,15 +15,25 @@ export class OperationRecords {
   /** The operations, newest first. */
   list: readonly OperationRecord[];
   #nextId: number;
+  /** The cluster that received the operations, if known. */
+  #cluster: string | null;
 
   /** `isKept`: whether the records survive a reload. False for a simulated cluster. */
   constructor(
     private readonly host: ReactiveControllerHost,
     isKept: boolean,
   ) {
-    const read = (): { records: OperationRecord[] } => ({ records: this.list.map(afterReload) });
-    this.list = (isKept ? new TabMemory(host, 'operations', read).before.records : null) ?? [];
+    const read = () => ({ records: this.list.map(afterReload), cluster: this.#cluster });
+    const before = isKept ? new TabMemory(host, 'operations', read).before : {};
+    this.list = before.records ?? [];
+    this.#cluster = before.cluster ?? null;
     this.#nextId = 1 + Math.max(0, ...this.list.map(({ id }) => id));
+  }
+
+  /** Drops the operations of any other cluster. A reload may also lead to another one. */
+  enter(cluster: string): void {
+    if (this.#cluster !== null && this.#cluster !== cluster) this.list = [];
+    this.#cluster = cluster;
   }
 
   get isRunning(): boolean {

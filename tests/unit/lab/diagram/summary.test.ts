@@ -3,7 +3,8 @@ import type { FaultRule } from '../../../../src/lab/model/api.ts';
 import { faultOf } from '../../../../src/lab/diagram/findings/link-faults.ts';
 import { summaryOf } from '../../../../src/lab/diagram/findings/summary.ts';
 import { faultsOfLink } from '../../../../src/lab/diagram/texts/stage/link-faults.ts';
-import { sentenceFor } from '../../../../src/lab/diagram/stage/top/sentence.ts';
+import { Moments } from '../../../../src/lab/playback/moments.ts';
+import { isRecoveryNews, sentenceFor } from '../../../../src/lab/diagram/stage/top/sentence.ts';
 import { both, drawn, logOf, momentWith, type Member } from './support.ts';
 
 function sentence(
@@ -14,7 +15,7 @@ function sentence(
 ): string {
   const cluster = drawn(momentWith(members, rules));
   const summary = summaryOf({ ...cluster, seats, algorithm: isAbd ? 'abd' : 'raft' });
-  const { head, tail } = sentenceFor(summary, cluster.figures, 'A');
+  const { head, tail } = sentenceFor(summary, cluster.figures, 'A', true);
   return `${head} ${tail}`;
 }
 
@@ -184,4 +185,19 @@ test.each<[string, FaultRule[]]>([
   ],
 ])('the link between A and B says %j', (expected, rules) => {
   expect(faultsOfLink(['A', 'B'], faultOf(rules, 'A', 'B'), faultOf(rules, 'B', 'A'))).toBe(expected);
+});
+
+test('a recovery is news for eight seconds after the page has seen the last member return', () => {
+  const allBack = { A: back, B: { ...back, ...leader }, C: back };
+  const moments = new Moments();
+  moments.add({ ...momentWith(allBack), at: 0 });
+  moments.add({ ...momentWith({ ...allBack, C: { ...back, ...crashed, role: 'stopped' } }), at: 20_000 });
+  moments.add({ ...momentWith(allBack), at: 30_000 });
+  const times = [0, 7999, 8000, 30_000, 37_999, 38_000];
+  expect(times.filter((at) => isRecoveryNews(moments, at, 3))).toEqual([0, 7999, 30_000, 37_999]);
+  expect(isRecoveryNews(null, 0, 3)).toBe(false);
+
+  const cluster = drawn(momentWith(allBack));
+  const summary = summaryOf({ ...cluster, seats: 3, algorithm: 'raft' });
+  expect(sentenceFor(summary, cluster.figures, 'A', false).head).toBe('B is the leader.');
 });

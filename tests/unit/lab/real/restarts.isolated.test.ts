@@ -77,3 +77,17 @@ it.each([
     expect([...atReads]).toEqual([hasLeader]);
   }),
 );
+
+it('a new cluster shows neither the calls nor the notices of the old one', () =>
+  afterCrash(async ({ controller }, lab) => {
+    const said = (): string => JSON.stringify([controller.view.notices, controller.view.live.calls]);
+    controller.follow({ at: 'A', algorithm: 'raft', kind: 'write', key: 'old', value: '1' })({
+      outcome: 'ok',
+    });
+    await lab.time.sleep(1000);
+    expect(said()).toMatch(/A crashed.*"old"/);
+    await lab.tabs[0]?.use(() => controller.newCluster());
+    await lab.time.sleep(3000);
+    expect(controller.view.phase).toBe('alone');
+    expect(said()).not.toMatch(/crashed|restarted|"old"/);
+  }));

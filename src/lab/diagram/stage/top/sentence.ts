@@ -1,3 +1,5 @@
+import { NEWS_MS } from '../../../model/news.ts';
+import type { Moments } from '../../../playback/moments.ts';
 import type { Figure } from '../../layout/figures.ts';
 import type { Summary } from '../../findings/summary.ts';
 import * as text from '../../texts/stage/summary.ts';
@@ -7,8 +9,23 @@ export interface Sentence {
   readonly tail: string;
 }
 
+/** Whether the members still had to recover `NEWS_MS` before `at`, as far as this page knows. */
+export function isRecoveryNews(moments: Moments | null, at: number, members: number): boolean {
+  const earlier = moments?.before(at - NEWS_MS) ?? null;
+  if (earlier === null) return false;
+  const restored = earlier.nodes.filter(
+    ({ role, detail }) => role !== 'stopped' && detail.restored !== undefined,
+  );
+  return earlier.at > at - NEWS_MS || restored.length < members;
+}
+
 /** Converts a summary to a sentence. `self` is the id of this tab's member. */
-export function sentenceFor(summary: Summary, figures: readonly Figure[], self: string | null): Sentence {
+export function sentenceFor(
+  summary: Summary,
+  figures: readonly Figure[],
+  self: string | null,
+  isNews: boolean,
+): Sentence {
   const { lead, outlook, awaited, learners } = summary;
   const damage = text.damage(summary.damage);
   const aboutLearners = outlook.kind === 'no-majority' ? text.learnersDoNotVote(learners) : '';
@@ -21,7 +38,7 @@ export function sentenceFor(summary: Summary, figures: readonly Figure[], self: 
     if (own !== undefined) return { head: text.isBack(own.name), tail: joined(damage, waits) };
     return { head: joined(damage, lead.kind === 'nobody' ? '' : text.lead(lead)), tail: waits };
   }
-  const areAllBack = figures.length > 1 && restored.length === figures.length && damage === '';
+  const areAllBack = isNews && figures.length > 1 && restored.length === figures.length && damage === '';
   return {
     head: joined(areAllBack ? text.allAreBack : damage, text.lead(lead)),
     tail: joined(text.outlook(outlook), aboutLearners),

@@ -4,7 +4,7 @@ import { ActionEvent } from '../../../common/action.ts';
 import { dayAndTime, timeOfDay } from '../../../common/time-labels.ts';
 import { canHeal } from './can-heal.ts';
 import { recentElection } from './recent-election.ts';
-import { sentenceFor, type Sentence } from './sentence.ts';
+import { isRecoveryNews, sentenceFor, type Sentence } from './sentence.ts';
 import type { StageScene } from '../common/scene.ts';
 import { summaryOf } from '../../findings/summary.ts';
 import { violated } from '../../../simulated/texts/player.ts';
@@ -59,7 +59,8 @@ function sentenceOf(scene: StageScene): Sentence {
   if (figures.some(({ kind, isUnobserved }) => kind === 'voter' && isUnobserved === true))
     return { head: text.unobserved, tail: text.whyUnobserved };
   const summary = summaryOf({ figures, links, rules: moment.rules, algorithm, seats: host.seats });
-  const { head, tail } = sentenceFor(summary, figures, host.self);
+  const isNews = isRecoveryNews(host.moments, moment.at, figures.length);
+  const { head, tail } = sentenceFor(summary, figures, host.self, isNews);
   return { head, tail: scene.isSlowed ? text.replayingWrite : tail };
 }
 
