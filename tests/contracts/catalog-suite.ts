@@ -51,6 +51,20 @@ export function catalogSuite(subject: CatalogSubject): void {
     );
   });
 
+  claim(
+    'records that the other browsers are away, until a newer log says otherwise',
+    async (catalog, reopen) => {
+      await catalog.setOthersAway('unknown', true, 1);
+      await catalog.redirect('room', 'room');
+      await catalog.setOthersAway('room', true, 7);
+      await catalog.undoRedirect('room');
+      await reopen().setOthersAway('room', false, 6);
+      expect(await catalog.list()).toMatchObject([{ secret: 'room', othersAwayIndex: 7 }]);
+      await reopen().setOthersAway('room', false, 7);
+      expect(await entryOf(catalog, 'room')).not.toHaveProperty('othersAwayIndex');
+    },
+  );
+
   claim('has nothing to undo for a cluster that is unknown or not redirected', async (catalog) => {
     await catalog.remember('known');
     const before = await catalog.list();

@@ -442,6 +442,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
         // The deleting call reports a failure. If its page has closed, the room stays hidden.
         if (!(await isDeleted(keys)) || (await deletion.finishIfHidden(keys).catch(() => true))) continue;
         const { run } = supervisor;
+        await run?.otherBrowsers.load();
         const mustStay = keys === supervisor.keys && run !== null && isNeeded(run, [...this.#createdMembers]);
         await deletion.eraser.eraseLeftovers(keys, mustStay ? new Set() : this.#createdMembers);
       }

@@ -78,7 +78,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
       parseAncestors(this.status?.ancestors),
     );
     this.lastVoters = new LastVoters(options.platform.browserStorage, options.keys.clusterId);
-    this.otherBrowsers = new OtherBrowsers(options.platform.browserStorage, options.keys.clusterId);
+    this.otherBrowsers = new OtherBrowsers(options.platform.openCatalog(options.app), options.keys.secret);
     this.#seenWrites = new SeenWrites(options.platform.browserStorage, options.keys.clusterId, (hint) =>
       this.#sendHint(hint),
     );
@@ -291,7 +291,9 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     if (this.status !== null) this.#announcements?.setStatus(this.status);
     if (this.status !== null && !this.isOutdated) this.#progress.onStatus(this.status);
     if (this.status !== null) this.revisions.onStatus(this.status);
-    if (this.status !== null && this.isRunning) this.otherBrowsers.onStatus(this.status);
+    // This includes a handover, during which `isRunning` is false.
+    if (this.status !== null && this.hasNode && this.stoppedReason === null)
+      this.otherBrowsers.onStatus(this.status);
     if (this.status !== null && this.#seenWrites.onStatus(this.status))
       this.lineage.reportFork('copied-browser');
     this.survivors?.onChange();

@@ -32,6 +32,8 @@ export async function giveUp(runs: readonly AppHandle[], stored: readonly string
     );
   };
   const hasNoVote = (): boolean => isComplete() && !runs.some((run) => isNeeded(run, stored));
+  const load = (): Promise<unknown> => Promise.all(runs.map(({ otherBrowsers }) => otherBrowsers.load()));
+  await load();
   // A member that was removed for its absence can take over once it has rejoined.
   for (const run of runs)
     if (isNeeded(run, stored) && !hasOthers(run.status, stored) && (await findsOthers(run)))
@@ -44,6 +46,7 @@ export async function giveUp(runs: readonly AppHandle[], stored: readonly string
     return 'spare';
   }
   const results = await Promise.all(runs.map((run) => run.leave()));
+  await load();
   const remaining = runs.filter((_, at) => results[at] !== 'removed');
   // The result `alone` is no proof, because it disregards members that are away.
   if (results.includes('alone') && isOnlyBrowser(known())) return 'spare';

@@ -56,8 +56,8 @@ const MAX_PREDECESSORS = 6;
  * their secrets. A fork is reported for a week, or until a member ends the report. All of this data is advisory.
  *
  * When an update writes several keys, the key that marks it as complete is written last, so that an interrupted update
- * is repeated. To clear a key for other tabs too, overwrite it instead of removing it, because tabs restore removed
- * keys from their in-memory copies.
+ * is repeated. To clear a key for other tabs too, overwrite it instead of removing it, because tabs of 1.0.0 restore
+ * removed keys from their in-memory copies.
  */
 export class Lineage {
   constructor(

@@ -117,8 +117,6 @@ export const STORAGE_KEYS = {
    * The voters that remained when a member left. If lost, the status may list that member as missing during an outage.
    */
   lastVoters: define('localStorage', 'room', ofRoom('last-voters')),
-  /** Set if the other browsers' members were all away when last listed. If lost, a sign-out may not wait for them. */
-  othersAway: define('localStorage', 'room', ofRoom('others-away')),
   /** The member's page and lease. If lost, the locks of a crashed tab stay held until the lease expires. */
   lease: define('localStorage', 'member', ofMember('lease')),
   /**

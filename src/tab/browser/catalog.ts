@@ -1,4 +1,10 @@
-import type { Catalog, CatalogEntry, ExaminedReplica } from '../supervisor/platform.ts';
+import {
+  withOthersAway,
+  withoutRedirect,
+  type Catalog,
+  type CatalogEntry,
+  type ExaminedReplica,
+} from '../supervisor/platform.ts';
 import { withStore, type Store, type StoreAddress } from './database.ts';
 
 /**
@@ -45,7 +51,15 @@ export class ClusterCatalog implements Catalog {
   async undoRedirect(secret: string): Promise<void> {
     await this.#write(async (store) => {
       const known = await entryIn(store, secret);
-      if (known?.successor !== undefined) await store.put({ secret, openedAt: known.openedAt });
+      if (known?.successor !== undefined) await store.put(withoutRedirect(known));
+    });
+  }
+
+  async setOthersAway(secret: string, areAway: boolean, index: number): Promise<void> {
+    await this.#write(async (store) => {
+      const known = await entryIn(store, secret);
+      const changed = known && withOthersAway(known, areAway, index);
+      if (changed) await store.put(changed);
     });
   }
 

@@ -106,6 +106,20 @@ export interface CatalogEntry {
    * nor check this list.
    */
   readonly examined?: readonly ExaminedReplica[];
+  /** The log index at which a leader in this browser last found all members of other browsers unreachable. */
+  readonly othersAwayIndex?: number;
+}
+
+/** Returns the entry after an observation at log index `index`, or null if that changes nothing or is outdated. */
+export function withOthersAway(entry: CatalogEntry, areAway: boolean, index: number): CatalogEntry | null {
+  const { othersAwayIndex, ...rest } = entry;
+  if (index < (othersAwayIndex ?? 0)) return null;
+  if (areAway) return { ...rest, othersAwayIndex: index };
+  return othersAwayIndex === undefined ? null : rest;
+}
+
+export function withoutRedirect({ secret, openedAt, othersAwayIndex }: CatalogEntry): CatalogEntry {
+  return { secret, openedAt, ...(othersAwayIndex !== undefined && { othersAwayIndex }) };
 }
 
 /** A replica whose writes up to `seenIndex` are in the successor or in a rollback. */
@@ -143,6 +157,8 @@ export interface Catalog {
   redirect(secret: string, successor: string, examined?: readonly ExaminedReplica[]): Promise<void>;
   /** Removes the successor that `redirect` recorded, so that `secret` opens the original cluster again. */
   undoRedirect(secret: string): Promise<void>;
+  /** Updates `othersAwayIndex`, if the cluster is in the catalog. */
+  setOthersAway(secret: string, areAway: boolean, index: number): Promise<void>;
   forget(secret: string): Promise<void>;
   /**
    * Calls `open` with the secret of the most recent cluster, or with null. Other pages wait until `open` is done, so

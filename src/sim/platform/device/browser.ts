@@ -1,4 +1,5 @@
 import type { Catalog, CatalogEntry, HintStorage } from '../../../library/platform.ts';
+import { withOthersAway, withoutRedirect } from '../../../tab/supervisor/platform.ts';
 import { SiteStorage } from './site-storage.ts';
 import type { Device, Thread } from './thread.ts';
 import { Uplink } from './uplink.ts';
@@ -208,10 +209,14 @@ export class SimBrowser implements Device {
       },
       undoRedirect: async (secret) => {
         await page.sleep(1);
-        const undone = known().map((each) =>
-          each.secret === secret ? { secret, openedAt: each.openedAt } : each,
-        );
+        const undone = known().map((each) => (each.secret === secret ? withoutRedirect(each) : each));
         this.#catalogs.set(app, undone);
+      },
+      setOthersAway: (secret, areAway, index) => {
+        const update = (each: CatalogEntry): CatalogEntry =>
+          (each.secret === secret ? withOthersAway(each, areAway, index) : null) ?? each;
+        if (page.isAlive) this.#catalogs.set(app, known().map(update));
+        return Promise.resolve();
       },
       forget: async (secret) => {
         await page.sleep(1);

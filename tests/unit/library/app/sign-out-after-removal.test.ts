@@ -22,6 +22,8 @@ describe('a sign-out after the other member was removed for its absence', () => 
       inTabs(async (tabs) => {
         const { ada, bob } = await afterRemoval(tabs);
         if (state === 'closed') await ada.cluster.close();
+        // Many apps do this when they sign out.
+        ada.tab.browser.localStorage.clear();
         await expect(ada.tab.deleteAllClusters(APP)).rejects.toMatchObject({ code: 'not-handed-over' });
         expect(await ada.tab.listClusters(APP)).toEqual([]);
         const returned = await tabs.open(bob.tab);
@@ -43,3 +45,44 @@ describe('a sign-out after the other member was removed for its absence', () => 
     }, SOON_REMOVED),
   );
 });
+
+it(
+  'a tab that has slept through a removal does not make the browser forget it',
+  inTabs(async (tabs) => {
+    const [ada, , sleeper, bob] = await tabs.gather('aaab');
+    const wake = sleeper.tab.suspend(0);
+    await tabs.sleep(5000);
+    bob.tab.closeWithGoodbye();
+    await ada.cluster.put('seat', 'Ada');
+    await tabs.sleep(60_000);
+    wake();
+    await tabs.sleep(10_000);
+    await expect(ada.tab.deleteAllClusters(APP)).rejects.toMatchObject({ code: 'not-handed-over' });
+  }, SOON_REMOVED),
+);
+
+it(
+  'a link that reveals a kept room does not make the browser forget the removal',
+  inTabs(async (tabs) => {
+    const [ada, bob] = await tabs.gather('ab');
+    bob.tab.closeWithGoodbye();
+    await tabs.until(() => ada.cluster.status.members.length === 1);
+    await expect(ada.tab.deleteAllClusters(APP)).rejects.toMatchObject({ code: 'not-handed-over' });
+    await (await tabs.open(ada.tab)).cluster.ready();
+    await expect(ada.tab.deleteAllClusters(APP)).rejects.toMatchObject({ code: 'not-handed-over' });
+  }, SOON_REMOVED),
+);
+
+it.each([50, 300])('both members of a closed room can sign out, %i ms apart', (apartMs) =>
+  inTabs(async (tabs) => {
+    const [ada, bob] = await tabs.gather('ab');
+    await bob.cluster.close();
+    await ada.cluster.close();
+    await tabs.sleep(2000);
+    await Promise.all([
+      ada.tab.deleteAllClusters(APP),
+      tabs.sleep(apartMs).then(() => bob.tab.deleteAllClusters(APP)),
+    ]);
+    expect([ada, bob].flatMap(({ tab }) => tab.browser.storage.members)).toEqual([]);
+  })(),
+);

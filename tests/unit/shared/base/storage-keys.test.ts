@@ -5,7 +5,6 @@ import { STORAGE_KEYS } from '../../../../src/shared/base/storage-keys.ts';
 const RELEASED = {
   localStorage: `
     tabraft/A/leader tabraft/A/self tabraft/A/clock tabraft/A/step-back tabraft/A/timers tabraft/A/last-voters
-    tabraft/A/others-away
     tabraft/A/B/lease tabraft/A/B/seen tabraft/A/copy tabraft/copy/A tabraft/A/successor tabraft/A/outdated
     tabraft/A/base/B tabraft/A/predecessor tabraft/A/predecessors tabraft/A/forked tabraft/A/fork-record
     tabraft/A/B/reported tabraft/A/B tabraft/version/A tabraft/guest/A tabraft/guest-of/A tabraft/guest-cache/A tabraft/guest-cache
