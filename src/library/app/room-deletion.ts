@@ -86,8 +86,15 @@ export class RoomDeletion {
     await this.locks.untilDeleted(() => false);
     if (this.record.requests.length === 0) return;
     await this.locks.whileDeleting('all', async () => {
-      for (const request of this.record.requests) await this.#hide(request);
+      for (const request of this.record.requests)
+        // A failure leaves the room hidden, for `resume`.
+        for (const { head } of await this.#hide(request)) this.#finishIfErased(head).catch(() => undefined);
     });
+  }
+
+  /** Hiding a room stores its entry again if another page has just erased it. That page's call may have resolved. */
+  async #finishIfErased(room: Room): Promise<void> {
+    if (!(await this.platform.hasReplica(room.clusterId))) await this.finishIfHidden(room);
   }
 
   /** Finishes the deletions whose pages have closed. */
