@@ -2,7 +2,6 @@ import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { NODE_DEFAULTS } from '../../src/shared/config/node-config.ts';
 import { originOf } from '../../src/shared/config/page-origin.ts';
 import { unlistedMembers } from '../../src/shared/config/rule-members.ts';
 import { type Checked, type Config, parseConfig } from '../../src/shared/config/schema.ts';
@@ -154,18 +153,11 @@ function withConfig(options: SignalingOptions, config: Config | null): Signaling
   };
 }
 
-/**
- * Returns the configuration for pages, without the server's own keys. Pages reject unknown keys, and a page of release
- * 0.0.1 may still connect. So a newer key is sent only if it differs from its default.
- */
+/** Returns the configuration for pages, without the server's own keys, which include its secrets. */
 function forPages(config: Config): object {
-  const { signaling, timing } = config;
-  const { url, reconnectMs } = signaling;
-  const { removeLearnerMs, ...known } = timing;
-  const hasDefault = removeLearnerMs === NODE_DEFAULTS.timing.removeLearnerMs;
+  const { url, reconnectMs } = config.signaling;
   return {
     ...config,
-    timing: hasDefault ? known : timing,
     signaling: { url, reconnectMs },
     iceServers: withCredentials(iceOf(config)),
   };

@@ -67,10 +67,7 @@ async function start(): Promise<void> {
 
 /** If the link contains another device's pairing code, opens the Join section to answer it. */
 function openFirstView(app: LabApp, { carriedLink }: LabController): void {
-  const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
-  // After a reload, fall back to the section in `sessionStorage`, because release 0.4.0 did not put it in the URL.
-  const name = addressedView() ?? (navigation?.type === 'reload' ? app.here : null);
-  const first = destinationOf(carriedLink === null ? name : 'join');
+  const first = destinationOf(carriedLink === null ? addressedView() : 'join');
   replaceView(viewName(first));
   if (!first.isSimulated) app.arriveAt(first.place);
 }

@@ -18,7 +18,14 @@ import type { RoomLink } from '../keeper/links.ts';
 import { askHolder, lockProfile } from '../keeper-commands/profile-lock.ts';
 import { causeOf, formatReport, type KeptReport } from '../keeper/room-state.ts';
 import { runTask, type RoomTask, type TaskResult } from '../keeper-commands/room-tasks.ts';
-import { answer, isHealthy, serve, type KeeperAnswer, type KeeperRequest } from '../keeper-commands/serve.ts';
+import {
+  answer,
+  isHealthy,
+  serve,
+  type KeeperAnswer,
+  type TaskAnswer,
+  type KeeperRequest,
+} from '../keeper-commands/serve.ts';
 import { loadSettings, saveSettings, type KeeperSettings } from '../keeper-commands/settings.ts';
 import { TaskJournal } from '../keeper-commands/task-journal.ts';
 import { KEEP_HELP, parseKeepCommand, type KeepCommand } from './keep-options.ts';
@@ -103,9 +110,7 @@ async function change(command: KeepCommand, task: RoomTask): Promise<void> {
   const isChanged = settings.links === former?.links && !isDeepStrictEqual(settings, former);
   if (isChanged && Array.isArray(await ask({ kind: 'health' }, HEALTH_TIMEOUT_MS)))
     throw new Error('The keeper is running with different options. Omit yours, or restart it with them.');
-  const answered = await ask({ ...task, links }, 0);
-  if (Array.isArray(answered))
-    throw new Error('The running keeper is from an older release. Restart it first.');
+  const answered = (await ask({ ...task, links }, 0)) as TaskAnswer | null;
   if (answered !== null) {
     if ('error' in answered) throw new Error(answered.error);
     tell(answered.result);

@@ -10,10 +10,7 @@ import { text } from 'node:stream/consumers';
 
 const IN_USE =
   'The profile is in use by another tabraft keep. Wait for it to exit, stop it, or use a different --profile.';
-/**
- * How long to wait for a request before treating the client as a health check. In release 0.5.0, that check connects
- * without sending anything.
- */
+/** How long a client may stay silent before it is disconnected. */
 const SILENCE_MS = 2000;
 const IS_WINDOWS = process.platform === 'win32';
 
@@ -47,14 +44,16 @@ export async function lockProfile(
   }
 }
 
-/** Reads a one-line request. Resolves with an empty string on timeout. */
+/** Reads a one-line request. Stays pending if the client sends none. */
 function requestOf(socket: Socket): Promise<string> {
   return new Promise((resolve) => {
     let received = '';
-    socket.setTimeout(SILENCE_MS, () => resolve(''));
+    socket.setTimeout(SILENCE_MS, () => socket.destroy());
     socket.setEncoding('utf8').on('data', (chunk: string) => {
       received += chunk;
-      if (received.endsWith('\n')) resolve(received.trim());
+      if (!received.endsWith('\n')) return;
+      socket.setTimeout(0);
+      resolve(received.trim());
     });
   });
 }

@@ -8,8 +8,9 @@ import { finishTask } from './task-steps.ts';
 /** A request from another command to the running keeper. `links` is that command's `--links` path, if any. */
 export type KeeperRequest = { readonly kind: 'health' } | (RoomTask & { readonly links: string | null });
 
-/** A running keeper's response. A keeper of release 0.5.0 responds to every request with health reports. */
-export type KeeperAnswer = HealthReport[] | { readonly result: TaskResult } | { readonly error: string };
+export type TaskAnswer = { readonly result: TaskResult } | { readonly error: string };
+/** A running keeper's response. */
+export type KeeperAnswer = HealthReport[] | TaskAnswer;
 
 /** The links file is polled, because file watchers miss changes to a mounted file. */
 const POLL_MS = 1000;
@@ -57,7 +58,7 @@ export async function answer(
   onResult: (result: TaskResult) => void,
 ): Promise<KeeperAnswer> {
   try {
-    const request = JSON.parse(text || '{"kind":"health"}') as KeeperRequest;
+    const request = JSON.parse(text) as KeeperRequest;
     if (request.kind === 'health') return await keeper.health();
     const { path } = keeper.deps.file;
     if (request.links !== null && request.links !== path)

@@ -10,9 +10,8 @@ const PERHAPS_LOST = 'If this profile was that keeper, it has lost its copy.';
 
 /**
  * Extends a room's reported state if the browser has lost the room's data, and names the newest backup. The library
- * detects lost databases (`wasLost`), except in release 0.5.0 or if the browser's whole folder is gone. In those cases,
- * an empty log together with existing backups only suggests a loss, because the keeper may have left the room on
- * purpose.
+ * detects lost databases (`wasLost`), except if the browser's whole folder is gone. An empty log together with existing
+ * backups then only suggests a loss, because the keeper may have left the room on purpose.
  */
 export async function withLostCopy(
   seen: KeptState,

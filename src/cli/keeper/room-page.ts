@@ -231,7 +231,7 @@ export class ChromiumPage implements RoomPage {
 
   /**
    * Leaves the room, and returns whether its last replica was deleted. `leave()` can resolve without deleting it, as
-   * for the room's last member, so this checks whether the room is still listed. That works in every release.
+   * for the room's last member, so this checks whether the room is still listed.
    */
   async #leave(): Promise<boolean> {
     // Ask the room for its secret, because after a recovery it differs from the link's.

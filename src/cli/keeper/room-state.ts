@@ -124,8 +124,8 @@ function forkStepOf(diagnosis: Diagnosis): string | null {
   return message;
 }
 
-/** The advice for a keeper that could join the other side, whose data may be older. 0.5.0 pages omit `advice`. */
-function successorStepOf({ advice = 'join-other-side', node }: Partial<Diagnosis>): string {
+/** The advice for a keeper that could join the other side, whose data may be older. */
+function successorStepOf({ advice, node }: Diagnosis): string {
   if (node?.lastIndex === 0) return MOVE_WITHOUT_DATA;
   if (advice === 'join-other-side') return JOIN;
   return advice === 'drop-writes' ? DROP : STAY;

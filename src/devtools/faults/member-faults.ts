@@ -48,7 +48,7 @@ export class MemberFaults {
     this.#interceptTopics();
   }
 
-  /** False while a worker has not confirmed its gate. Workers up to 0.7.0 never do. */
+  /** False while a worker has not confirmed its gate. */
   get isConfirmed(): boolean {
     return [...this.#gates].every(([run, { isConfirmed }]) => isConfirmed || !run.hasNode);
   }

@@ -7,7 +7,7 @@ import { button, notice, valueOf, type Section } from './parts.ts';
 const DELAYS_MS = [0, 50, 200, 500, 1000, 2000];
 const LOSSES = [0, 0.01, 0.05, 0.2, 0.5];
 
-const UNCONFIRMED = 'The worker has not applied these faults. It may be busy, or from an older release.';
+const UNCONFIRMED = 'The worker has not applied these faults. It may be busy.';
 
 /** Returns an empty string if there are no faults. */
 export function describeFaults({ isOffline, delayMs, loss }: Conditions): string {

@@ -112,9 +112,9 @@ export interface NodeDetail {
   readonly log: LogSummary;
   /** Empty unless this node leads. */
   readonly progress: readonly ProgressView[];
-  /** Absent if the node is not campaigning, or runs an earlier release. */
+  /** Absent if the node is not campaigning. */
   readonly campaign?: Campaign | undefined;
-  /** Absent if the node has no registers, or runs an earlier release. */
+  /** Absent if the node has no registers. */
   readonly registers?: RegisterDetail | undefined;
   /** The node's value for the most recently written key. Absent before the first write, or if not reported. */
   readonly copy?: Copy | undefined;
@@ -138,7 +138,7 @@ export interface WatchedEvents {
   /** The requested sequence number, or a higher one if the oldest requested events were discarded. */
   readonly after: number;
   readonly last: number;
-  /** The node's clock after these events. Null if tracing is off, or the node's page runs an earlier release. */
+  /** The node's clock after these events. Null if tracing is off. */
   readonly now: number | null;
 }
 
@@ -157,7 +157,7 @@ export interface BriefChange {
 export interface BriefEntry extends LogEntryView {
   /** The entry's changes, or null if it is not a transaction or is too long to decode. */
   readonly data: readonly BriefChange[] | null;
-  /** The run of test or lesson entries that ends here, if any. Earlier releases do not report it. */
+  /** The run of test or lesson entries that ends here, if any. */
   readonly run?: ScriptRun | undefined;
 }
 
@@ -185,8 +185,7 @@ export interface Content {
 
 /** A node's recent events, and its state after them. */
 export interface WatchedByPages extends WatchedEvents {
-  /** Null if the requesting or the responding page runs an earlier release. */
-  readonly content: Content | null;
+  readonly content: Content;
   readonly state: Pick<LabStatus, 'term' | 'leader' | 'detail'> & { readonly role: LiveRole };
 }
 
@@ -249,7 +248,7 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
    * Returns up to about `limit` of the newest events with sequence numbers above `after`, or null if the node has not
    * started. If `known` is null, the response omits `content` and `detail.copy`.
    */
-  watchEvents(after: number, limit: number, known: KnownContent | null): WatchedByPages | null;
+  watchEvents(after: number, limit: number, known: KnownContent): WatchedByPages | null;
   /** Returns the stored chunks for one page of the events after `after`, or null if tracing is off. */
   traceChunks(after: number, skipsIdle: boolean): StoredChunks | null;
   /** The recorded inputs to the node's cores as JSON lines, for replay. Null if recording is off. */

@@ -112,18 +112,18 @@ export function createLabWorker(platform: WorkerPlatform): LabNodeApi {
   const kind = new LabKind();
   const host = new WorkerMain<LabNode, LabStatus, PageConfig>(platform, kind, true);
 
-  function watchEvents(after: number, limit: number, known: KnownContent | null): WatchedByPages | null {
+  function watchEvents(after: number, limit: number, known: KnownContent): WatchedByPages | null {
     const snapshot = host.status();
     if (snapshot === null) return null;
     const { role, term, leader, detail } = snapshot;
-    const told = known === null ? null : host.node.content(known);
+    const told = host.node.content(known);
     const state = {
       role: liveRole(role),
       term,
       leader,
-      detail: { ...detail, copy: told?.copy, restored: told?.restored },
+      detail: { ...detail, copy: told.copy, restored: told.restored },
     };
-    return { ...kind.eventsBehind(after, limit), state, content: told?.content ?? null };
+    return { ...kind.eventsBehind(after, limit), state, content: told.content };
   }
 
   return {

@@ -15,7 +15,7 @@ export interface RoomConfig extends NodeConfig {
 }
 
 export interface RoomStatus extends NodeStatus {
-  /** The state of voter placement. Absent if the node has no voting policy. */
+  /** The state of voter placement. */
   readonly voting?: VotingStatus;
   /** The result of comparing replicas. Absent if all linked nodes share this node's history. */
   readonly copies?: CopiesStatus;

@@ -139,7 +139,7 @@ export class Lineage {
 
   /**
    * The cluster from which this browser moved to this one, or null if it did not move. `TabProgress` uses this to keep
-   * local reads from showing a new, empty replica after a move. Release 0.5.0 stores only this predecessor, without a
+   * local reads from showing a new, empty replica after a move. Release 0.5.0 stored only this predecessor, without a
    * base.
    */
   get predecessor(): Predecessor | null {

@@ -239,7 +239,7 @@ function readTexts(reader: Reader): string[] {
 export const SEEN_ID = 0;
 /**
  * A reserved call id, sent before a response that contains ephemeral keys. The response with this id lists the owners
- * of those keys. A page of release 0.7.0 ignores it, because no pending call has this id.
+ * of those keys.
  */
 export const OWNERS_ID = Number.MAX_SAFE_INTEGER;
 /**

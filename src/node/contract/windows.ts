@@ -8,7 +8,7 @@ import type { ScopeIndex } from './scope-index.ts';
 export type WindowScope = KeyScope & {
   /**
    * The part of the prefix that the reader needs. It contains no reserved keys. This is only a hint: a node or member
-   * may deliver the whole prefix instead, and those of 0.7.0 always do.
+   * may deliver the whole prefix instead.
    */
   readonly window?: KeyRange;
 };

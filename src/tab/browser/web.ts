@@ -4,10 +4,7 @@ import { inNextTask, pageClock } from './page-clock.ts';
 
 export const browserWeb: Web = {
   clock: pageClock,
-  // Read lazily, because Node 18 has no global `crypto` and may load this module for server-side rendering.
-  get crypto() {
-    return crypto;
-  },
+  crypto,
   inNextTask,
   listen: (event, listener) => {
     addEventListener(event, listener);

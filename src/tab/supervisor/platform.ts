@@ -102,8 +102,8 @@ export interface CatalogEntry {
    */
   readonly isWhole?: boolean;
   /**
-   * This browser's replicas that are no longer opened now that `successor` is set. Releases up to 0.7.0 neither store
-   * nor check this list.
+   * This browser's replicas that are no longer opened now that `successor` is set. Releases up to 0.7.0 did not
+   * store this list.
    */
   readonly examined?: readonly ExaminedReplica[];
   /** The log index at which a leader in this browser last found all members of other browsers unreachable. */

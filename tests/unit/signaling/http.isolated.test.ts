@@ -391,18 +391,6 @@ describe('config.json', () => {
     expect(await read()).toMatchObject({ timing: { heartbeatMs: 50 } });
   });
 
-  test('has no key that release 0.0.1 would reject, unless it was changed', async () => {
-    const address = await start();
-    const keys = async (): Promise<string[]> => {
-      const { timing } = (await (await fetch(`http://${address}/config.json`)).json()) as { timing: object };
-      return Object.keys(timing);
-    };
-    const first = ['tickMs', 'heartbeatMs', 'electionTimeoutMs', 'requestTimeoutMs', 'replaceVoterMs'];
-    expect(await keys()).toEqual(first);
-    await writeFile(options.configFile, '{"timing":{"removeLearnerMs":5000}}');
-    expect(await keys()).toEqual([...first, 'removeLearnerMs']);
-  });
-
   test('is read in any supported text encoding', async () => {
     const address = await start();
     for (const how of SAVED_AS) {

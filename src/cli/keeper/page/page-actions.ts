@@ -44,7 +44,7 @@ declare global {
 
 /**
  * Runs in each frame before the app's scripts. Playwright sends its source text, so it can use nothing from outside. It
- * uses only parts of the seam that release 0.5.0 has too, because the app may be built with that.
+ * uses only parts of the seam that release 1.0.0 has too, because the app may be built with that.
  */
 export function installActionsAgent(
   { seam: name, versionKey, requestTopic }: ActionsAgentOptions,

@@ -12,7 +12,7 @@ export interface TracePage {
   next: number | null;
   /**
    * The `seq` of the node's latest event. A reader should stop at the value in its first page, because a running node
-   * may record events faster than they are read. Absent if the tab runs release 0.4.0 or older.
+   * may record events faster than they are read.
    */
   newest?: number;
 }

@@ -68,7 +68,7 @@ const WATCH_TIMEOUT_MS = 1000;
 const EXCERPT_TIMEOUT_MS = 5000;
 const TRACE_TIMEOUT_MS = 10_000;
 const EVIDENCE_TIMEOUT_MS = 5000;
-/** An extra argument of `trace.page` between tabs. Releases before 1.0.0 ignore it, and return all events. */
+/** An extra argument of `trace.page` between tabs. */
 const ONLY_EVIDENCE = 'evidence';
 /** The minimum heartbeat interval for slow polling. More frequent heartbeats would not fit in the poll responses. */
 const MIN_IDLE_HEARTBEAT_MS = 100;
@@ -186,7 +186,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   }
 
   /** The paths of the member's links, as far as its tab has reported them. */
-  pathsOf(memberId: string): ReportedPaths {
+  pathsOf(memberId: string): { paths: ReportedPaths['paths']; direct: ReportedPaths['direct'] | undefined } {
     if (this.#isOwn(memberId)) return this.#paths;
     const report = this.#remotes?.reportOf(memberId);
     return { paths: report?.paths ?? {}, direct: report?.direct };

@@ -4,7 +4,7 @@ import type { KnownEntries } from './known-entries.ts';
 import type { LastSeen } from './last-seen.ts';
 import { withSeenCommits } from '../../model/seen-commits.ts';
 import type { LabMessage } from './messages.ts';
-import type { TimesAnswer, NodeTimes } from './node-times.ts';
+import type { NodeTimes } from './node-times.ts';
 import { observedMembers } from './observed.ts';
 import { Pace } from './pace.ts';
 import type { ClusterVerdicts } from '../verdicts/cluster-verdicts.ts';
@@ -46,7 +46,7 @@ export interface LiveDeps {
   /** The status of this tab's node, or null if it is not running. */
   snapshot(): LabStatus | null;
   /** Polls this tab's node. Resolves with null if it does not respond. */
-  watch(after: number, limit: number, known: KnownContent | null): Promise<WatchedByPages | null>;
+  watch(after: number, limit: number, known: KnownContent): Promise<WatchedByPages | null>;
   /** The other members that can be asked, and the pages that run them. */
   others(): readonly { readonly page: string; readonly memberId: string }[];
   faultsOf(memberId: string): NodeFaults;
@@ -325,12 +325,7 @@ export class LiveFeed {
   }
 
   /** `isCut` means that events are missing which sampling would have kept. */
-  #take(
-    told: Report,
-    watched: Omit<WatchedByPages, 'state'>,
-    askedAt: TimesAnswer['askedAt'],
-    isCut = false,
-  ): void {
+  #take(told: Report, watched: Omit<WatchedByPages, 'state'>, askedAt: number, isCut = false): void {
     const { skipped, after, last, now, content } = watched;
     const logs = this.reports.map(({ detail }) => detail.log);
     const node = { ...told, detail: withSeenCommits(told.detail, logs) };
@@ -344,7 +339,7 @@ export class LiveFeed {
     if (taken !== after) this.#addGap(report, events);
     this.#nodes.set(id, report);
     this.#lastReports.delete(id);
-    if (content !== null) this.#entries?.take(id, node.detail.log, content);
+    this.#entries?.take(id, node.detail.log, content);
     this.#skipped += skipped;
     this.#taken.set(id, last);
     // An incomplete batch counts as a gap, which the verdicts fill from the stored trace.
@@ -373,13 +368,10 @@ export class LiveFeed {
   }
 }
 
-/**
- * Whether a response shows no activity. A page that runs an earlier release never counts as idle, because it would drop
- * events at the slower polling rate.
- */
+/** Whether a response shows no activity. */
 function isIdle(before: Report | undefined, node: Report, watched: Omit<WatchedByPages, 'state'>): boolean {
-  const { content, skipped, events } = watched;
-  if (before === undefined || content === null || skipped > 0 || missesHeartbeats(node.detail)) return false;
+  const { skipped, events } = watched;
+  if (before === undefined || skipped > 0 || missesHeartbeats(node.detail)) return false;
   return events.every(isIdleEvent) && keyOf(before) === keyOf(node);
 }
 

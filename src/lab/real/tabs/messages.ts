@@ -19,7 +19,7 @@ import { VISIBILITIES } from './visibility.ts';
 
 /** A count, a version or a token. */
 const Version = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-/** In milliseconds since the epoch, with a fraction. Pages of earlier releases do not send times. */
+/** In milliseconds since the epoch, with a fraction. */
 export const Time = v.pipe(v.number(), v.minValue(0), v.maxValue(MAX_TIME_MS));
 export const MAX_RULE_ENTRIES = 1024;
 
@@ -223,7 +223,7 @@ const LabMessageSchema = v.variant('type', [
     entries: v.pipe(v.array(RuleEntrySchema), v.maxLength(MAX_RULE_ENTRIES)),
   }),
   v.object({ type: v.literal('rules-ack'), token: Version }),
-  /** The first violation of each invariant that the sender knows. Releases before 1.0.0 ignore this message. */
+  /** The first violation of each invariant that the sender knows. */
   v.object({ type: v.literal('violations'), violations: ViolationsSchema }),
   /** Asks the receiver to reload its page. */
   v.object({ type: v.literal('reload') }),
@@ -238,31 +238,28 @@ const LabMessageSchema = v.variant('type', [
     traffic: v.pipe(v.array(LinkTrafficSchema), v.maxLength(MAX_LINKS)),
     /** The consistency test or the lesson that the sender runs. */
     test: v.nullable(v.pipe(v.string(), v.maxLength(64))),
-    /** Null if not reported. */
-    device: v.optional(v.nullable(DeviceSchema), null),
-    /** The tab's visibility. Null if the sender runs an earlier release. */
-    sight: v.optional(v.nullable(v.picklist(VISIBILITIES)), null),
-    /** Whether the sender accepts `reload` messages. Absent in earlier releases. */
-    canReload: v.optional(v.boolean()),
+    device: v.nullable(DeviceSchema),
+    /** The tab's visibility. */
+    sight: v.picklist(VISIBILITIES),
+    /** Whether the sender accepts `reload` messages. */
+    canReload: v.boolean(),
     /** The paths of the sender's links that are not direct, by member. */
-    paths: v.optional(v.record(Id, v.picklist(['turn', 'server', 'local'])), {}),
-    /** The members with a direct WebRTC link to the sender. Null if it lacks WebRTC. Absent in earlier releases. */
-    direct: v.optional(v.nullable(v.array(Id))),
+    paths: v.record(Id, v.picklist(['turn', 'server', 'local'])),
+    /** The members with a direct WebRTC link to the sender. Null if it lacks WebRTC. */
+    direct: v.nullable(v.array(Id)),
   }),
   /** Polls the receiver's node for its state and recent events. */
   v.object({
     type: v.literal('watch'),
     after: Version,
     /** The time of the request on the sender's clock, echoed in the response. */
-    askedAt: v.optional(v.nullable(Time), null),
-    /**
-     * The log content that the sender already has. Null if it runs an earlier release that does not use log content.
-     */
-    known: v.optional(v.nullable(KnownContentSchema), null),
+    askedAt: Time,
+    /** The log content that the sender already has. */
+    known: KnownContentSchema,
     /** Requests the member list, which the sender's own node may not know. */
     wantsMembers: v.optional(v.boolean()),
     /** How many fast polling rounds this request covers. It scales the event limit. */
-    rounds: v.optional(v.pipe(Version, v.minValue(1), v.maxValue(IDLE_ROUNDS)), 1),
+    rounds: v.pipe(Version, v.minValue(1), v.maxValue(IDLE_ROUNDS)),
   }),
   /** The response to `watch`: the node's state, and some of its newest events as JSON lines. */
   v.object({
@@ -270,16 +267,16 @@ const LabMessageSchema = v.variant('type', [
     ...LiveNodeSchema,
     /** Events after number `after`, up to `last`. */
     lines: v.pipe(v.string(), v.maxLength(MAX_LINES_LENGTH)),
-    /** Some changes of the log, term or role did not fit. Pages of 0.9.0 and earlier do not report this. */
+    /** Some changes of the log, term or role did not fit. */
     isCut: v.optional(v.boolean()),
     skipped: Version,
     after: Version,
     last: Version,
-    askedAt: v.optional(v.nullable(Time), null),
+    askedAt: Time,
     /** The time of the node's own clock after these events. */
-    now: v.optional(v.nullable(Time), null),
-    /** The new log content. Null if either page runs an earlier release. */
-    content: v.optional(v.nullable(ContentSchema), null),
+    now: v.nullable(Time),
+    /** The new log content. */
+    content: ContentSchema,
   }),
   /** Requests a call. The response echoes `token`. */
   v.object({

@@ -4,8 +4,6 @@ import { countOf, runOf, type TraceEvent } from '../../../instruments/trace/even
 import { ClockLead } from '../../../instruments/trace/merging/clock-offset.ts';
 import type { Offset } from '../../../instruments/trace/merging/offsets.ts';
 
-/** The assumed maximum gap between a connected node's events. Used for earlier releases, which report no time. */
-const SILENCE_MS = 1000;
 /**
  * How many clock offsets are kept per node. The offset changes when a device sleeps, and older offsets are needed only
  * for messages that were sent before a recent sleep.
@@ -14,10 +12,9 @@ const MAX_STRETCHES = 8;
 
 /** The timing of one poll. `askedAt` and `heardAt` are on this page's clock. */
 export interface TimesAnswer {
-  /** The time at which the poll was sent, or null if it is unknown. */
-  readonly askedAt: number | null;
+  readonly askedAt: number;
   readonly heardAt: number;
-  /** The node's clock when it responded. Null if not reported. */
+  /** The node's clock when it responded. Null if tracing is off, so that there are no events. */
   readonly now: number | null;
 }
 
@@ -37,8 +34,9 @@ export class NodeTimes {
   /** Converts the timestamps of one node's new events to page time. */
   take(node: MemberId, events: readonly TraceEvent[], response: TimesAnswer): TraceEvent[] {
     const last = events.at(-1);
-    if (last === undefined) return [];
-    this.#learn(node, events, last, response);
+    const { now } = response;
+    if (last === undefined || now === null) return [];
+    this.#learn(node, events, last, { ...response, now });
     this.#common.use([...this.#clocks.values()].flatMap(({ stretches }) => stretches));
     return events.map((event) => {
       const { time, sentAt } = this.#common.place(event);
@@ -57,16 +55,19 @@ export class NodeTimes {
     this.#clocks.delete(node);
   }
 
-  #learn(node: MemberId, events: readonly TraceEvent[], last: TraceEvent, response: TimesAnswer): void {
+  #learn(
+    node: MemberId,
+    events: readonly TraceEvent[],
+    last: TraceEvent,
+    response: TimesAnswer & { readonly now: number },
+  ): void {
     const run = runOf(last.seq);
     let clock = this.#clocks.get(node);
     if (clock?.run !== run) this.#clocks.set(node, (clock = { run, lead: new ClockLead(), stretches: [] }));
     const { lead, stretches } = clock;
     const { askedAt, heardAt, now } = response;
-    const isKnown = now !== null && askedAt !== null;
-    const [earliest, itsTime] = isKnown ? [askedAt, now] : [heardAt - SILENCE_MS, last.time];
     // The extra millisecond allows for the resolution of the page's clock.
-    const isSame = lead.learn(itsTime - heardAt - 1, itsTime - earliest);
+    const isSame = lead.learn(now - heardAt - 1, now - askedAt);
     const before = isSame ? stretches.pop() : undefined;
     const offsetMs = this.#offsetWithin(lead, before?.offsetMs ?? 0);
     const first = events.find(({ kind }) => !isSame && kind === 'gap') ?? events[0] ?? last;

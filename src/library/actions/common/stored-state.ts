@@ -35,9 +35,9 @@ export interface ExecutorRecord {
    * call sent to that executor may be the cause.
    */
   readonly wasBlocked: boolean;
-  /** True if this executor records a call that blocks its page in `BLOCKS_KEY`. Absent in 0.6.0 and older. */
+  /** True if this executor records a call that blocks its page in `BLOCKS_KEY`. Absent in records of 0.6.0. */
   readonly hasWatchdog?: true;
-  /** The cluster time of the takeover. Absent if the executor runs 0.5.0 or older. */
+  /** The cluster time of the takeover. Absent in records of 0.5.0 and older. */
   readonly since?: number;
 }
 

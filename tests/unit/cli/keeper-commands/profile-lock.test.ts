@@ -21,9 +21,9 @@ test('two concurrent commands never both acquire the profile lock', async () => 
   expect(starts.map(({ status }) => status)).toContain('rejected');
 });
 
-test('a 0.5.0 health check, which sends no data, gets a response', async () => {
+test('a client that sends no request is disconnected', async () => {
   const holder = await lockProfile(keepersFolder(), (request) => Promise.resolve(`asked for "${request}"`));
-  expect(await text(connect(holder.address() as string))).toBe('asked for ""');
+  expect(await text(connect(holder.address() as string))).toBe('');
   holder.close();
 });
 

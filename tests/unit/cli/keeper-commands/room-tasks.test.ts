@@ -328,7 +328,7 @@ describe('a restore', () => {
     expect([machine.links, machine.backups]).toEqual([`# Friday\r\n${OTHER_URL}`, []]);
   });
 
-  test('works with a 0.5.0 app, whose old replica is deleted after a deploy', async () => {
+  test('works if the page cannot erase rooms, and deletes the old replica once it can', async () => {
     const machine = machineWithRooms();
     machine.failing.add('storedRooms').add('erase');
     const { message } = await runTask(machine.start(), restoreOf(machine));

@@ -42,7 +42,7 @@ test.each<[object, RegExp]>([
   [{ phase: 'joining', name: null, message: 'It looks.' }, /^joining.*no copy.*--restore/],
   [{ phase: 'joining', name: null, message: 'It loads.', links: [{}] }, /^joining: It loads.$/],
   [
-    { phase: 'joining', name: null, message: 'It can join.', hasSuccessor: true },
+    { phase: 'joining', name: null, message: 'It can join.', hasSuccessor: true, advice: 'join-other-side' },
     /^joining.*--backup-now.*--forget.*--add.$/,
   ],
   [{ phase: 'joining', name: null }, /^joining$/],

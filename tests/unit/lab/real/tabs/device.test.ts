@@ -57,7 +57,16 @@ describe('device detection', () => {
 });
 
 describe('another page’s device description', () => {
-  const REPORT = { type: 'report', state: 'running', traffic: [], test: null, sight: null, paths: {} };
+  const REPORT = {
+    type: 'report',
+    state: 'running',
+    traffic: [],
+    test: null,
+    sight: 'visible',
+    canReload: true,
+    paths: {},
+    direct: [],
+  };
   const parse = (report: object) => parseLabMessage({ ...REPORT, ...report });
 
   test('must be short plain text, or the report is rejected', () => {
@@ -67,9 +76,7 @@ describe('another page’s device description', () => {
       expect(parse({ device: { browser: words, system: 'Linux' } })).toBeNull();
   });
 
-  test('is optional, because older versions do not send it', () => {
-    const older = { type: 'report', state: 'running', traffic: [], test: null };
-    expect(parseLabMessage(older)).toEqual({ ...REPORT, device: null });
+  test('may be unknown', () => {
     expect(parse({ device: null })).toEqual({ ...REPORT, device: null });
   });
 });

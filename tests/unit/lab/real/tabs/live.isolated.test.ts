@@ -28,7 +28,7 @@ it.each([
       throw new Error(reason);
     },
   });
-  await live.onWatch('a page', { after: 7, askedAt: null, known: null, rounds: 1 });
+  await live.onWatch('a page', { after: 7, askedAt: 0, known: { logEnd: null, lastWrite: null }, rounds: 1 });
   expect(asked).toEqual([[7, limit]]);
 });
 
@@ -118,9 +118,9 @@ it('a member’s last report is kept after its tab closes, until the member is r
     skipped: 0,
     after: 0,
     last: 1,
-    askedAt: null,
+    askedAt: 0,
     now: null,
-    content: null,
+    content: { entries: [], lastWrite: null },
   };
   live.onLive('other', report as unknown as Parameters<LiveFeed['onLive']>[1]);
   live.keep(['other']);

@@ -11,8 +11,6 @@ const PERIOD_MS = 150;
 interface Watching {
   /** How far the page's clock is ahead of the true time, which may change. */
   readonly aheadAt?: (now: number) => number;
-  /** The nodes' pages are of an earlier release. */
-  readonly isOld?: boolean;
   /** The page sleeps as well. */
   readonly sleeps?: SleepyNode['sleeps'];
 }
@@ -27,7 +25,7 @@ interface Shown {
 
 /** A page that asks the nodes in turn, as the lab does, and what it shows. */
 function watch(nodes: readonly SleepyNode[], lengthMs: number, watching: Watching = {}): Shown[] {
-  const { aheadAt = () => 0, isOld = false, sleeps = [] } = watching;
+  const { aheadAt = () => 0, sleeps = [] } = watching;
   const { events, truth } = sleepyTrace(nodes, lengthMs);
   const trulyOf = (event: TraceEvent): number => (truth.get(event) ?? 0) - START_MS;
   const pageTime = (now: number): number => Math.floor(START_MS + now + aheadAt(now));
@@ -46,9 +44,9 @@ function watch(nodes: readonly SleepyNode[], lengthMs: number, watching: Watchin
       const all = left.get(node.name) ?? [];
       const own = all.splice(0, all.findLastIndex((event) => trulyOf(event) <= respondsAt) + 1);
       const response = {
-        askedAt: isOld ? null : pageTime(now),
+        askedAt: pageTime(now),
         heardAt: pageTime(heardAt),
-        now: isOld ? null : ownTime(node, respondsAt),
+        now: ownTime(node, respondsAt),
       };
       for (const [at, event] of times.take(id(node.name), own, response).entries()) {
         const truly = trulyOf(own[at] ?? event);
@@ -96,13 +94,6 @@ describe('node timestamps in a page', () => {
     const aheadAt = (now: number): number => (now < 3000 ? 0 : HOUR_MS);
     const shown = watch([{ name: 'A' }, { name: 'B' }], 6000, { aheadAt });
     expect(worst(outside(shown, 2800, 3000 + 2 * PERIOD_MS))).toBeLessThan(5);
-  });
-
-  it('are approximately correct with pages from an earlier release, even after sleep', () => {
-    const sleeps = [{ at: 3000, ms: HOUR_MS }];
-    const nodes = ['A', 'B'].map((name) => ({ name, sleeps }));
-    const shown = watch(nodes, HOUR_MS + 8000, { sleeps, isOld: true });
-    expect(worst(outside(shown, 2800, HOUR_MS + 3000 + 2 * PERIOD_MS))).toBeLessThan(600);
   });
 
   it('never show a message arriving before it was sent', () => {

@@ -22,7 +22,9 @@ const RUNNING: RemoteNodeReport = {
   test: null,
   device: null,
   paths: {},
+  direct: [],
   sight: 'visible',
+  canReload: true,
 };
 const B = { id: 'B', name: 'B' };
 
@@ -86,7 +88,6 @@ describe('with nodes in other tabs', () => {
     ['frozen', true],
     ['visible', false],
     ['closing', false],
-    [null, false],
   ] as const)('a disconnected node whose page last reported `%s` counts as asleep: %s', (sight, isAsleep) => {
     const { nodes, connected } = rig();
     nodes.onReport('page-B', 'B', { ...RUNNING, sight });

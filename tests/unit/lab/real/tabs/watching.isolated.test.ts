@@ -18,15 +18,13 @@ afterEach(() => {
 
 const NAMES = ['A', 'B', 'C'];
 const STEP_MS = 50;
-/** The fields that pages of release 0.3.0 neither send nor read. */
-const NEW_FIELDS = ['known', 'rounds', 'content', 'copy'];
+
+const carried = (message: LabMessage) => parseLabMessage(JSON.parse(JSON.stringify(message)) as object);
 
 /** A page without a node of its own, which watches the pages of three simulated nodes. */
 class Watcher {
   readonly feed: LiveFeed;
   readonly questions: (LabMessage & { type: 'watch' })[] = [];
-  /** The names of the members whose pages are of release 0.3.0. */
-  earlier: string[] = [];
   needsQuickPace = false;
   changes = 0;
 
@@ -36,7 +34,7 @@ class Watcher {
       ...UNUSED,
       others: () => NAMES.map((page) => ({ page, memberId: played.node(page).id })),
       send: (page, message) => {
-        const question = this.#carried(page, message);
+        const question = carried(message);
         if (question?.type !== 'watch') throw new Error('The question does not parse.');
         if (page === 'A') this.questions.push(question);
         void pages.get(page)?.onWatch('watcher', question);
@@ -48,9 +46,8 @@ class Watcher {
   }
 
   /** Resolves once the page has watched an idle cluster for a while. */
-  static async start(earlier: string[] = []): Promise<Watcher> {
+  static async start(): Promise<Watcher> {
     const watcher = new Watcher(await Played.start());
-    watcher.earlier = earlier;
     onTestFinished(() => watcher.feed.close());
     watcher.feed.setWatching(true);
     await vi.dynamicImportSettled();
@@ -74,7 +71,7 @@ class Watcher {
       snapshot: () => ({ members: NAMES }) as unknown as LabStatus,
       watch: (after, limit, known) => Promise.resolve(this.#watched(name, after, limit, known)),
       send: (_page, message) => {
-        const answer = this.#carried(name, message);
+        const answer = carried(message);
         if (answer?.type !== 'live') throw new Error('The answer does not parse.');
         this.feed.onLive(this.played.node(name).id, answer);
         return true;
@@ -82,28 +79,20 @@ class Watcher {
     });
   }
 
-  #watched(name: string, after: number, limit: number, known: KnownContent | null): WatchedByPages {
+  #watched(name: string, after: number, limit: number, known: KnownContent): WatchedByPages {
     const { id, raft, values } = this.played.node(name);
     const { events } = this.played.view.picture().live;
     const unseen = events.filter(({ node, seq }) => node === id && seq > after);
-    const told = known === null ? null : contentOf(raft, values, known);
-    const detail = { ...detailOf(raft, 0, nameOf), timer: null, copy: told?.copy };
+    const told = contentOf(raft, values, known);
+    const detail = { ...detailOf(raft, 0, nameOf), timer: null, copy: told.copy };
     return {
       ...sample(unseen, limit),
       after,
       last: unseen.at(-1)?.seq ?? after,
       now: this.played.run.now(),
       state: { role: name === 'A' ? 'leader' : 'follower', term: raft.term, leader: 'A', detail },
-      content: told?.content ?? null,
+      content: told.content,
     };
-  }
-
-  #carried(name: string, message: LabMessage): LabMessage | null {
-    const unknown = this.earlier.includes(name) ? NEW_FIELDS : [];
-    const text = JSON.stringify(message, (key, value: unknown) =>
-      unknown.includes(key) ? undefined : value,
-    );
-    return parseLabMessage(JSON.parse(text) as object);
   }
 }
 
@@ -137,20 +126,6 @@ describe('a page watching the cluster', () => {
     expect(watcher.feed.view.nodes.map(({ detail }) => detail.copy)).toEqual(
       ['1', '1', null].map((value) => ({ key: 'x', value })),
     );
-  });
-
-  it('shows a 0.3.0 member without a value, using entry labels reported by other members', async () => {
-    const watcher = await Watcher.start(['B']);
-    await watcher.played.play(write('x', '1'));
-    await watcher.pass(1500);
-    const { nodes, entries } = watcher.feed.view;
-    const { lastIndex, lastTerm } = watcher.played.node('B').raft.log;
-    expect(nodes.map(({ detail }) => [detail.log.last, detail.copy?.value])).toEqual([
-      [lastIndex, '1'],
-      [lastIndex, undefined],
-      [lastIndex, '1'],
-    ]);
-    expect(labelsOf(entries)(lastIndex, lastTerm).text).toBe('x=1');
   });
 });
 
@@ -192,11 +167,6 @@ describe('a page that watches an idle cluster', () => {
     expect(await watcher.pass(6000)).toBe(40);
   });
 
-  it('polls fast while a 0.3.0 page is responding', async () => {
-    const watcher = await Watcher.start(['B']);
-    expect(await watcher.pass(6000)).toBe(40);
-  });
-
   it('is not woken once it no longer watches', async () => {
     const watcher = await Watcher.start();
     watcher.feed.setWatching(false);
@@ -214,7 +184,13 @@ it.each([
     { known: { logEnd: null, lastWrite: { index: 1, term: 1, key: 'k'.repeat(257) } } },
   ],
 ])('a page rejects a poll request with %s', (_, change) => {
-  const question = { type: 'watch', after: 0, askedAt: 1 };
-  expect(parseLabMessage(question)).toEqual({ ...question, known: null, rounds: 1 });
+  const question = {
+    type: 'watch',
+    after: 0,
+    askedAt: 1,
+    known: { logEnd: null, lastWrite: null },
+    rounds: 1,
+  };
+  expect(parseLabMessage(question)).toEqual(question);
   expect(parseLabMessage({ ...question, ...change })).toBeNull();
 });

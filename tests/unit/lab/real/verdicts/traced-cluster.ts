@@ -33,7 +33,7 @@ const UNUSED: LiveDeps = {
 class TracedNode {
   /** Whether the node answers requests for its stored trace. */
   answers = true;
-  /** A tab of 0.9.0 does not filter its pages. */
+  /** Whether the tab does not filter its pages. */
   isOld = false;
   /** Whether reading the stored trace throws, as it does if the file is damaged. */
   isDamaged = false;
@@ -185,7 +185,13 @@ export class VerdictTab {
       watch: (after, limit) => {
         const batch = this.cluster.nodes[name].poll(after, limit);
         const state = { role: 'follower', term: 1, leader: null, detail: liveNode(name).detail } as const;
-        return Promise.resolve({ ...batch, skipped: 0, now: null, state, content: null });
+        return Promise.resolve({
+          ...batch,
+          skipped: 0,
+          now: 0,
+          state,
+          content: { entries: [], lastWrite: null },
+        });
       },
       send: (_page, sent) => {
         const message = parseLabMessage(JSON.parse(JSON.stringify(sent)) as object);
@@ -196,7 +202,12 @@ export class VerdictTab {
     });
     own.setWatching(true);
     await vi.dynamicImportSettled();
-    await other.onWatch('page', { after: this.#taken.get(name) ?? 0, askedAt: null, known: null, rounds: 1 });
+    await other.onWatch('page', {
+      after: this.#taken.get(name) ?? 0,
+      askedAt: 0,
+      known: { logEnd: null, lastWrite: null },
+      rounds: 1,
+    });
     await new Promise(setImmediate);
     onTestFinished(() => own.close());
   }

@@ -35,7 +35,17 @@ it('a page with too many peers introduces as many as fit into one message', () =
 it('a page reports its links to all other members', () => {
   const traffic = MEMBERS.slice(1).map((peer) => ({ peer, ...NO_TRAFFIC }));
   const paths = Object.fromEntries(MEMBERS.slice(1).map((peer) => [peer, 'server']));
-  const report = { type: 'report', state: 'running', traffic, test: null, device: null, sight: null, paths };
+  const report = {
+    type: 'report',
+    state: 'running',
+    traffic,
+    test: null,
+    device: null,
+    sight: 'visible',
+    canReload: true,
+    paths,
+    direct: [],
+  };
   expect(parseLabMessage(report)).toEqual(report);
 });
 
@@ -46,6 +56,8 @@ it('a classroom scene message can list all members of the largest cluster', () =
     leader: null,
     rules: [],
     live: [],
+    entries: [],
+    calls: [],
     lesson: null,
     members: names.map((member) => ({ ...member, kind: 'learner', reachable: true })),
     nodes: names.map(({ name }) => ({ name, state: 'running' })),
