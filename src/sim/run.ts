@@ -27,7 +27,6 @@ export async function run(options: SeedOptions): Promise<RunResult> {
   // Take the result and its hash before the idle check, because a lab link to the seed replays only this part.
   const result = await playWorld(world, seed);
   let violation = result.violation ?? (result.isLost ? null : await checkIdleWorld(world));
-  // This phase comes last, so that the seeds of earlier releases keep their hashes and their failures.
   if (algorithm === 'abd' && !result.isLost) violation ??= await checkRegisterRecovery(world, seed);
   return { ...result, violation: violation && { ...violation, detail: withNames(violation.detail) } };
 }

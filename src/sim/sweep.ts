@@ -3,7 +3,7 @@ import { MUST_HAPPEN_WITH_ADVICE } from './scenarios/advice/run.ts';
 import { MUST_HAPPEN_TO_COPIES } from './scenarios/copies/run.ts';
 import { MUST_HAPPEN_IN_DAYS } from './scenarios/days/run.ts';
 import { MUST_HAPPEN_WITH_GUESTS } from './scenarios/guests/run.ts';
-import { algorithmOfMutant, SWEPT_MUTANTS, profileOfMutant } from './mutants/catalog.ts';
+import { algorithmOfMutant, profileOfMutant, SWEPT_MUTANTS } from './mutants/catalog.ts';
 import type { Mutant } from './common/mutant.ts';
 import { run } from './run.ts';
 import {
@@ -20,6 +20,7 @@ import {
   SERIES_FAULT_KIND,
   TAB_FAULT_KINDS,
 } from './common/fault-kinds.ts';
+import type { RoomChoice } from './common/room-shape.ts';
 import { drawFaults, isScripted, type SimAlgorithm, type TabAlgorithm } from './common/schedule.ts';
 import { profileOf, type SweepProfile } from './common/seed-profiles.ts';
 import type { SeedOptions, RunResult } from './invariants/result.ts';
@@ -37,6 +38,8 @@ export interface SweepOptions {
   /** Null: one seed in eight uses `abd`, another uses `coordination`, and the rest use `raft`. */
   readonly algorithm: SimAlgorithm | null;
   readonly profile: SweepProfile;
+  /** The rooms of whole tabs. Defaults to `own` with a mutant, and otherwise to `drawn`. */
+  readonly rooms?: RoomChoice | undefined;
   readonly mutant: Mutant | null;
   readonly keep?: SeedOptions['keep'];
   /** Called after every seed. False ends the sweep. */
@@ -129,7 +132,12 @@ const MUST_HAPPEN_IN_TABS = [
   'update got its turn',
 ];
 
-function mustHappen({ algorithm, profile }: SweepOptions): readonly string[] {
+function roomsOf({ rooms, mutant }: Pick<SweepOptions, 'rooms' | 'mutant'>): RoomChoice {
+  return rooms ?? (mutant === null ? 'drawn' : 'own');
+}
+
+function mustHappen(options: SweepOptions): readonly string[] {
+  const { algorithm, profile } = options;
   if (algorithm === 'tabs') return MUST_HAPPEN_IN_TABS;
   if (algorithm === 'days') return MUST_HAPPEN_IN_DAYS;
   if (algorithm === 'copies') return MUST_HAPPEN_TO_COPIES;
@@ -137,10 +145,9 @@ function mustHappen({ algorithm, profile }: SweepOptions): readonly string[] {
   if (algorithm === 'guests') return MUST_HAPPEN_WITH_GUESTS;
   if (algorithm === 'waits') return MUST_HAPPEN_IN_WAITS;
   if (algorithm === 'rest') return MUST_HAPPEN_WHEN_IDLE;
-  if (algorithm === 'uplink') return mustHappenOnUplinks(profile);
+  if (algorithm === 'uplink') return mustHappenOnUplinks(roomsOf(options));
   const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];
   const events = [...FAULT_KINDS, LAST_FAULT_KIND, ...MUST_HAPPEN, ...own];
-  if (profile === 'released') return events;
   const hasRooms = (profile === 'shipped' || profile === 'room') && algorithm !== 'abd';
   return [...events, ...LINK_FAULT_KINDS, ...(hasRooms ? [MOVE_VOTES_KIND, 'sole voter'] : [])];
 }
@@ -184,7 +191,8 @@ export function seedOptionsOf(
 ): SeedOptions {
   const { nodes, mutant, keep } = options;
   const algorithm = algorithmOf(seed, options.algorithm);
-  return { seed, nodes, mutant, keep, algorithm, profile: profileOf(seed, algorithm, options.profile) };
+  const profile = profileOf(seed, algorithm, options.profile);
+  return { seed, nodes, mutant, keep, algorithm, profile, rooms: roomsOf(options) };
 }
 
 export function algorithmOf(seed: number, wanted: SimAlgorithm | null): SimAlgorithm {

@@ -2,8 +2,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { integer, minValue, number, parse, pipe, record, string } from 'valibot';
 import { afterAll, expect, it } from 'vitest';
 import type { Violation } from '../../src/sim/invariants/invariants.ts';
-import { algorithmOfMutant, SWEPT_MUTANTS, profileOfMutant } from '../../src/sim/mutants/catalog.ts';
-import { NODE_MUTANTS } from '../../src/sim/mutants/node-mutants.ts';
+import { algorithmOfMutant, profileOfMutant, SWEPT_MUTANTS } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
 import type { SimAlgorithm } from '../../src/sim/common/schedule.ts';
 import type { SeedOptions } from '../../src/sim/invariants/result.ts';
@@ -12,16 +11,6 @@ import { seedOptionsOf } from '../../src/sim/sweep.ts';
 /** The search ends after so many seeds. A seed of whole tabs takes several times as long as another. */
 const maxSeeds = (algorithm: SimAlgorithm): number =>
   ['raft', 'abd', 'coordination'].includes(algorithm) ? 1500 : 300;
-
-/** No product uses the `released` profile, so the seeds of a default sweep must catch those node mutants too. */
-const SEARCHES = [
-  ...SWEPT_MUTANTS.map((mutant) => ({ name: mutant.name, mutant, profile: profileOfMutant(mutant) })),
-  ...NODE_MUTANTS.filter((mutant) => profileOfMutant(mutant) === 'released').map((mutant) => ({
-    name: `${mutant.name} (shipped)`,
-    mutant,
-    profile: 'shipped' as const,
-  })),
-];
 
 const FIRST_SEEDS_FILE = new URL('first-seeds.json', import.meta.url);
 /**
@@ -47,7 +36,7 @@ function readFirstSeeds(): Map<string, number> {
 
 afterAll(() => {
   if (process.env['SAVE_FIRST_SEEDS'] !== '1') return;
-  const saved = SEARCHES.map(({ name }) => [name, firstSeeds.get(name) ?? 1] as const).filter(
+  const saved = SWEPT_MUTANTS.map(({ name }) => [name, firstSeeds.get(name) ?? 1] as const).filter(
     ([, seed]) => seed > 1,
   );
   writeFileSync(FIRST_SEEDS_FILE, `${JSON.stringify(Object.fromEntries(saved), null, 2)}\n`);
@@ -62,9 +51,9 @@ async function control(options: SeedOptions): Promise<Violation | null | undefin
   return controls.get(key);
 }
 
-it.each(SEARCHES)('$name breaks its invariant, on a seed that passes without it', async (search) => {
-  const { name, mutant, profile } = search;
-  const invariant = mutant.breaks;
+it.each(SWEPT_MUTANTS)('$name breaks its invariant, on a seed that passes without it', async (mutant) => {
+  const { name, breaks: invariant } = mutant;
+  const profile = profileOfMutant(mutant);
   const algorithm = algorithmOfMutant(mutant);
   const first = firstSeeds.get(name) ?? 1;
   const end = first + maxSeeds(algorithm);

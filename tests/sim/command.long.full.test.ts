@@ -7,18 +7,6 @@ import { COMMAND_LIMIT_MS, commandLine, runCommand } from '../e2e/support/comman
 const LIMIT = { timeout: COMMAND_LIMIT_MS };
 
 describe('npm run sim', () => {
-  it(
-    'replays a command of an earlier release, unless --profile is added',
-    { timeout: 2 * COMMAND_LIMIT_MS },
-    async () => {
-      const printed = '--from 13 --seeds 1 --algorithm raft --trace'.split(' ');
-      const hashOf = async (args: string[]) =>
-        /no violations, trace (\w+)/.exec((await runCommand('sim', args)).out)?.[1];
-      expect(await hashOf(printed)).toBe('593aa07b3445a244');
-      expect(await hashOf([...printed, '--profile', 'room'])).toMatch(/^(?!593aa07b3445a244)/);
-    },
-  );
-
   it('prints a human-readable summary of a sweep', LIMIT, async () => {
     const { status, out } = await runCommand('sim', ['--seeds', '3', '--from', '5', '--nodes', '5']);
     expect(out).toMatch(/^3 seeds, \d+ steps\n\d+ s of virtual time in [\d.]+ s \(\d+ times real time\)\n/);
@@ -76,6 +64,8 @@ describe('npm run sim', () => {
     [['--nodes', '4']],
     [['--mutant', 'gremlin']],
     [['--profile', 'fast']],
+    [['--rooms', 'own']],
+    [['--rooms', 'large', '--algorithm', 'tabs']],
     [['--profile', 'lab', '--algorithm', 'tabs']],
     [['--speed', '9']],
     [['--keep', '999']],

@@ -10,8 +10,8 @@ import { World } from '../../src/sim/world/world.ts';
 /** All that `uneventfulTicks` says may be told late, but for how many there were; and the log by itself. */
 const rest = (raft: Raft): Record<string, unknown> & RaftImage['log'] => {
   const { log, ...image } = raftImage(raft);
-  const counts = { ticks: 0, electionElapsedTicks: 0, heartbeatElapsedTicks: 0, logTimeMs: 0 };
-  return { ...image, ...counts, ...log };
+  const counts = { ticks: 0, heartbeatElapsedTicks: 0, logTimeMs: 0 };
+  return { ...image, ...counts, election: { ...image.election, elapsedTicks: 0 }, ...log };
 };
 
 it('idle ticks change nothing in any reachable cluster state', async () => {

@@ -5,7 +5,7 @@ import { run } from '../../src/sim/run.ts';
 import { ROUND_TRIPS } from '../../src/sim/scenarios/waits/limits.ts';
 import { sweep } from '../../src/sim/sweep.ts';
 
-const runSeed = (seed: number) => run({ seed, nodes: null, algorithm: 'tabs', mutant: null });
+const runSeed = (seed: number) => run({ seed, nodes: null, algorithm: 'tabs', rooms: 'own', mutant: null });
 
 it.each([1, 2])('simulated tabs satisfy the library’s guarantees with seed %i', async (seed) => {
   const { violation, acknowledged } = await runSeed(seed);
@@ -32,7 +32,7 @@ it('simulated tabs satisfy the guarantees of actions, and the run is determinist
 it('an actions simulation detects a new executor that forgets which receipts were deleted', async () => {
   const mutant = findMutant('takeover-forgets-receipts');
   const { failure } = await sweep({
-    profile: 'released',
+    profile: 'room',
     from: 7,
     seeds: 6,
     nodes: null,
@@ -43,7 +43,7 @@ it('an actions simulation detects a new executor that forgets which receipts wer
   expect(failure?.violation?.invariant).toBe('each executor knows which receipts were deleted');
 });
 
-const playDays = (seed: number) => run({ seed, nodes: null, algorithm: 'days', mutant: null });
+const playDays = (seed: number) => run({ seed, nodes: null, algorithm: 'days', rooms: 'own', mutant: null });
 
 it('a room satisfies the guide’s guarantees for several days, and the run is deterministic', async () => {
   const first = await playDays(2);
@@ -52,7 +52,7 @@ it('a room satisfies the guide’s guarantees for several days, and the run is d
 });
 
 it('guests stay within their permissions as invitations change, and the run is deterministic', async () => {
-  const play = () => run({ seed: 2, nodes: null, algorithm: 'guests', mutant: null });
+  const play = () => run({ seed: 2, nodes: null, algorithm: 'guests', rooms: 'own', mutant: null });
   const first = await play();
   expect(first.violation).toBeNull();
   expect([...first.coverage.keys()]).toEqual(
@@ -62,7 +62,7 @@ it('guests stay within their permissions as invitations change, and the run is d
 });
 
 it('calls complete promptly after faults, and the run is deterministic', async () => {
-  const play = () => run({ seed: 3, nodes: null, algorithm: 'waits', mutant: null });
+  const play = () => run({ seed: 3, nodes: null, algorithm: 'waits', rooms: 'own', mutant: null });
   const first = await play();
   expect(first.violation).toBeNull();
   expect(first.acknowledged).toBeGreaterThan(50);

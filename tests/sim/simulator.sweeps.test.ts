@@ -4,7 +4,7 @@ import { findMutant } from '../../src/sim/mutants/catalog.ts';
 import { run } from '../../src/sim/run.ts';
 import { drawFaults } from '../../src/sim/common/schedule.ts';
 import { seedOptionsOf, shrink, sweep } from '../../src/sim/sweep.ts';
-import { createWorld, playWorld } from '../../src/sim/world/world-run.ts';
+import { createWorld } from '../../src/sim/world/world-run.ts';
 
 const goOn = (): boolean => true;
 
@@ -63,7 +63,7 @@ describe('the simulator', () => {
   it('a mutant breaks its invariant, and fewer faults suffice after shrinking', async () => {
     const mutant = findMutant('read-without-quorum');
     const { failure } = await sweep({
-      profile: 'released',
+      profile: 'lab',
       from: 25,
       seeds: 400,
       nodes: null,
@@ -90,7 +90,7 @@ describe('the simulator', () => {
     expect(failure?.violation?.detail).toMatch(/could be elected without it after a crash$/);
   });
 
-  it.each(['lab', 'room', 'registers'] as const)(
+  it.each(['lab', 'room'] as const)(
     'the nodes of a seed have the Raft options of the %s profile',
     (profile) => {
       const [node] = createWorld({
@@ -101,61 +101,23 @@ describe('the simulator', () => {
         mutant: null,
       }).members();
       const switches = Object.entries(node?.raft.options ?? {}).filter(([, value]) => value === true);
-      const omitted = profile === 'lab' && { storesIdleCommitIndex: undefined };
-      expect(Object.fromEntries(switches)).toEqual({
-        ...PROFILES[profile === 'room' ? profile : 'lab'],
-        ...omitted,
-      });
+      expect(Object.fromEntries(switches)).toEqual(PROFILES[profile]);
     },
   );
 });
 
-// Each seed mixes cluster versions in another way.
+// If a hash changes, links to seeds no longer replay. Raise the version letter in `src/sim/steered/link.ts`.
 it.each([
-  [2, 'coordination', '0fdfd8612f5b8f94'],
-  [13, 'raft', '593aa07b3445a244'],
-  [29, 'raft', 'f8b48785d2629b9d'],
-  [32, 'raft', 'f0cd799ad003a976'],
-  // This seed has the rules of an app, as in release 0.5.0.
-  [10_001, 'raft', '1f362d98b2d54887'],
-] as const)(
-  'seed %i of %s keeps its hash in a new cluster version, so that its links replay',
-  async (seed, algorithm, hash) => {
-    expect((await run({ seed, nodes: null, algorithm, mutant: null })).hash).toBe(hash);
-  },
-);
-
-it.each([
-  ['lab', 'c11c6351794caabe'],
+  ['lab', '70108106c8cca37e'],
   ['room', 'cec3e4e49334664d'],
-] as const)('a seed of the %s profile has the same hash as in release 0.8.0', async (profile, hash) => {
+] as const)('a seed of the %s profile keeps its hash', async (profile, hash) => {
   expect((await run({ seed: 3, nodes: null, algorithm: 'raft', profile, mutant: null })).hash).toBe(hash);
 });
 
 // Without catching up, the registers of these seeds never recover from the removals in their last phase.
-it.each([
-  [1, 'cfdce535888421b7'],
-  [6, 'b2abf0e9cc9a6d22'],
-])('abd seed %i recovers from removals during transfers, and keeps its hash', async (seed, hash) => {
-  const result = await run({ seed, nodes: null, algorithm: 'abd', profile: 'lab', mutant: null });
-  expect(result).toMatchObject({ violation: null, hash });
-  expect(result.faults.get('remove-in-transfer')).toBeGreaterThan(0);
-});
-
-it('most abd seeds of a default sweep catch up under all their faults, as the lab’s tabs do', async () => {
-  const seeds = [1, 2, 3, 4, 5].map((seed) =>
-    seedOptionsOf(seed, { nodes: null, algorithm: 'abd', profile: 'shipped', mutant: null }),
-  );
-  const current = seeds.filter(({ profile }) => profile === 'registers');
-  expect(current.length).toBeGreaterThan(2);
-  let copies = 0;
-  for (const options of current.slice(0, 2)) {
-    const { violation, coverage } = await playWorld(
-      createWorld({ ...options, algorithm: 'abd' }),
-      options.seed,
-    );
-    expect(violation).toBeNull();
-    copies += coverage.get('registers copied') ?? 0;
-  }
-  expect(copies).toBeGreaterThan(0);
+it.each([11, 14])('abd seed %i recovers from removals during transfers', async (seed) => {
+  const { violation, faults, coverage } = await run({ seed, nodes: null, algorithm: 'abd', mutant: null });
+  expect(violation).toBeNull();
+  expect(faults.get('remove-in-transfer')).toBeGreaterThan(0);
+  expect(coverage.get('registers copied')).toBeGreaterThan(0);
 });

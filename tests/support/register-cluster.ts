@@ -28,8 +28,6 @@ export class RegisterCluster {
   readonly results = new Map<number, RegisterResult>();
   /** Who said that it is ready, for which epoch. */
   readonly ready: string[] = [];
-  /** The members that have the option `catchesUp` from their next start on. */
-  catchingUp = '';
   #nextRequest = 1;
 
   constructor(
@@ -47,7 +45,6 @@ export class RegisterCluster {
       maxOperations: this.maxOperations,
       resendTicks: 2,
       maxTransferBytes: 200,
-      catchesUp: this.catchingUp.includes(name),
     };
     const registers = new Registers(options, stored, { ...REGISTER_RULES, ...this.rules });
     this.members.set(name, { registers, stored, writes: [], held: [], durable: 0 });

@@ -174,9 +174,19 @@ export class ReleaseCluster {
   }
 }
 
+/** Every tab of 1.0.0 sets these options. The current core always acts that way, and ignores them. */
+const OPTIONS_OF_1_0_0 = {
+  commitsOnResponses: true,
+  offersCommit: true,
+  repeatsOnNewLink: true,
+  forwardsWithJoin: true,
+  retainsForTransfers: true,
+  storesIdleCommitIndex: true,
+};
+
 /** These nodes have no page, so the core has to place the votes. */
 const PROFILE: Profile = Object.fromEntries(
-  Object.entries(PROFILES.room).filter(([name]) => !(name in MOVING_VOTES)),
+  Object.entries({ ...OPTIONS_OF_1_0_0, ...PROFILES.room }).filter(([name]) => !(name in MOVING_VOTES)),
 );
 
 /** The disk stays open when the tab is closed. */

@@ -87,10 +87,11 @@ function describeInvariant(invariant: string): string {
 }
 
 function commandFor(
-  { seed, algorithm, profile = 'released', nodes, mutant }: SeedOptions,
+  { seed, algorithm, profile = 'lab', rooms = 'drawn', nodes, mutant }: SeedOptions,
   keep: readonly number[],
 ): string {
-  const options = [`--from ${seed} --seeds 1 --algorithm ${algorithm} --profile ${profile}`];
+  const options = [`--from ${seed} --seeds 1 --algorithm ${algorithm}`];
+  options.push(isOfTabs(algorithm) ? `--rooms ${rooms}` : `--profile ${profile}`);
   if (nodes !== null) options.push(`--nodes ${nodes}`);
   if (mutant !== null) options.push(`--mutant ${mutant.name}`);
   if (!isScripted(algorithm)) options.push(`--keep ${shellWord(keep.join() || 'none')}`);
@@ -98,7 +99,7 @@ function commandFor(
 }
 
 function linkFor(
-  { seed, algorithm, profile = 'released', nodes, mutant }: SeedOptions,
+  { seed, algorithm, profile = 'lab', nodes, mutant }: SeedOptions,
   keep: readonly number[],
   { steps, virtualMs, hash }: RunResult,
 ): string | null {
@@ -109,7 +110,7 @@ function linkFor(
       seed,
       nodes: nodes as 3 | 5 | null,
       algorithm,
-      ...(profile !== 'released' && { profile }),
+      profile,
       mutant: mutant?.name ?? null,
       keep: [...keep],
     },

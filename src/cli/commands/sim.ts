@@ -11,6 +11,7 @@ import {
 import type { Mutant } from '../../sim/common/mutant.ts';
 import { run } from '../../sim/run.ts';
 import { ALGORITHMS, drawFaults, isOfTabs, type SimAlgorithm } from '../../sim/common/schedule.ts';
+import { ROOM_CHOICES, type RoomChoice } from '../../sim/common/room-shape.ts';
 import { SWEEP_PROFILES, type SweepProfile } from '../../sim/common/seed-profiles.ts';
 import {
   MIN_SEEDS_FOR_FULL_COVERAGE,
@@ -33,8 +34,8 @@ import { describeFailure, describeInvariants, reportFailure, type FailureReport 
 
 const USAGE = usageOf(
   'sim',
-  '[--seeds N] [--from N] [--nodes 3|5] [--algorithm NAME] [--profile NAME] [--mutant NAME] [--json]',
-  '[--trace] [--record DIR] [--from N] [--keep LIST] [--nodes 3|5] [--algorithm NAME] [--profile NAME] [--mutant NAME]',
+  '[--seeds N] [--from N] [--nodes 3|5] [--algorithm NAME] [--profile NAME] [--rooms NAME] [--mutant NAME] [--json]',
+  '[--trace] [--record DIR] [--from N] [--keep LIST] [--nodes 3|5] [--algorithm NAME] [--profile NAME] [--rooms NAME] [--mutant NAME]',
   '--mutants [--sweeps N] [--max-seeds N] [--from N] [--profile NAME] [--json]',
   '--invariants | --mutant list',
 );
@@ -62,12 +63,13 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
                     rest          faults in an idle room
                     uplink        bulk transfers over slow lines
   --profile P     the protocol options of raft, abd, coordination and both:
-                    shipped       each seed chooses lab or room, and an abd seed registers or lab (default; a mutant has its own)
+                    shipped       each seed chooses lab or room (default; a mutant may have its own)
                     lab           the lab's options
                     room          the options of an app's room; abd seeds use lab, since rooms have no registers
-                    registers     like lab, but ABD replicas catch up from the start, as in real tabs
-                    released      replays seeds of 0.7.0 and earlier (default if --from selects a single seed)
-                  In the other workloads, each seed draws its room's shape, unless the profile is released.
+                  The other workloads always form a room.
+  --rooms R       the rooms of those other workloads:
+                    drawn         each seed draws the browsers, the keepers and the quorum (default)
+                    own           each workload forms rooms that suit its faults (default with a mutant)
   --mutant NAME   run a mutant, which has a deliberate bug; "--mutant list" prints all names
   --trace         run one seed and print everything that happens
   --record DIR    run one seed and write what every node records: its events, for ${HOME.command('monitor')}, and
@@ -96,6 +98,7 @@ interface Settings {
   readonly nodes: number | null;
   readonly algorithm: SimAlgorithm | null;
   readonly profile: SweepProfile;
+  readonly rooms: RoomChoice | undefined;
   readonly mutant: Mutant | null;
   readonly keep: readonly number[] | undefined;
   readonly json: boolean;
@@ -112,6 +115,7 @@ async function main(): Promise<number> {
       nodes: text,
       algorithm: text,
       profile: text,
+      rooms: text,
       mutant: text,
       record: text,
       sweeps: text,
@@ -131,9 +135,10 @@ async function main(): Promise<number> {
     throw new UsageError('--sweeps and --max-seeds need --mutants');
   if (
     values.mutants &&
-    (values.trace || values.record !== undefined || values.seeds !== undefined || values.mutant !== undefined)
+    (values.trace ||
+      [values.record, values.seeds, values.mutant, values.rooms].some((value) => value !== undefined))
   )
-    throw new UsageError('--mutants cannot be used with --seeds, --mutant, --trace or --record');
+    throw new UsageError('--mutants cannot be used with --seeds, --mutant, --rooms, --trace or --record');
   if (values.keep !== undefined && (values.mutants || (values.seeds ?? '1') !== '1'))
     throw new UsageError(
       '--keep names the faults of one seed, and cannot be used with more seeds or --mutants',
@@ -161,9 +166,16 @@ async function main(): Promise<number> {
     values.seeds ?? (isWatched || values.keep !== undefined ? '1' : '100'),
     1,
   );
-  const isReplay = values.from !== undefined && (seeds === 1 || isWatched);
-  const profile = readProfile(values.profile, algorithm) ?? defaultProfile(isReplay, mutant);
-  const chosen = { from, seeds, nodes, algorithm, profile, mutant };
+  const profile = readProfile(values.profile, algorithm) ?? defaultProfile(mutant);
+  const chosen = {
+    from,
+    seeds,
+    nodes,
+    algorithm,
+    profile,
+    rooms: readRooms(values.rooms, algorithm),
+    mutant,
+  };
   const settings = { ...chosen, keep: readKeep(values.keep, seedOptionsOf(from, chosen)) };
   if (!isWatched) return runSweep({ ...settings, json: values.json });
   return watchSeed(settings, values.trace, values.record ?? null);
@@ -190,11 +202,16 @@ function readProfile(text: string | undefined, algorithm: SimAlgorithm | null): 
   return profile;
 }
 
-/**
- * Replays default to `released`, so that the commands printed by earlier releases, which lack --profile, still work.
- */
-function defaultProfile(isReplay: boolean, mutant: Mutant | null): SweepProfile {
-  if (isReplay) return 'released';
+function readRooms(text: string | undefined, algorithm: SimAlgorithm | null): RoomChoice | undefined {
+  if (text === undefined) return undefined;
+  const rooms = ROOM_CHOICES.find((name) => name === text);
+  if (rooms === undefined) throw new UsageError(`--rooms: expected drawn or own, received "${text}"`);
+  if (!isOfTabs(algorithm))
+    throw new UsageError('--rooms needs a workload of whole tabs, such as --algorithm tabs');
+  return rooms;
+}
+
+function defaultProfile(mutant: Mutant | null): SweepProfile {
   return mutant === null ? 'shipped' : profileOfMutant(mutant);
 }
 

@@ -59,9 +59,4 @@ export interface RegisterOptions {
   readonly maxStateBytes?: number;
   /** Approximate size of the registers in one message. */
   readonly maxTransferBytes: number;
-  /**
-   * A replica that is not ready copies the registers from a member that is, and answers such requests. Off by default,
-   * so that the recordings and seeds of 0.9.0 and earlier replay.
-   */
-  readonly catchesUp?: boolean;
 }

@@ -49,7 +49,7 @@ export interface RegisterTransferRequest extends Envelope {
 
 /**
  * A transfer whose `epoch` is `COPY_EPOCHS + n` is a copy: any member that is ready for epoch n responds, and seals
- * nothing. Releases up to 0.9.0 ignore such a request, whereas they would report a new type of message as an error.
+ * nothing.
  */
 export const COPY_EPOCHS = 1_000_000_000;
 

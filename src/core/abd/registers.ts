@@ -43,8 +43,7 @@ export interface RegistersImage {
   readonly durableSequence: number;
   readonly stateSequence: number;
   readonly ticks: number;
-  /** Absent in images of earlier releases. */
-  readonly isDiskShort?: boolean;
+  readonly isDiskShort: boolean;
 }
 
 /**
@@ -111,7 +110,7 @@ export class Registers {
     const registers = new Registers(options, { state: image.state, registers: [] }, rules);
     registers.#epoch = image.epoch;
     for (const held of image.held) registers.#keep(held);
-    registers.#room.isDiskShort = image.isDiskShort ?? false;
+    registers.#room.isDiskShort = image.isDiskShort;
     registers.#operations.restore(image.operations);
     registers.#sequence = image.sequence;
     registers.#durableSequence = image.durableSequence;
@@ -270,10 +269,9 @@ export class Registers {
    * the current one may be waiting for this member's handover.
    */
   get #missedEpoch(): number | null {
-    const { id, catchesUp = false } = this.options;
+    const { id } = this.options;
     const { number, replicas, previous } = this.#epoch;
     const { ready } = this.#state;
-    if (!catchesUp) return null;
     if (ready < number - 1 && previous?.includes(id) === true) return number - 1;
     return ready < number && replicas.includes(id) ? number : null;
   }
@@ -311,7 +309,7 @@ export class Registers {
 
   #onCopyRequest(request: RegisterTransferRequest): void {
     const isReady = this.#state.ready >= request.epoch - COPY_EPOCHS;
-    if (isReady && this.options.catchesUp === true) this.#sendPage(request);
+    if (isReady) this.#sendPage(request);
   }
 
   /** Sends the page once its registers and this replica's state are durable. */

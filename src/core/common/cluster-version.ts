@@ -73,7 +73,7 @@ export class NotYetError extends DecodeError {
  * Decides what to do about a log command that cannot be decoded. Returns the error message if every node ignores the
  * command, or throws `NewerVersionError` if this node is too old for it.
  *
- * In the first cluster version, such commands are always ignored, because a leader of release 0.0.1 appends them
+ * In the first cluster version, such commands are always ignored, because leaders of release 0.0.1 appended them
  * unchecked. In later versions leaders reject them, so a command of unknown kind must come from a newer release.
  */
 export function judgeUndecodable(error: unknown, clusterVersion: number): string {
@@ -86,8 +86,8 @@ export function judgeUndecodable(error: unknown, clusterVersion: number): string
 // ── Snapshots ───────────────────────────────────────────────────────────────────────────────────
 
 /**
- * The first bytes of a snapshot in every cluster version but the first. Release 0.0.1 expects a timestamp here. These
- * bytes are not a valid one, so that release stops instead of storing a snapshot that it would misread.
+ * The first bytes of a snapshot in every cluster version but the first. A snapshot of the first version starts with a
+ * timestamp, and these bytes are not a valid one.
  */
 const VERSION_PREFIX = new Uint8Array(8).fill(0xff);
 

@@ -65,8 +65,8 @@ export function nextVersion(raft: Raft, leadership: Leadership, at = raft.ticks)
 }
 
 /**
- * Returns the highest cluster version that a member supports. If it has not announced one, it may be running release
- * 0.0.1, so the first version is assumed.
+ * Returns the highest cluster version that a member supports. Until it has announced one, the first version is
+ * assumed.
  */
 export function versionOf(raft: Raft, id: MemberId): number {
   return raft.versions.ofMembers.get(id) ?? FIRST_CLUSTER_VERSION;

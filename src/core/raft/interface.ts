@@ -281,17 +281,8 @@ export interface RaftOptions {
   readonly votersAskToRejoin?: true;
   /** A server outside the configuration forgets a leader that has been silent for an election timeout. */
   readonly forgetsSilentLeader?: true;
-  /** The driver stores the commit index of an idle node (`node/driver/commit-index-writer.ts`). */
-  readonly storesIdleCommitIndex?: true;
   /** The leader appends its own client's command only after an `admit` effect, because the driver applies flow control. */
   readonly driverAdmitsWrites?: true;
-  /**
-   * If set, a follower advances its commit index when the leader reports that a forwarded command has succeeded
-   * (docs/decisions/commits.md).
-   */
-  readonly commitsOnResponses?: true;
-  /** If set, the leader sends a follower commit offers for the commands that the follower forwarded (`offers.ts`). */
-  readonly offersCommit?: true;
   /** Voters also get commit offers for other members' commands, and use them to complete reads sooner. */
   readonly offersToAll?: true;
   /**
@@ -301,18 +292,6 @@ export interface RaftOptions {
   readonly offersCommitted?: true;
   /** Of two servers that ask for pre-votes at the same time, only one campaigns (docs/decisions/slow-networks.md). */
   readonly yieldsToRival?: true;
-  /**
-   * If set, a server resends its pending commands and reads as soon as a link to their recipient opens. Otherwise it
-   * waits for a timeout, as earlier releases do.
-   */
-  readonly repeatsOnNewLink?: true;
-  /**
-   * A newcomer sends its first commands immediately after its join request. This saves a round trip if the receiver is
-   * the leader.
-   */
-  readonly forwardsWithJoin?: true;
-  /** If set, a leader does not compact entries that a member on a slow link still needs, up to a size limit. */
-  readonly retainsForTransfers?: true;
   /** A voter that is silent for longer than this is replaced by a caught-up learner. Null disables replacement. */
   readonly replaceVoterTicks: number | null;
   /** The leader removes a learner that has been silent for longer than this. Null disables removal. */

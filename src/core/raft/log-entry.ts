@@ -11,7 +11,7 @@ export const MAX_ANCESTORS = 4;
 
 /**
  * The cluster rejects writes that would make its state larger than this (`size-limit.ts`). The value stays within two
- * limits: release 0.0.1 reads snapshots of at most 1 GiB, and a browser's `Map` holds at most 16 million keys, each of
+ * limits: a snapshot has at most `MAX_SNAPSHOT_BYTES`, and a browser's `Map` holds at most 16 million keys, each of
  * which counts as at least 64 bytes.
  */
 export const MAX_STATE_BYTES = 768 * 1024 * 1024;

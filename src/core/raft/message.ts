@@ -193,7 +193,7 @@ export interface ForwardRequest extends Envelope {
 
 /**
  * A reserved request id that marks a `forwardResponse` as the rejection of a `joinRequest`. No client request has this
- * id, so earlier releases ignore such a response.
+ * id.
  */
 export const JOIN_REQUEST: RequestId = 0;
 

@@ -22,7 +22,7 @@ const MAX_OFFER_ROUNDS = 3;
 /** Records the index of a forwarded command, so that its sender gets a commit offer once the entry is durable. */
 export function planOffer(raft: Raft, { unoffered }: Leadership, origin: Origin, index: number): void {
   const { node, request, attempt } = origin;
-  if (raft.options.offersCommit !== true || !readsOffers(raft, node)) return;
+  if (!readsOffers(raft, node)) return;
   const placements = unoffered.get(node) ?? [];
   if (placements.length < MAX_PLACEMENTS) placements.push({ request, attempt, index });
   unoffered.set(node, placements);

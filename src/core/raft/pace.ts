@@ -84,7 +84,7 @@ export function quietTicks(
 export function learnerQuietTicks(raft: Raft, configuration: Configuration, id: MemberId): number {
   if (learnerPosition(configuration, id) === null) return 0;
   const ticks = idleHeartbeatTicks(raft.options);
-  // A learner of release 0.0.1 has the same timeout as a voter, so it needs every idle heartbeat.
+  // A learner gets every idle heartbeat until it has announced its version, and with it its longer timeout.
   const waitsForever = versionOf(raft, id) > FIRST_CLUSTER_VERSION;
   return waitsForever ? learnerHeartbeatFactor(raft.options) * ticks : ticks;
 }

@@ -204,7 +204,6 @@ function handleCommitted(raft: Raft, input: Extract<Input, { type: 'committed' }
 function handleLinks(raft: Raft, linked: readonly MemberId[]): void {
   const reached = linked.filter((id) => !raft.membership.linked.includes(id));
   membership.handleLinks(raft, linked, reached);
-  if (raft.options.repeatsOnNewLink !== true) return;
   // Resend pending requests over each new link, because messages sent before it opened were lost.
   for (const id of reached) {
     requests.repeatForwardedTo(raft, id);

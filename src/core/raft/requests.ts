@@ -161,18 +161,14 @@ export function handleAdmitted(raft: Raft, request: RequestId): void {
   if (pending?.admission === 'requested') pending.admission = 'granted';
 }
 
-/** Whether a server with this term has never heard of a leader, and may send a command with its join request. */
-function isNewcomer(raft: Raft, term: number): boolean {
-  return raft.options.forwardsWithJoin === true && term === 0;
-}
-
 /**
  * Forwards a newcomer's commands directly after its join request. The attempt may fail, because `server` may not be the
  * leader or may not add the newcomer yet. It is therefore limited to commands that are safe to repeat and that the core
  * retries itself. In practice, these are the commands that open a session.
  */
 export function forwardWithJoin(raft: Raft, server: MemberId): void {
-  if (!isNewcomer(raft, raft.term) || raft.leader !== null) return;
+  // A newcomer has never heard of a leader, so its term is 0.
+  if (raft.term !== 0 || raft.leader !== null) return;
   for (const request of raft.queued) {
     const pending = raft.requests.get(request);
     if (pending?.attempts !== 0 || pending.reportsLoss || !isRepeatable(pending.operation)) continue;
@@ -263,8 +259,7 @@ export function handleForwardResponse(raft: Raft, message: ForwardResponse): voi
   // A successful response to a command proves that its entry is committed, so use it to advance the commit index. The
   // response to a leadership transfer proves no such thing. Skip this if this server has since become leader, because a
   // leader commits only by counting replicas.
-  const isNews =
-    raft.options.commitsOnResponses && pending.operation.kind === 'command' && raft.leadership === null;
+  const isNews = pending.operation.kind === 'command' && raft.leadership === null;
   if (result.outcome === 'ok' && isNews) {
     const { index, term } = result;
     raft.commitIndex = raft.rules.commitIndexAfterResponse(
@@ -303,7 +298,8 @@ export function handleForwardRequest(raft: Raft, message: ForwardRequest): void 
   if (raft.leadership === null || isTransferring(raft)) {
     respond(raft, origin, failed('no-leader', 'The node that was asked is not the leader.'));
   } else if (findMember(configurationInForce(raft).configuration, message.from) === null) {
-    if (!isNewcomer(raft, message.term)) rejectStranger(raft, message.from, message.type);
+    // A newcomer's command may arrive before it is a member (`forwardWithJoin`).
+    if (message.term !== 0) rejectStranger(raft, message.from, message.type);
     // In a full cluster the sender may be an observer. `no-leader` makes it retry once it has another parent.
     if (isFull(raft))
       respond(raft, origin, failed('no-leader', 'The node that was asked does not supply this one.'));

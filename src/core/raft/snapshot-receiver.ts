@@ -57,7 +57,7 @@ export function receiveChunk(raft: Raft, message: SnapshotRequest): void {
 
 /**
  * The term to use when checking whether the log covers a snapshot. The term of a version-only snapshot is ignored,
- * because leaders up to release 0.7.0 take it from an entry that may be uncommitted.
+ * because its index is the leader's last, which may be uncommitted.
  */
 function committedTerm({ rules }: Raft, { metadata, part }: SnapshotRequest): number {
   const isVersionOnly = part.length === metadata.bytes && isVersionOnlySnapshot(part);

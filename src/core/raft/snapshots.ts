@@ -117,7 +117,7 @@ function oldestRetained(raft: Raft, index: number): number {
  * member would have to download a snapshot of the data that it has just received.
  */
 function oldestNeeded({ leadership, log, options, disk, ticks }: Raft, index: number): number {
-  if (leadership === null || options.retainsForTransfers !== true || disk.isShort) return Infinity;
+  if (leadership === null || disk.isShort) return Infinity;
   const needed = [...leadership.progress.values()]
     .filter(({ retryAtTick }) => retryAtTick > ticks)
     .map(({ transfer, nextIndex }) => (transfer === null ? nextIndex : transfer.snapshot.metadata.index + 1));

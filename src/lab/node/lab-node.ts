@@ -362,6 +362,5 @@ function registerOptions(id: MemberId, { timing, limits }: PageConfig): Register
     resendTicks: ticksOf(2 * timing.heartbeatMs, timing.tickMs),
     maxStateBytes: MAX_STATE_BYTES,
     maxTransferBytes: limits.appendBytes,
-    catchesUp: true,
   };
 }

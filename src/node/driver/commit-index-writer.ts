@@ -25,7 +25,7 @@ export class CommitIndexWriter {
   ) {}
 
   onTurn(): void {
-    if (!this.raft.options.storesIdleCommitIndex || this.#cancelTimer !== null || !this.#isBehind) return;
+    if (this.#cancelTimer !== null || !this.#isBehind) return;
     const { lastSequence } = this.raft.disk;
     this.#cancelTimer = this.clock.after(IDLE_MS, () => {
       this.#cancelTimer = null;

@@ -31,8 +31,6 @@ export interface DriverOptions {
   readonly maxPausedMessages: number;
   /** The index of the last entry that was applied while the state was loading. The driver skips entries up to it. */
   readonly appliedIndex?: number;
-  /** If true, snapshot chunks are sent as soon as they are read, possibly out of order. Used to replay old seeds. */
-  readonly reordersChunks?: boolean;
 }
 
 export interface DriverDeps {
@@ -490,7 +488,7 @@ export class Driver {
     // chunk.
     const [chunk] = await Promise.all([
       this.deps.storage.staging?.read(index, message.offset, bytes),
-      this.options.reordersChunks ? null : this.#lastChunkSent,
+      this.#lastChunkSent,
     ]);
     // Send nothing if the storage has deleted the snapshot because no member needs it, or if the node is not running. A
     // paused node resends its chunks after it resumes.

@@ -20,7 +20,6 @@ interface OwnCallsDeps {
   readonly rules: LockRules;
   readonly roundTripMs: () => number;
   readonly provenRoundTripMs: () => number;
-  readonly renewsFromResponse: boolean;
 }
 
 /** The parts of a replica that serve its own tab. */
@@ -42,7 +41,6 @@ export function createOwnCalls(deps: OwnCallsDeps): OwnCalls & { readonly onTurn
     onEnd: (id) => locks.onLeaseEnd(id),
     roundTripMs: deps.roundTripMs,
     provenRoundTripMs: deps.provenRoundTripMs,
-    renewsFromResponse: deps.renewsFromResponse,
   });
   const isLeaseExpired = (): boolean =>
     lease.id !== null && values.revision >= lease.id && machine.lastAppliedOf(lease.id) === null;

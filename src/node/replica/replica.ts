@@ -58,13 +58,6 @@ export interface NodeParts extends Pick<DriverDeps, 'offerWrite'> {
   readonly registers?: RegisterPart;
   /** Replaces safety rules. Tests use this to add mutants and to see that the checks catch them. */
   readonly rules?: (raft: () => Raft) => Partial<Rules>;
-  /** If true, snapshot chunks are sent as soon as they are read, possibly out of order. Used to replay old seeds. */
-  readonly reordersChunks?: boolean;
-  /**
-   * If true, each lease renewal is timed from the previous response instead of the previous request, as in releases
-   * before 0.7.0. Used to replay old seeds.
-   */
-  readonly renewsFromResponse?: boolean;
   readonly lockRules?: LockRules;
   readonly limits?: SessionLimits;
   /** The state machine to use, by default a new one. If the stored snapshot is chunked, it must already be restored. */
@@ -143,7 +136,6 @@ function driverOptionsOf(parts: NodeParts, appliedIndex: number): DriverOptions 
     firstRequest: nextInteger(parts.random, 1, 2 ** 40),
     maxPausedMessages: parts.maxPausedMessages,
     appliedIndex,
-    reordersChunks: parts.reordersChunks ?? false,
   };
 }
 
@@ -205,12 +197,11 @@ export function createReplica(parts: NodeParts): Replica {
   const session = new NodeSession(sessionDeps);
   const expiry = new Expiry(clock, raft, machine, request);
   const ownDeps = { clock, raft, values, machine, request, session, rules: parts.lockRules ?? LOCK_RULES };
-  const { roundTripMs = () => 0, provenRoundTripMs = roundTripMs, renewsFromResponse = false } = parts;
+  const { roundTripMs = () => 0, provenRoundTripMs = roundTripMs } = parts;
   const { onTurn, ...own } = createOwnCalls({
     ...ownDeps,
     roundTripMs,
     provenRoundTripMs,
-    renewsFromResponse,
   });
   return {
     ...own,

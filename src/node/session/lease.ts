@@ -85,8 +85,6 @@ export class Lease {
       roundTripMs(): number;
       /** Like `roundTripMs`, but ignores links that have too few ping samples for a reliable estimate. */
       provenRoundTripMs(): number;
-      /** If true, each renewal is timed from the previous response instead of its request, as before 0.7.0. */
-      readonly renewsFromResponse?: boolean;
     },
   ) {}
 
@@ -170,10 +168,6 @@ export class Lease {
     return Math.max(0, requestedAt + RENEW_MS - this.clock.now());
   }
 
-  #pauseMs(held: Held): number {
-    return this.deps.renewsFromResponse === true ? RENEW_MS : this.#dueInMs(held);
-  }
-
   /** Opens the lease's session. Retrying is safe, because an unused duplicate simply expires. */
   #open(): void {
     if (this.#isOpening) return;
@@ -216,7 +210,7 @@ export class Lease {
     const held: Held = { session, ttlMs, endsAt: 0, cancel: null };
     this.#held = held;
     confirm(ttlMs);
-    this.#renewIn(held, this.#pauseMs(held));
+    this.#renewIn(held, this.#dueInMs(held));
     return null;
   }
 
@@ -282,7 +276,7 @@ export class Lease {
         return;
       }
       if (reply !== null) confirm(held.ttlMs);
-      this.#renewIn(held, reply === null ? RETRY_MS : this.#pauseMs(held));
+      this.#renewIn(held, reply === null ? RETRY_MS : this.#dueInMs(held));
       if (reply !== null) this.#reportRenewed();
     });
   }

@@ -30,7 +30,7 @@ export const FAULT_KINDS = [
 export const REGISTER_FAULT_KINDS = ['move-registers'] as const;
 /** The fault with which many runs end: a voter returns with a newer term than its leader has. */
 export const LAST_FAULT_KIND = 'late-return';
-/** With a shipped profile, links also close and reopen, and a greeting from a tab's earlier release arrives late. */
+/** Links close and reopen, and a greeting from a tab's earlier release arrives late. */
 export const LINK_FAULT_KINDS = ['reconnect', 'stale-greeting'] as const;
 /** A fault of the `room` profile that temporarily changes the set of voters, often to a single voter. */
 export const MOVE_VOTES_KIND = 'move-votes';

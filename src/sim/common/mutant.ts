@@ -22,7 +22,7 @@ export interface Mutant {
   readonly breaks: string;
   /** The bug, and where it was found. */
   readonly bug: string;
-  /** The profile whose options or faults are needed to expose the bug. Defaults to `released`. */
+  /** The profile whose options or faults are needed to expose the bug. By default, each seed chooses. */
   readonly profile?: 'lab' | 'room';
   /** Random faults almost never produce the order of events that this bug needs, so sweeps of mutants skip it. */
   readonly needsExplorer?: true;

@@ -1,7 +1,4 @@
-/**
- * Faults that a page causes for its node. The `released` profile omits them, so that the seeds of earlier releases
- * replay unchanged.
- */
+/** Faults that a page causes for its node. */
 
 import { createRandom, drawOne, nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import {

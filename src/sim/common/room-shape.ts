@@ -1,6 +1,5 @@
 import { assert } from '../../core/common/assert.ts';
 import { createRandom, drawOne } from '../../core/common/random.ts';
-import type { ProfileName } from '../../core/raft/profiles.ts';
 import type { VotingPolicy } from '../../core/session/voting.ts';
 
 /** The browsers that form a whole-tab run's room, and their options. */
@@ -11,11 +10,18 @@ export interface RoomShape extends VotingPolicy {
   readonly keepers: number;
 }
 
+/**
+ * `drawn`: the seed draws one of the shapes below. `own`: the workload forms a room that suits its faults. Such rooms
+ * more often have several voters, and can have four or six browsers.
+ */
+export const ROOM_CHOICES = ['drawn', 'own'] as const;
+export type RoomChoice = (typeof ROOM_CHOICES)[number];
+
 interface ShapeOptions {
   readonly seed: number;
   /** The room's `voters` option. Null: the default. */
   readonly nodes: number | null;
-  readonly profile?: ProfileName | undefined;
+  readonly rooms?: RoomChoice | undefined;
 }
 
 const DEFAULT_VOTERS = 3;
@@ -25,14 +31,11 @@ const KEEPERS = [0, 0, 0, 1, 1, 2, 3];
 const QUORUMS = ['fixed', 'dynamic'] as const;
 
 /**
- * Draws a seed's room among the shapes that `isSuitable` accepts. Returns null for the `released` profile, in which each
- * workload forms the room that it had in 0.7.0. The draw has its own random numbers, so it shifts no other draw.
+ * Draws a seed's room, or returns null if the workload forms its own. The draw has its own random numbers, so it shifts
+ * no other draw.
  */
-export function drawShape(
-  { seed, nodes, profile = 'released' }: ShapeOptions,
-  isSuitable: (shape: RoomShape) => boolean = () => true,
-): RoomShape | null {
-  if (profile === 'released') return null;
+export function drawShape({ seed, nodes, rooms }: ShapeOptions): RoomShape | null {
+  if (rooms === 'own') return null;
   const voters = nodes ?? DEFAULT_VOTERS;
   const shapes = BROWSERS.flatMap((browsers) =>
     KEEPERS.filter((keepers) => keepers <= browsers).flatMap((keepers) =>
@@ -41,8 +44,8 @@ export function drawShape(
   );
   // Additional votes have no effect unless there are enough browsers to hold them.
   const useful = shapes.filter((shape) => voters === DEFAULT_VOTERS || votingBrowsers(shape) === voters);
-  const shape = drawOne(createRandom(seed ^ 0x54a9e), useful.filter(isSuitable));
-  assert(shape !== undefined, 'some shape suits the workload');
+  const shape = drawOne(createRandom(seed ^ 0x54a9e), useful);
+  assert(shape !== undefined, 'some shape has that many voters');
   return shape;
 }
 

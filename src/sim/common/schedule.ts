@@ -101,8 +101,6 @@ export interface Mix {
   readonly isForPeople?: true;
   /** Election timers never fire. The user or a script decides which node campaigns. */
   readonly isPlain?: true;
-  /** Adds two of a room's options to the `released` profile: offers to all voters, and yielding to rivals. */
-  readonly hasAppRules?: true;
 }
 
 export const SAFETY_MS = 60_000;
@@ -131,7 +129,7 @@ const ELECTION_STORM: readonly ScheduledFaultKind[] = [
 export function drawFaults(
   seed: number,
   algorithm: SimAlgorithm,
-  profile: ProfileName = 'released',
+  profile: ProfileName = 'lab',
 ): ScheduledFault[] {
   const random = createRandom(seed ^ 0x5eed);
   // A scripted run has no fault schedule to shrink, because each of its events depends on the earlier ones.
@@ -143,7 +141,7 @@ export function drawFaults(
     for (let left = nextInteger(random, 0, 30); left > 0; left -= 1)
       faults.push(drawFault(random, 'move-registers'));
   }
-  if (profile !== 'released') faults.push(...drawPageFaults(seed, profile === 'room', CALM_MS, SAFETY_MS));
+  faults.push(...drawPageFaults(seed, profile === 'room', CALM_MS, SAFETY_MS));
   return faults.sort((a, b) => a.atMs - b.atMs);
 }
 
@@ -350,8 +348,8 @@ const AMPLE_STATE = { maxStateBytes: 1_000_000 };
 const BURSTS = { hasBursts: true, appendBytes: 2048 };
 
 /**
- * Some runs mix tabs of several releases. Half of the runs with locks start with release 0.0.1, which has no locks.
- * Links to seeds must replay, so each list must keep its length: a new cluster version replaces the last element.
+ * Some runs mix nodes of several cluster versions, so that logs contain the entries of each version, as stored logs do.
+ * Half of the runs with locks start at the first version, which has no locks.
  */
 function versionsOf(seed: number, algorithm: SimAlgorithm): Pick<Mix, 'levels' | 'laterLevel'> {
   if (algorithm === 'coordination')
@@ -380,14 +378,11 @@ function observersOf(seed: number): Pick<Mix, 'nodes' | 'spares' | 'limits'> {
   return { nodes: 3, spares: 8 + (seed % 5), limits: { maxMembers: 3 + (seed % 3), maxChildren: 2 } };
 }
 
-/** Releases 0.5.0 to 0.7.0 set `hasAppRules` from this seed on. */
-const FIRST_APP_SEED = 10_000;
-
 export function drawMix(
   seed: number,
   nodes: number | null,
   algorithm: Mix['algorithm'],
-  profile: ProfileName = 'released',
+  profile: ProfileName = 'lab',
 ): Mix {
   const random = createRandom(seed ^ 0x3137);
   const isSlow = nextFraction(random) < 0.2;
@@ -420,7 +415,6 @@ export function drawMix(
     hasBursts: false,
     ...(algorithm === 'raft' && seed % 5 === 2 ? BURSTS : {}),
     ...versionsOf(seed, algorithm),
-    ...(profile === 'released' && seed >= FIRST_APP_SEED && { hasAppRules: true }),
     chunkBytes: nextFraction(random) < 0.5 ? nextInteger(random, 20, 200) : null,
     ...(nodes === null && isLarge(seed, algorithm) ? LARGE : {}),
     ...(nodes === null && hasObservers(seed, algorithm) ? observersOf(seed) : {}),

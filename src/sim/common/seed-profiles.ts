@@ -3,7 +3,7 @@ import type { ProfileName } from '../../core/raft/profiles.ts';
 import { isOfTabs, type SimAlgorithm } from './schedule.ts';
 
 /** The profiles of a sweep. With `shipped`, each seed chooses between the lab's and a room's. */
-export const SWEEP_PROFILES = ['shipped', 'lab', 'room', 'registers', 'released'] as const;
+export const SWEEP_PROFILES = ['shipped', 'lab', 'room'] as const;
 export type SweepProfile = (typeof SWEEP_PROFILES)[number];
 
 /**
@@ -11,12 +11,9 @@ export type SweepProfile = (typeof SWEEP_PROFILES)[number];
  * has registers.
  */
 export function profileOf(seed: number, algorithm: SimAlgorithm, wanted: SweepProfile): ProfileName {
-  if (wanted === 'released') return wanted;
   if (isOfTabs(algorithm)) return 'room';
-  if (wanted !== 'shipped') return algorithm === 'abd' && wanted === 'room' ? 'lab' : wanted;
+  if (algorithm === 'abd') return 'lab';
+  if (wanted !== 'shipped') return wanted;
   // Use a random draw, because `seed % n` would correlate with the other features that depend on the seed's remainder.
-  const draw = nextFraction(createRandom(seed ^ 0x9f0f));
-  // The `lab` seeds of the registers test an upgrade from 0.9.0.
-  if (algorithm === 'abd') return draw < 0.8 ? 'registers' : 'lab';
-  return draw < 0.6 ? 'room' : 'lab';
+  return nextFraction(createRandom(seed ^ 0x9f0f)) < 0.6 ? 'room' : 'lab';
 }

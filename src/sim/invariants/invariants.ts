@@ -68,13 +68,7 @@ export class Invariants {
   readonly votes: VoteInvariants;
   readonly time = new TimeInvariants((invariant, detail) => this.violate(invariant, detail));
 
-  constructor(
-    private readonly nodeOf: (id: MemberId) => SimNode | undefined,
-    /**
-     * If false, only the checks of 0.7.0 run, so that a lab link from that release still stops at the same violation.
-     */
-    private readonly hasAllChecks: boolean,
-  ) {
+  constructor(private readonly nodeOf: (id: MemberId) => SimNode | undefined) {
     this.votes = new VoteInvariants(nodeOf, (...what) => this.violate(...what));
   }
 
@@ -253,7 +247,7 @@ export class Invariants {
       raft.role === 'leader' ? configurationInForce(raft) : configurationUpTo(raft, commitIndex);
     const holds = (member: MemberId): boolean => this.nodeOf(member)?.disk.holds(commitIndex, term) === true;
     const hasMajority = isQuorum(electorates(configuration), holds);
-    const rival = hasMajority && this.hasAllChecks ? electableWithout(commitIndex, term, this.#disks) : null;
+    const rival = hasMajority ? electableWithout(commitIndex, term, this.#disks) : null;
     if (hasMajority && rival === null) return;
     const why =
       rival === null
@@ -268,7 +262,7 @@ export class Invariants {
   #checkLeader(node: SimNode, seen: Seen): void {
     const { raft } = node;
     this.#checkOwnChanges(node, seen);
-    if (this.hasAllChecks) this.#checkReadIndex(node);
+    this.#checkReadIndex(node);
     const { index, configuration } = configurationInForce(raft);
     if (index <= raft.commitIndex && findMember(configuration, node.id) === null)
       this.violate(

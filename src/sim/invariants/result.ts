@@ -2,6 +2,7 @@ import type { ProfileName } from '../../core/raft/profiles.ts';
 import type { Violation } from './invariants.ts';
 import type { Mutant } from '../common/mutant.ts';
 import type { ScheduledFault } from '../common/fault-kinds.ts';
+import type { RoomChoice } from '../common/room-shape.ts';
 import type { SimAlgorithm } from '../common/schedule.ts';
 import type { SimTraces } from '../common/traces.ts';
 
@@ -10,8 +11,10 @@ export interface SeedOptions {
   /** Voters at the start. Null: the seed chooses. */
   readonly nodes: number | null;
   readonly algorithm: SimAlgorithm;
-  /** Absent: `released`, as in the links of earlier releases. For whole tabs, it selects only the room's shape. */
+  /** Defaults to `lab`. Whole tabs ignore it, because they always form a room. */
   readonly profile?: ProfileName | undefined;
+  /** The rooms of whole tabs. Defaults to `drawn`. */
+  readonly rooms?: RoomChoice | undefined;
   readonly mutant: Mutant | null;
   /** Replaces the faults of the seed. */
   readonly faults?: readonly ScheduledFault[];

@@ -1,6 +1,6 @@
-import type { ProfileName } from '../../core/raft/profiles.ts';
 import type { Mutant } from '../common/mutant.ts';
 import type { SimAlgorithm } from '../common/schedule.ts';
+import type { SweepProfile } from '../common/seed-profiles.ts';
 import { ADVICE_MUTANTS } from '../scenarios/advice/mutants.ts';
 import { COPY_MUTANTS } from '../scenarios/copies/mutants.ts';
 import { DAY_MUTANTS } from '../scenarios/days/mutants.ts';
@@ -34,9 +34,8 @@ export function algorithmOfMutant(mutant: Mutant): SimAlgorithm {
   return registerRules === undefined && storedRegisters === undefined ? 'raft' : 'abd';
 }
 
-/** Defaults to the `released` profile, so that new options and room shapes do not change which seeds catch a mutant. */
-export function profileOfMutant(mutant: Mutant): ProfileName {
-  return mutant.profile ?? 'released';
+export function profileOfMutant(mutant: Mutant): SweepProfile {
+  return mutant.profile ?? 'shipped';
 }
 
 export function findMutant(name: string): Mutant | null {

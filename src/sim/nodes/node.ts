@@ -31,11 +31,6 @@ export interface SimNodeParts {
   readonly scheduler: Scheduler;
   readonly random: Random;
   readonly options: RaftOptions;
-  /**
-   * If true, the node uses the chunk order and lease schedule of earlier releases, so that their seeds and links
-   * replay.
-   */
-  readonly replaysReleased: boolean;
   readonly disk: SimDisk;
   /** The cluster version from which the state has a field that older nodes do not know. */
   readonly laterLevel: number;
@@ -222,8 +217,6 @@ export class SimNode {
       state,
       storage,
       maxPausedMessages: 1000,
-      reordersChunks: this.parts.replaysReleased,
-      renewsFromResponse: this.parts.replaysReleased,
       send: (message) => instrumented.by?.send(message),
       ...(registers === null ? {} : { registers }),
       ...(mutant?.rules === undefined ? {} : { rules: mutant.rules }),

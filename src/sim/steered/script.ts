@@ -49,8 +49,8 @@ const SetupSchema = v.variant('kind', [
     seed: Count,
     nodes: v.nullable(v.picklist([3, 5])),
     algorithm: v.picklist(['raft', 'abd', 'coordination']),
-    /** Defaults to `released`. */
-    profile: v.optional(v.picklist(['lab', 'room', 'registers'])),
+    /** Defaults to `lab`. */
+    profile: v.optional(v.picklist(['lab', 'room'])),
     mutant: v.nullable(Text),
     /** The numbers of the faults to inject. Defaults to all. */
     keep: v.optional(v.array(Count)),

@@ -25,8 +25,7 @@ export const APPEND_BYTES = MAX_TEXT_BYTES - 8;
 
 /** The latency is a tenth of an election timeout, so that a person can see the messages. */
 const CALM: Omit<Mix, 'algorithm' | 'nodes' | 'clients'> = {
-  // This profile has all options of the lab's real tabs.
-  profile: 'registers',
+  profile: 'lab',
   learners: 0,
   spares: 0,
   limits: null,

@@ -24,14 +24,9 @@ const POLL_MS = 250;
 /** Continues a run whose faults have all ended. */
 export async function checkRegisterRecovery(world: World, seed: number): Promise<Violation | null> {
   const random = createRandom(seed ^ 0xca7c);
-  // If the nodes have acted like 0.9.0 so far, half of them continue to, until the faults of the first round end.
-  world.registersCatchUp = true;
-  for (const node of world.members()) if (nextFraction(random) < 0.5) node.restart();
   for (let count = 1; count <= CLIENTS; count += 1) world.addClient(`r${count}`);
   for (let round = 0; round < ROUNDS && world.invariants.violation === null; round += 1) {
     await disturb(world, random);
-    for (const node of world.members())
-      if (node.registers?.registers.options.catchesUp !== true) node.restart();
     await checkRecovery(world);
   }
   for (const client of world.clients) client.stop();

@@ -10,7 +10,7 @@ import { findMember, voters as votersOf } from '../../core/raft/configuration.ts
 import type { RaftOptions } from '../../core/raft/interface.ts';
 import type { Configuration, Member } from '../../core/raft/log-entry.ts';
 import type { Operation, OperationResult } from '../../core/raft/message.ts';
-import { SEED_PROFILES } from '../../core/raft/profiles.ts';
+import { PROFILES } from '../../core/raft/profiles.ts';
 import { configurationInForce, configurationUpTo } from '../../core/raft/state.ts';
 import { createRandom, drawOne, nextInteger, type Random } from '../../core/common/random.ts';
 import type { DriverEvent } from '../../node/driver/driver.ts';
@@ -92,18 +92,15 @@ export class World {
   readonly #voterLinks: VoterLinks | null;
   /** If set, the members that hold the registers instead of the voters. Production code always uses the voters. */
   #replicas: readonly MemberId[] | null = null;
-  /** Whether the nodes that start from now on have the register option `catchesUp`. */
-  registersCatchUp: boolean;
   #openEpoch = 0;
   #hasSettledPromises = false;
   #nextMember = 0;
 
   constructor(private readonly options: WorldOptions) {
     const { seed, mix, faults } = options;
-    this.registersCatchUp = mix.profile === 'registers';
     this.#random = createRandom(seed);
     this.#releases = createRandom(seed ^ 0x1e7e1);
-    this.invariants = new Invariants((id) => this.#everyone.get(id), mix.profile !== 'released');
+    this.invariants = new Invariants((id) => this.#everyone.get(id));
     this.#sizes = new SizeInvariants(mix.maxStateBytes, (...what) => this.invariants.violate(...what));
     this.#observers = new ObserverInvariants(
       (...what) => this.invariants.violate(...what),
@@ -254,11 +251,10 @@ export class World {
       scheduler: this.scheduler,
       random: this.#random,
       options: raftOptions(id, mix, drawOne(this.#releases, mix.levels) ?? this.#newestLevel),
-      replaysReleased: mix.profile === 'released',
       laterLevel: mix.laterLevel ?? Infinity,
       disk,
       mutant,
-      registers: () => (this.hasRegisters ? registerOptions(id, mix, this.registersCatchUp) : null),
+      registers: () => (this.hasRegisters ? registerOptions(id, mix) : null),
       replicasFor: (voters) => this.#replicasFor(voters),
       nameOf: (other) => nameOf(other),
       send: (parcel) => this.#send(parcel),
@@ -278,22 +274,11 @@ export class World {
   }
 
   #relink(): void {
-    const { profile, limits, hasBursts, isForPeople = false, hasAppRules = false } = this.options.mix;
-    // A greeting announces a node's supported cluster version. Without greetings, the cluster stays at the first
-    // version, which has no commit offers.
-    const greets =
-      profile !== 'released' ||
-      this.#mixesReleases ||
-      this.coordination !== null ||
-      limits !== null ||
-      hasBursts ||
-      isForPeople ||
-      hasAppRules;
     const nodes = [...this.#nodes.values()];
     for (const node of nodes) {
       const others = nodes.filter((other) => other !== node && this.#areLinked(node.id, other.id));
       node.process.run(() => node.driver.setLinks(others.map(({ id }) => id)));
-      if (greets) for (const other of others) this.#greetSoon(node, other);
+      for (const other of others) this.#greetSoon(node, other);
     }
   }
 
@@ -686,8 +671,7 @@ function raftOptions(id: MemberId, mix: Mix, clusterVersion: number): RaftOption
     replaceVoterTicks: Math.round(mix.replaceVoterMs / TICK_MS),
     removeLearnerTicks: Math.round(mix.removeLearnerMs / TICK_MS),
     level: clusterVersion,
-    ...SEED_PROFILES[mix.profile],
-    ...(mix.hasAppRules && { offersToAll: true, yieldsToRival: true }),
+    ...PROFILES[mix.profile],
     memberNames: [],
     // Use tiny sizes to exercise chunks and packed entries, which in a browser occur only with large states.
     ...(mix.chunkBytes !== null && { chunkBytes: mix.chunkBytes, runEntries: 4 }),
@@ -695,14 +679,13 @@ function raftOptions(id: MemberId, mix: Mix, clusterVersion: number): RaftOption
   };
 }
 
-function registerOptions(id: MemberId, mix: Mix, catchesUp: boolean): RegisterOptions {
+function registerOptions(id: MemberId, mix: Mix): RegisterOptions {
   const resendTicks = mix.isForPeople === true ? 12 : 4;
   return {
     id,
     maxOperations: 256,
     resendTicks,
     maxTransferBytes: mix.appendBytes,
-    ...(catchesUp && { catchesUp }),
   };
 }
 

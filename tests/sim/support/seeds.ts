@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { run } from '../../../src/sim/run.ts';
 import { seedOptionsOf } from '../../../src/sim/sweep.ts';
-import type { SeedRange } from '../../../tools/mutate/coverage/seed-ranges.ts';
+import { flagsOf, type SeedRange } from '../../../tools/mutate/coverage/seed-ranges.ts';
 
 /** The part of a range that the gate runs. */
 export function gatePartOf(range: SeedRange): SeedRange {
@@ -10,15 +10,15 @@ export function gatePartOf(range: SeedRange): SeedRange {
 
 /** Each seed is a test of its own, so that mutation testing can choose the seeds that reach an edit. */
 export function describeSeeds(ranges: readonly SeedRange[]): void {
-  describe.each(ranges)(
-    'the simulator with --algorithm $algorithm --profile $profile --nodes $nodes',
-    ({ algorithm, profile, nodes, from, seeds }) => {
+  describe.each(ranges.map((range) => [flagsOf(range), range] as const))(
+    'the simulator with %s',
+    (_flags, { algorithm, rooms, nodes, from, seeds }) => {
       it.each(Array.from({ length: seeds }, (_, at) => from + at))(
         'keeps every invariant with --from %i --seeds 1',
         async (seed) => {
           const chosen = algorithm === 'both' ? null : algorithm;
           const { violation, acknowledged } = await run(
-            seedOptionsOf(seed, { nodes, algorithm: chosen, profile, mutant: null }),
+            seedOptionsOf(seed, { nodes, algorithm: chosen, profile: 'shipped', rooms, mutant: null }),
           );
           expect(violation, JSON.stringify(violation)).toBeNull();
           expect(acknowledged).toBeGreaterThan(0);

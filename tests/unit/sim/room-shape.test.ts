@@ -1,11 +1,8 @@
 import { expect, it } from 'vitest';
 import { drawShape, memberOptions, type RoomShape } from '../../../src/sim/common/room-shape.ts';
 
-const shapesOf = (nodes: number | null, isSuitable?: (shape: RoomShape) => boolean): RoomShape[] =>
-  Array.from(
-    { length: 500 },
-    (_, seed) => drawShape({ seed, nodes, profile: 'room' }, isSuitable) ?? expect.unreachable(),
-  );
+const shapesOf = (nodes: number | null): RoomShape[] =>
+  Array.from({ length: 500 }, (_, seed) => drawShape({ seed, nodes }) ?? expect.unreachable());
 
 const sizesOf = (shapes: readonly RoomShape[]): string =>
   [...new Set(shapes.map(({ browsers, keepers }) => `${browsers}/${keepers}`))].sort().join(' ');
@@ -23,16 +20,9 @@ it('a room with five voters gets five browsers and no keepers', () => {
   expect(sizesOf(shapesOf(5))).toBe('5/0');
 });
 
-it('a workload can restrict which room shapes are generated', () => {
-  expect(sizesOf(shapesOf(null, ({ browsers }) => browsers === 2))).toBe('2/0 2/1 2/2');
+it('no shape is drawn if the workload forms its own room', () => {
+  expect(drawShape({ seed: 1, nodes: null, rooms: 'own' })).toBeNull();
 });
-
-it.each(['released', undefined] as const)(
-  'the profile %s lets the workload choose the room shape',
-  (profile) => {
-    expect(drawShape({ seed: 1, nodes: null, profile })).toBeNull();
-  },
-);
 
 it('the last browsers in a room shape are keepers, but a browser that joins later is not', () => {
   const shape = { browsers: 3, keepers: 2, quorum: 'fixed', voters: 3 } as const;

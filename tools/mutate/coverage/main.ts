@@ -4,7 +4,7 @@ import { parseArgs } from 'node:util';
 import { normalizePath } from 'vite';
 import type * as Simulator from '../../../src/sim/sweep.ts';
 import { exitStatusOf, integerOf, UsageError } from '../../../src/cli/commands/usage.ts';
-import { SEED_RANGES, type SeedRange } from './seed-ranges.ts';
+import { flagsOf, SEED_RANGES, type SeedRange } from './seed-ranges.ts';
 import { measureBranches, type Branch } from './branches.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
@@ -62,12 +62,10 @@ function rangesOf(name: string): SeedRange[] {
 }
 
 async function holds({ sweep }: typeof Simulator, range: SeedRange): Promise<boolean> {
-  const { algorithm, profile, nodes, from, seeds } = range;
-  console.error(
-    `--algorithm ${algorithm} --profile ${profile} --nodes ${nodes} --from ${from} --seeds ${seeds}`,
-  );
+  const { algorithm, from, seeds } = range;
+  console.error(`${flagsOf(range)} --from ${from} --seeds ${seeds}`);
   const wanted = { ...range, algorithm: algorithm === 'both' ? null : algorithm };
-  const { failure } = await sweep({ ...wanted, mutant: null, onSeed: () => true });
+  const { failure } = await sweep({ ...wanted, profile: 'shipped', mutant: null, onSeed: () => true });
   if (failure !== null) console.error(`Seed ${failure.seed} violates "${failure.violation?.invariant}".`);
   return failure === null;
 }

@@ -44,7 +44,7 @@ export async function runAdvice(options: SeedOptions): Promise<RunResult> {
   });
 }
 
-function chooseReleasedPeople(room: DayRoom): void {
+function choosePeople(room: DayRoom): void {
   room.people.splice(room.pick([2, 3, 3, 4, 5]));
   if (room.people.length === 1) room.addPerson('Bob');
   if (room.chance(0.3)) room.keepers = room.some(room.people.slice(0, -1), room.pick([1, 1, 1, 3]));
@@ -61,7 +61,7 @@ class AdviceStory {
     const owner = new Owner(room, this.#site);
     this.#users = new Users(room, this.#site, owner);
     this.troubles = new Troubles(room, this.#site, this.#users, owner);
-    if (room.shape === null) chooseReleasedPeople(room);
+    if (room.shape === null) choosePeople(room);
     if (room.chance(0.3)) this.#site.version = 1;
     for (const { browser } of room.people) browser.hasServiceWorker = room.chance(0.3);
   }

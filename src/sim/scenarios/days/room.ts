@@ -16,8 +16,8 @@ import { SeededRoom } from '../tabs/seeded-room.ts';
 import { VoteChecks } from '../tabs/vote-checks.ts';
 
 const PEOPLE = ['Ada', 'Bob', 'Cleo', 'Dan', 'Eve', 'Finn'];
-/** The numbers of people in the `released` profile. */
-const RELEASED_SIZES = [1, 2, 2, 3, 3, 3, 4, 4, 5, 6];
+/** The numbers of people in the workload's own rooms. */
+const OWN_SIZES = [1, 2, 2, 3, 3, 3, 4, 4, 5, 6];
 const ROUND_TRIPS_MS = [4, 20, 20, 60, 60, 200, 500, 1000];
 const POLL_MS = 50;
 /** How long a status may give `election` as an outage's cause, in multiples of the shortest election timeout. */
@@ -67,13 +67,13 @@ export class DayRoom extends SeededRoom {
   /** `trustsDisks`: no disk is restored or copied, so no node may raise an alarm. */
   constructor(
     { seed, nodes: voters, narrate }: SeedOptions,
-    /** Null in the `released` profile, where the workload chooses the keepers and may drop some people. */
+    /** Null in the workload's own room, where it chooses the keepers and may drop some people. */
     readonly shape: RoomShape | null,
     trustsDisks = true,
     roundTripsMs: readonly number[] = ROUND_TRIPS_MS,
   ) {
     super(seed ^ 0xda75);
-    const size = shape?.browsers ?? this.pick(RELEASED_SIZES);
+    const size = shape?.browsers ?? this.pick(OWN_SIZES);
     const hasFive = voters === null ? size >= 4 && this.chance(0.5) : voters === 5;
     const quorum = shape?.quorum ?? (this.chance(0.4) ? 'dynamic' : 'fixed');
     this.policy = { quorum, voters: hasFive ? 5 : 3 };

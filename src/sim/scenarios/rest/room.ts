@@ -16,8 +16,8 @@ const OPTIONS = { app: 'rest', signaling: '/signaling' } as const;
 export const PATIENT = { timeoutMs: 120_000 };
 /** In a layout, each letter is a tab, and equal letters share a browser. These letters are keepers. */
 const KEEPERS = 'KLM';
-/** The layouts of the `released` profile, by number of voters. */
-const RELEASED_LAYOUTS = {
+/** The layouts of the workload's own rooms, by number of voters. */
+const OWN_LAYOUTS = {
   3: ['AA', 'AAA', 'AB', 'AB', 'AAB', 'ABC', 'ABC', 'ABC', 'ABCA', 'ABCD', 'ABCD', 'ABCDE', 'AKB'],
   5: ['ABCDE', 'ABCDEF'],
 };
@@ -39,7 +39,7 @@ export class IdleRoom extends SeededRoom {
   readonly network: TabNetwork;
   readonly referee: TabReferee;
   readonly replicas: Replica[] = [];
-  /** Null in the `released` profile. */
+  /** Null in the workload's own room. */
   readonly shape: RoomShape | null;
   readonly browsers = new Set<SimBrowser>();
   /** The tabs that have the room open. */
@@ -59,7 +59,7 @@ export class IdleRoom extends SeededRoom {
     const voters = (nodes ?? (seed % 7 === 0 ? 5 : 3)) === 5 ? 5 : 3;
     const { config } = drawNetwork(seed, voters, false, []);
     this.shape = drawShape({ ...options, nodes: voters });
-    this.#layout = this.shape === null ? this.pick(RELEASED_LAYOUTS[voters]) : this.#drawLayout(this.shape);
+    this.#layout = this.shape === null ? this.pick(OWN_LAYOUTS[voters]) : this.#drawLayout(this.shape);
     this.#extraMs = this.pick(ROUND_TRIPS_MS) / 2;
     this.#hasActions = seed % 4 === 0;
     this.network = new TabNetwork({
@@ -91,7 +91,7 @@ export class IdleRoom extends SeededRoom {
     return this.#layout.includes(KEEPERS.charAt(0));
   }
 
-  /** Whether this is the profile's smallest layout in which a spare browser can replace a voter that hangs. */
+  /** Whether this is the smallest possible layout in which a spare browser can replace a voter that hangs. */
   get suitsRelapse(): boolean {
     return this.#layout === (this.shape === null ? 'ABCD' : 'ABCDE');
   }

@@ -43,7 +43,7 @@ export async function runTabs(options: SeedOptions): Promise<RunResult> {
   return run.runner.resultOf(options.seed);
 }
 
-function releasedShape({ seed, nodes }: SeedOptions): RoomShape {
+function ownShape({ seed, nodes }: SeedOptions): RoomShape {
   const shape = plainShape(nodes);
   const browsers = seed % 6 === 1 ? 1 : shape.browsers;
   return { ...shape, browsers, quorum: seed % 4 === 2 ? 'dynamic' : 'fixed' };
@@ -72,7 +72,7 @@ class TabRun implements FaultTargets {
   constructor(options: SeedOptions) {
     const { seed, narrate } = options;
     const hasBulk = seed % 5 === 0;
-    const shape = drawShape(options) ?? releasedShape(options);
+    const shape = drawShape(options) ?? ownShape(options);
     this.#shape = shape;
     this.#schedule = options.faults ?? keptFaults(seed, 'tabs', options.keep);
     const mayLeave = this.#schedule.some(({ kind }) => kind === 'leave' || kind === 'close-all');

@@ -53,7 +53,7 @@ export class UplinkRoom extends SeededRoom {
   readonly line = this.pick(LINES);
   /** The members only hold locks, so the transfer starts in an idle room, whose heartbeats are rare. */
   readonly isIdle = this.chance(0.3);
-  /** Null in the `released` profile. */
+  /** Null in the workload's own room. */
   readonly shape: RoomShape | null;
   /** The special situation that this seed tests. If null, it tests an ordinary transfer. */
   readonly episode: Episode | null;

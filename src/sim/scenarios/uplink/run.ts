@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../library/index.ts';
-import type { SweepProfile } from '../../common/seed-profiles.ts';
+import type { RoomChoice } from '../../common/room-shape.ts';
 import type { RunResult, SeedOptions } from '../../invariants/result.ts';
 import { bytesPerMs } from '../../platform/device/uplink.ts';
 import { checkIdleTabs, type IdleTab } from '../../workload/idle-tabs.ts';
@@ -20,14 +20,14 @@ const IDLE_WITH_ACTIONS: IdleTab = { ...IDLE, pageTimers: IDLE.pageTimers + 1 };
 
 type Kind = keyof typeof TRANSFERS;
 const KINDS = Object.keys(TRANSFERS) as Kind[];
-const RELEASED_KINDS = KINDS.filter((kind) => kind !== 'sustained');
+const OWN_KINDS = KINDS.filter((kind) => kind !== 'sustained');
 /** A room of one browser uses its uplink only when another one arrives. */
 const DOWNLOADS: readonly Kind[] = ['newcomer', 'returning-member'];
 const FAULTS = ['gap', 'reset', 'election'] as const;
 type Fault = (typeof FAULTS)[number];
 
-export function mustHappenOnUplinks(profile: SweepProfile): string[] {
-  const kinds = profile === 'released' ? RELEASED_KINDS : [...KINDS, ...EPISODES, ...UPSETS, 'shared site'];
+export function mustHappenOnUplinks(rooms: RoomChoice): string[] {
+  const kinds = rooms === 'own' ? OWN_KINDS : [...KINDS, ...EPISODES, ...UPSETS, 'shared site'];
   return [...kinds, ...FAULTS, 'direct', 'relayed', 'leader writes', 'follower writes'];
 }
 
@@ -59,7 +59,7 @@ export async function runUplink(options: SeedOptions): Promise<RunResult> {
 }
 
 function kindsFor({ shape }: UplinkRoom): readonly Kind[] {
-  if (shape === null) return RELEASED_KINDS;
+  if (shape === null) return OWN_KINDS;
   return shape.browsers === 1 ? DOWNLOADS : KINDS;
 }
 

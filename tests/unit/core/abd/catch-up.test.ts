@@ -10,10 +10,8 @@ const isPage = ({ type }: RegisterMessage): boolean => type === 'registerTransfe
 const isCopy = ({ epoch }: RegisterMessage): boolean => epoch > COPY_EPOCHS;
 
 /** A and B wrote several pages in epoch 1. C has joined them in epoch 2, but received nothing, and missed a write. */
-function withLateC(catchingUp = 'ABCDE'): RegisterCluster {
+function withLateC(): RegisterCluster {
   const cluster = new RegisterCluster('ABCDE');
-  cluster.catchingUp = catchingUp;
-  for (const name of 'ABCDE') cluster.start(name);
   cluster.epoch(1, 'AB');
   for (const key of KEYS) {
     cluster.write('A', key, key);
@@ -152,20 +150,6 @@ it('a late page of a copy for the previous epoch does not make a replica ready f
   cluster.network.push(...pages);
   resend(cluster);
   expect(cluster.member('C').stored.state.ready).toBe(2);
-});
-
-it('a member without the option ignores requests for a copy, and accepts the handover of one that has caught up', () => {
-  const cluster = withLateC('C');
-  cluster.cut('B');
-  cluster.epoch(3, 'DE', 'ABC');
-  resend(cluster);
-  expect(read(cluster, 'D')).toBe('under way');
-  expect(cluster.member('A').stored.state).toEqual({ ready: 2, sealed: 2 });
-  cluster.catchingUp = 'AC';
-  cluster.start('A');
-  cluster.epoch(3, 'DE', 'ABC', ['A']);
-  resend(cluster);
-  expectAllValues(cluster, 'D');
 });
 
 it('a replica restored from an image continues its copy', () => {

@@ -88,7 +88,7 @@ describe('a batch', () => {
   });
 
   it('is committed by the forwarding follower after a commit offer', () => {
-    const cluster = led({ offersCommit: true });
+    const cluster = led();
     cluster.isLost = ({ type }) => type === 'appendResponse';
     send(cluster, 'B');
     cluster.settle();

@@ -19,11 +19,7 @@ function led(
   const hardState = { term: 1, votedFor: null, commitIndex: 2 };
   const targetVoters = members.members.filter(({ kind }) => kind === 'voter').length;
   for (const { name } of members.members)
-    cluster.add(
-      name,
-      { hardState, entries },
-      { level: clusterVersion, targetVoters, offersCommit: true, ...more },
-    );
+    cluster.add(name, { hardState, entries }, { level: clusterVersion, targetVoters, ...more });
   for (const member of members.members)
     cluster.input('A', { type: 'level', member: member.id, level: clusterVersion });
   cluster.elect('A');

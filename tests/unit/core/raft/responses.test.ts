@@ -20,7 +20,7 @@ it.each([
     { index: 1, term: 1, payload: { kind: 'configuration', configuration } },
     ...[2, 3].map((index): LogEntry => ({ index, term: 2, payload: { kind: 'noop' } })),
   ];
-  const raft = createRaft(options('B', { commitsOnResponses: true }), {
+  const raft = createRaft(options('B'), {
     hardState: null,
     snapshot: null,
     entries,
@@ -45,7 +45,7 @@ it.each([
   ['no read if the link is not to the leader', { kind: 'read' }, 'C', []],
 ] as const)('when a link opens, a follower resends %s', (_, operation, linked, repeated) => {
   const configuration = firstConfiguration(id('A'), ['A']);
-  const raft = createRaft(options('B', { repeatsOnNewLink: true }), {
+  const raft = createRaft(options('B'), {
     hardState: null,
     snapshot: null,
     entries: [{ index: 1, term: 1, payload: { kind: 'configuration', configuration } }],
@@ -67,7 +67,7 @@ it.each([
 describe('a joining node sends a command right after its join request', () => {
   function newcomer(request: Partial<Extract<Input, { type: 'request' }>> = {}) {
     const stored = { hardState: null, snapshot: null, entries: [] };
-    const raft = createRaft(options('B', { repeatsOnNewLink: true, forwardsWithJoin: true }), stored);
+    const raft = createRaft(options('B'), stored);
     const sent = (...inputs: Input[]) =>
       step(raft, inputs).flatMap((effect) =>
         effect.type === 'send' && effect.message.type.endsWith('Request')
