@@ -12,7 +12,7 @@ const inPanel = (selector: string): HTMLElement[] => [
 ];
 const plain = ({ textContent }: Element): string => textContent.replace(/\s+/g, ' ').trim();
 const columns = (): string[] => inPanel('.indexes .place').map(plain);
-const roleOf = (text: string): string => /^\w+: \w+/.exec(text)?.[0] ?? '';
+const roleOf = (text: string): string => text.replace(/^(\w):? (\w+).*/, '$1: $2');
 
 /** The members' roles, and the look and description of their entry at `index`. */
 function factsIn(find: typeof all, roles: string, index: number): string[] {
@@ -24,7 +24,7 @@ function factsIn(find: typeof all, roles: string, index: number): string[] {
 }
 
 async function expectAgreement(roles: readonly string[], index: number): Promise<void> {
-  const onStage = factsIn(all, '.card .hidden-text', index);
+  const onStage = factsIn(all, '.card .face', index);
   expect(onStage.slice(0, roles.length)).toEqual(roles);
   expect(onStage.length).toBeGreaterThan(roles.length);
   await expect.poll(() => factsIn(inPanel, '.opened li b', index)).toEqual(onStage);
@@ -52,11 +52,11 @@ test('the stage and Logs agree on a leader’s crash and the next election, live
   // The last report of A still says that it leads.
   const elected = withReport(withStates(clusterOf(3), { A: 'stopped' }), 2, { role: 'leader', term: 4 });
   const electedAt = await record(elected);
-  await expectAgreement(['A: Stopped', 'B: Follower', 'C: Leader'], 8);
+  await expectAgreement(['A: Crashed', 'B: Follower', 'C: Leader'], 8);
   await record(withReport(withStates(elected, { A: 'running' }), 0, { role: 'follower', term: 4 }));
   await expectAgreement(['A: Follower', 'B: Follower', 'C: Leader'], 8);
   await seek(electedAt);
-  await expectAgreement(['A: Stopped', 'B: Follower', 'C: Leader'], 8);
+  await expectAgreement(['A: Crashed', 'B: Follower', 'C: Leader'], 8);
   await seek(healthyAt);
   await expectAgreement(['A: Leader', 'B: Follower', 'C: Follower'], 8);
 });

@@ -22,14 +22,15 @@ export function stateAfter(node: LiveNode, event: TraceEvent, nameOf: NameOf): L
       const asks = event.role === 'candidate' || event.role === 'preCandidate';
       const campaign = { isPreVote: event.role === 'preCandidate', granted: [named(event.node)] };
       const next = {
-        ...campaigning(inTerm(node, event.term), asks ? campaign : undefined),
+        ...campaigning(timerReset(inTerm(node, event.term)), asks ? campaign : undefined),
         role: roleOf(node, event.role),
       };
       // A candidate votes for itself.
       return event.role === 'candidate' ? voted(next, named(event.node)) : next;
     }
     case 'leader':
-      return { ...inTerm(node, event.term), leader: event.leader === null ? null : named(event.leader) };
+      if (event.leader === null) return { ...inTerm(node, event.term), leader: null };
+      return { ...timerReset(inTerm(node, event.term)), leader: named(event.leader) };
     case 'vote':
       // A pre-vote is not binding, so it changes neither the term nor the vote.
       return event.preVote ? null : voted(inTerm(node, event.term), named(event.candidate));
@@ -55,6 +56,11 @@ function afterStart(node: LiveNode, event: TraceEvent & { kind: 'start' }): Live
   const kept = { last, commitIndex, snapshotIndex, appliedIndex: snapshotIndex, durableIndex: last, terms };
   const votedFor = term === node.term ? node.detail.votedFor : null;
   return { ...node, term, detail: { ...node.detail, votedFor, log: { ...log, ...kept } } };
+}
+
+/** A new role or leader restarts the election timer, so the reported one no longer applies. */
+function timerReset(node: LiveNode): LiveNode {
+  return { ...node, detail: { ...node.detail, timer: null } };
 }
 
 function campaigning(node: LiveNode, campaign: Campaign | undefined): LiveNode {

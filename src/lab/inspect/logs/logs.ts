@@ -7,7 +7,7 @@ import { label } from '../../common/look/label.ts';
 import { answerStyles, panelAnswer, panelHeading } from '../../common/panel-answer.ts';
 import { Resized } from '../../common/resized.ts';
 import type { Figure } from '../../diagram/layout/figures.ts';
-import { wordFor } from '../../diagram/stage/common/card.ts';
+import { shortWordFor, wordFor } from '../../diagram/stage/common/card.ts';
 import { factsOfRows, type RowScene } from '../../diagram/stage/common/scene.ts';
 import { note } from '../../diagram/stage/rows/footnotes.ts';
 import { entryText, indexesText, logCells, logLegend } from '../../diagram/stage/rows/logs.ts';
@@ -184,7 +184,8 @@ export class Logs extends ClusterView {
 function memberText(scene: RowScene, figure: Figure, index: number | null): unknown {
   const log = figure.live?.detail.log;
   const entry = log === undefined || index === null ? '' : entryText(scene, figure, index, log);
-  return html`<b>${figure.name}: ${wordFor(figure, false)}.</b> ${entry}
+  const role = figure.state === 'stopped' ? shortWordFor(figure, false) : wordFor(figure, false);
+  return html`<b>${figure.name}: ${role}.</b> ${entry}
     <span class="soft number">${log === undefined ? text.unknown : indexesText(scene, figure, log)}</span>`;
 }
 

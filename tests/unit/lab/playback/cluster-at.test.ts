@@ -49,6 +49,7 @@ test('a rewound moment equals what was shown live, and has the roles of the time
     playback.seek(at);
     const { members } = clusterAt(view, moments, playback);
     expect(factsOf(members)).toEqual(facts);
+    expect(members.filter(({ role, live }) => role === 'leader' && live?.detail.timer !== null)).toEqual([]);
     for (const [place, { roles, events: own }] of lanes.entries()) {
       // A crash records no event, so a lane claims no role between a node's last event and its restart.
       const isSilent = own.find(({ time }) => time > at)?.kind === 'start';

@@ -1,6 +1,6 @@
 /** Each string follows the symbol or word that it explains. */
 export const lessonKey = 'a lesson key, separate from yours';
-export const aboutSetup = 'the cluster’s own entries, such as its list of members';
+export const aboutSetup = 'the cluster’s own first entries';
 export const folded = 'collapsed entries';
 export const term = 'Term:';
 export const aboutTerm = 'a period with at most one leader';
