@@ -140,9 +140,7 @@ describe('the Details toggle', () => {
     await show(agreeing());
     expect(columns()).toEqual(['1–4', '5', '6', '7', '8']);
     expect(textsOf('[data-row="A"] .box')).toEqual(['setup', '†colour=blue', 'x=1', '⋯', 'y=2']);
-    expect(textsOf('.footnotes > *')).toContain(
-      'setup the cluster’s own first entries',
-    );
+    expect(textsOf('.footnotes > *')).toContain('setup the cluster’s own first entries');
     expect(boxAt('A', '1–4').title).toBe('Entries 1 to 4: internal, shown under Details. Committed.');
     await resize(1920, 1080);
     await toggleDetails();

@@ -8,6 +8,7 @@ import {
 import { countOf, runOf } from '../../instruments/trace/events/event.ts';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
+import { runsOf } from '../consistency/report.ts';
 import { RevealEvent } from '../common/reveal.ts';
 import { timeOfDay } from '../common/time-labels.ts';
 import type { ShownCluster } from '../playback/cluster-at.ts';
@@ -72,13 +73,16 @@ export class Promises extends ClusterView {
     `;
   }
 
-  /** The checker's verdict on what the clients of the last consistency test saw. */
+  /** The checker's verdict on the kept test results: a violation if there is one, or else the newest verdict. */
   #checkerRow(at: number | null): unknown {
-    const test = this.view?.test;
-    const report = test?.report ?? null;
-    const isLater = at !== null && report !== null && at < (test?.historyBegin ?? 0) + report.durationMs;
-    if (isLater) return row('unknown', text.linearizability, text.oneOrder, text.testIsLater, nothing);
-    const judged = report?.verdict ?? null;
+    const checked = runsOf(this.view?.test ?? null).filter(({ report }) => report?.verdict !== null);
+    const ended = checked.filter(
+      ({ historyBegin, report }) => at === null || historyBegin + (report?.durationMs ?? 0) <= at,
+    );
+    const test = ended.find(({ report }) => report?.verdict === 'not linearizable') ?? ended.at(-1);
+    if (test === undefined && checked.length > 0)
+      return row('unknown', text.linearizability, text.oneOrder, text.testIsLater, nothing);
+    const judged = test?.report?.verdict ?? null;
     const verdict =
       judged === 'linearizable' ? 'holds' : judged === null || judged === 'unknown' ? 'unknown' : 'violated';
     const detail = judged === null ? text.runTest : text.ofTest(test?.name ?? '');

@@ -20,7 +20,7 @@ export function lacksEvents(names: readonly string[]): string {
 }
 
 export function ofTest(name: string): string {
-  return `in the last test, ${name}`;
+  return `in the test ${name}`;
 }
 
 export function checked(times: number): string {
