@@ -4,12 +4,13 @@ import { labelsOf } from '../../common/entry-label.ts';
 import { isCalm } from '../../common/look/reduced-motion.ts';
 import { controls } from '../../common/look/controls.ts';
 import { VisibilityObserver } from '../../common/visibility-observer.ts';
+import { clusterAt } from '../../playback/cluster-at.ts';
 import type { Moments } from '../../playback/moments.ts';
 import type { Playback } from '../../playback/playback.ts';
 import { drawn, noneDrawn } from '../../diagram/texts/ring/ring.ts';
 import type { OperationRecord } from '../../model/operation.ts';
 import { describeOperation } from '../../use/texts/operation.ts';
-import { isAway, stateOf, type Notice, type PageView } from '../../model/view.ts';
+import { isAway, type Notice, type PageView } from '../../model/view.ts';
 import type { ReadEntry } from '../logs/entry.ts';
 import { answerStyles, panelHeading } from '../../common/panel-answer.ts';
 import { firstRolesOf } from './first-roles.ts';
@@ -119,8 +120,8 @@ function noticeOf({ id, startedAt, operation }: OperationRecord): Notice {
   return { id: -id, time: startedAt, level: 'info', text: text.requested(describeOperation(operation)) };
 }
 
-function awayIn({ status, nodes }: PageView): Set<string> {
-  return new Set(status.members.flatMap(({ id, name }) => (isAway(stateOf(nodes, name)) ? id : [])));
+function awayIn(view: PageView): Set<string> {
+  return new Set(clusterAt(view).members.flatMap(({ id, state }) => (isAway(state) ? id : [])));
 }
 
 /** Describes how many in-flight messages the cluster diagram draws, and how many it omits. */
