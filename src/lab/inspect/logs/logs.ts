@@ -20,7 +20,7 @@ import { rowStyles } from '../../diagram/stage/rows/rows-styles.ts';
 import { cellAt } from '../../model/cells.ts';
 import type { ShownCluster } from '../../playback/cluster-at.ts';
 import { ClusterView } from '../common/cluster-view.ts';
-import '../timeline/event-entry.ts';
+import './event-entry.ts';
 import { compareLogs } from './comparison.ts';
 import type { ReadEntry } from './entry.ts';
 import * as text from '../texts/logs/logs.ts';

@@ -4,7 +4,7 @@ import { countOf, runOf, type TraceEvent } from '../../../instruments/trace/even
 import { storyOfResult } from '../../../instruments/trace/story/story.ts';
 import type { TraceStory } from '../../../instruments/trace/story/telling.ts';
 import { timeLabel } from '../../common/time-labels.ts';
-import './event-entry.ts';
+import '../logs/event-entry.ts';
 import type { ReadEntry } from '../logs/entry.ts';
 import { relationTo } from './groups.ts';
 import * as text from '../texts/timeline/event-details.ts';

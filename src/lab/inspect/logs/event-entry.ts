@@ -2,7 +2,7 @@ import { LitElement, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import type { LogEntryView } from '../../model/api.ts';
 import { controls } from '../../common/look/controls.ts';
-import { entryContent, type ReadEntry } from '../logs/entry.ts';
+import { entryContent, type ReadEntry } from './entry.ts';
 import * as text from '../texts/timeline/event-details.ts';
 
 /** Shows the log entry that an event refers to. Traces contain no values, so the entry is read from the log. */
