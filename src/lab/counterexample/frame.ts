@@ -4,6 +4,7 @@ import type { ClientCall, LiveNode, Picture, StageDetails } from '../model/view.
 import type { LogSummary, Tagged } from '../node/contract.ts';
 import { callsUntil } from '../playback/cluster-at.ts';
 import type { Flight } from '../playback/flights.ts';
+import type { Clip } from '../playback/show.ts';
 import {
   membersAfter,
   type AbdMember,
@@ -17,6 +18,8 @@ import {
 const KEY = 'x';
 /** Where a message waits on its link, as a fraction of the way. One in the other direction then has its own place. */
 const WAITS_AT = 0.3;
+/** The time in which a step's message arrives and its responses leave. */
+const STEP_MS = 800;
 const NO_LOG: LogSummary = {
   first: 1,
   last: 0,
@@ -26,6 +29,18 @@ const NO_LOG: LogSummary = {
   durableIndex: 0,
   terms: [],
 };
+
+/** One clip for the start, and one for each step. */
+export function clipsOf(recording: Recording): Clip[] {
+  return [recording.start, ...recording.steps.map(({ text }) => text)].map((sentence, step) => {
+    let picture: Picture | undefined;
+    const framesAt = (share: number) => {
+      picture ??= pictureAfter(recording, step);
+      return [{ picture, flights: flightsIn(recording, step, share) }];
+    };
+    return { sentence, captions: '', leadMs: 0, movesMs: step === 0 ? 0 : STEP_MS, framesAt };
+  });
+}
 
 /** The stage's model of the cluster after `step` steps. */
 export function pictureAfter(recording: Recording, step: number): Picture {

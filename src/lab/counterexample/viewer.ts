@@ -1,64 +1,56 @@
 import { LitElement, html, nothing } from 'lit';
-import { customElement, state } from 'lit/decorators.js';
+import { customElement } from 'lit/decorators.js';
 import { guard } from 'lit/directives/guard.js';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
-import '../common/look/library.ts';
-import { isCalm } from '../common/look/reduced-motion.ts';
-import '../diagram/stage/stage.ts';
+import { ShowPlayer, stageOf } from '../diagram/show-player.ts';
+import { whatHappens } from '../diagram/texts/show-player.ts';
 import type { StageDetails } from '../model/view.ts';
 import { violated } from '../simulated/texts/player.ts';
 import { pathTo } from '../site/address-bar.ts';
-import { detailsOf, flightsIn, messagesAfter, pictureAfter } from './frame.ts';
+import { clipsOf, detailsOf, messagesAfter } from './frame.ts';
 import { describeMistake } from './mistake.ts';
 import { membersAfter, type RecordedMessage, type Recording } from './recording.ts';
 import { styles } from './styles.ts';
 import * as text from './texts/counterexample.ts';
 
-/** The time in which a step's message arrives and its responses leave. */
-const STEP_MS = 800;
-/** How far each key moves. Includes the keys that presentation remotes send. */
-const KEYS: Readonly<Partial<Record<string, number>>> = {
-  ArrowRight: 1,
-  PageDown: 1,
-  ArrowLeft: -1,
-  PageUp: -1,
-  Home: -Infinity,
-  End: Infinity,
-};
 /** The stage draws the algorithm that its sentence names first. */
 const ALGORITHM_NAMES = { raft: 'Raft', abd: 'ABD' } as const;
 
 /** A page that steps through a counterexample on the stage. */
 @customElement('tabraft-counterexample')
 export class CounterexampleViewer extends LitElement {
-  /** The number of steps that have happened. */
-  @state() private step = 0;
-  /** How much of the step's animation has played, from 0 to 1. */
-  @state() private share = 1;
+  readonly #player: ShowPlayer;
   readonly #details: StageDetails;
-  #frame = 0;
+  /** The step to which the list has scrolled. */
+  #listed = 0;
 
   static override readonly styles = [controls, styles];
 
   constructor(private readonly recording: Recording) {
     super();
     this.#details = detailsOf(recording);
+    this.#player = new ShowPlayer(this, clipsOf(recording), { isNarrated: false });
+  }
+
+  /** The number of steps that have happened. */
+  private get step(): number {
+    return this.#player.show.step;
   }
 
   override connectedCallback(): void {
     super.connectedCallback();
-    addEventListener('keydown', this.#onKey);
+    addEventListener('keydown', this.#player.onKey);
   }
 
   override disconnectedCallback(): void {
     super.disconnectedCallback();
-    removeEventListener('keydown', this.#onKey);
-    cancelAnimationFrame(this.#frame);
+    removeEventListener('keydown', this.#player.onKey);
   }
 
-  override updated(changed: Map<PropertyKey, unknown>): void {
-    if (!changed.has('step')) return;
+  override updated(): void {
+    if (this.#listed === this.step) return;
+    this.#listed = this.step;
     const list = this.renderRoot.querySelector('ol');
     const current = list?.querySelector<HTMLElement>('[aria-current]');
     if (!list || !current) return;
@@ -70,7 +62,8 @@ export class CounterexampleViewer extends LitElement {
   override render(): unknown {
     const { recording, step } = this;
     const { steps, members, violation } = recording;
-    const sentence = steps[step - 1]?.text ?? recording.start;
+    const { show } = this.#player;
+    const sentence = `${ALGORITHM_NAMES[members[0]?.algorithm ?? 'raft']}: ${show.clip.sentence}`;
     return html`<main>
       <header>
         <h1>${text.title(violation.invariant)}</h1>
@@ -78,18 +71,10 @@ export class CounterexampleViewer extends LitElement {
       </header>
       <div class="picture">
         <div class="narration">
-          <div role="status" aria-label=${text.whatHappens}>${this.#narration(step)}</div>
+          <div role="status" aria-label=${whatHappens}>${this.#narration(step)}</div>
           ${[recording.mistake?.step ?? 0, steps.length].map((at) => html`<div class="spacer">${this.#narration(at)}</div>`)}
         </div>
-        <tabraft-stage
-          told
-          .isFixed=${true}
-          .view=${guard([step], () => pictureAfter(recording, step))}
-          .flights=${flightsIn(recording, step, this.share)}
-          .sentence=${`${ALGORITHM_NAMES[members[0]?.algorithm ?? 'raft']}: ${sentence}`}
-          .shows=${this.#details}
-        ></tabraft-stage>
-        ${this.#controls()}
+        ${show.frames().map((frame) => stageOf(frame, sentence, this.#details))} ${this.#controls()}
       </div>
       <div class="panel">${guard([step], () => [this.#steps(), this.#disks(), this.#messages()])}</div>
     </main>`;
@@ -104,22 +89,11 @@ export class CounterexampleViewer extends LitElement {
       ${isOver && mistake === null ? html`<p class="mistake">${text.unknownMistake}</p>` : nothing}`;
   }
 
-  /** The buttons stay enabled at both ends, because a disabled button would lose the keyboard focus. */
   #controls(): unknown {
-    const { step } = this;
-    const { length } = this.recording.steps;
-    const isOver = step === length;
     const [target, label] = this.#nextStop();
     return html`<div class="controls row" role="group" aria-label=${text.controls}>
-      <wa-button size="s" appearance="outlined" @click=${() => this.#go(step - 1)}>${text.back}</wa-button>
-      <wa-button
-        size="s"
-        variant=${isOver ? 'neutral' : 'brand'}
-        appearance=${isOver ? 'outlined' : 'accent'}
-        @click=${() => this.#go(step + 1)}
-        >${text.next}</wa-button
-      >
-      <span class="small soft number">${text.progress(step, length)}</span>
+      ${this.#player.buttons()}
+      <span class="small soft number">${text.progress(this.step, this.recording.steps.length)}</span>
       <button class="text-button" @click=${() => this.#go(target)}>${label}</button>
     </div>`;
   }
@@ -192,28 +166,8 @@ export class CounterexampleViewer extends LitElement {
     return this.step === this.recording.steps.length ? '' : text.neverArrives;
   }
 
-  readonly #onKey = (event: KeyboardEvent): void => {
-    const distance = KEYS[event.key];
-    if (distance === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
-    event.preventDefault();
-    this.#go(this.step + distance);
-  };
-
-  #go(wanted: number): void {
-    const step = Math.max(0, Math.min(this.recording.steps.length, wanted));
-    if (step === this.step) return;
-    const isAnimated = step === this.step + 1 && !isCalm();
-    this.step = step;
-    this.share = isAnimated ? 0 : 1;
-    cancelAnimationFrame(this.#frame);
-    if (isAnimated) this.#animate(performance.now());
-  }
-
-  #animate(began: number): void {
-    this.#frame = requestAnimationFrame(() => {
-      this.share = Math.min(1, (performance.now() - began) / STEP_MS);
-      if (this.share < 1) this.#animate(began);
-    });
+  #go(step: number): void {
+    this.#player.perform((show) => show.goTo(step));
   }
 }
 

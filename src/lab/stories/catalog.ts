@@ -1,22 +1,25 @@
-import { ackBeforeDurable } from './plots/ack-before-durable.ts';
-import { commitIndexAssigned } from './plots/commit-index-assigned.ts';
-import { commitOlderTerm } from './plots/commit-older-term.ts';
-import { countsVoteTwice } from './plots/counts-vote-twice.ts';
-import { earlyReadIndex } from './plots/early-read-index.ts';
-import { forgetsVote } from './plots/forgets-vote.ts';
-import { halfAJointQuorum } from './plots/half-a-joint-quorum.ts';
-import { keepsTail } from './plots/keeps-tail.ts';
-import { leaderVotesAgain } from './plots/leader-votes-again.ts';
-import { lengthBeforeTerm } from './plots/length-before-term.ts';
+import { halfAJointQuorum } from './plots/membership.ts';
 import { opening } from './plots/opening.ts';
-import { ownWriteNotAwaited } from './plots/own-write-not-awaited.ts';
-import { readWithoutQuorum } from './plots/read-without-quorum.ts';
-import { voteBeforeDurable } from './plots/vote-before-durable.ts';
+import {
+  voteBeforeDurable,
+  forgetsVote,
+  leaderVotesAgain,
+  countsVoteTwice,
+  lengthBeforeTerm,
+} from './plots/elections.ts';
+import {
+  keepsTail,
+  ackBeforeDurable,
+  ownWriteNotAwaited,
+  commitIndexAssigned,
+  commitOlderTerm,
+} from './plots/replication.ts';
+import { earlyReadIndex, readWithoutQuorum } from './plots/reads.ts';
 import type { Story } from './common/story.ts';
-import { rules } from '../simulated/texts/safety-rules.ts';
+import { SAFETY_RULES, type SafetyRule } from '../simulated/safety-rules.ts';
 import { openingTitle } from './texts/story-dialog.ts';
 
-const OF_RULES: Readonly<Record<keyof typeof rules, Story>> = {
+const OF_RULES: Readonly<Record<SafetyRule['mutant'], Story>> = {
   'vote-before-durable': voteBeforeDurable,
   'forgets-vote': forgetsVote,
   'leader-votes-again': leaderVotesAgain,
@@ -42,8 +45,8 @@ export interface Listing {
 /** Stories by their `#story=` name. A rule's story is named after the mutant that switches the rule off. */
 export const STORIES: ReadonlyMap<string, Listing> = new Map<string, Listing>([
   ['opening', { title: openingTitle, story: opening, rule: null }],
-  ...(Object.keys(OF_RULES) as (keyof typeof rules)[]).map((mutant): [string, Listing] => [
+  ...SAFETY_RULES.map(({ mutant, rule, source }): [string, Listing] => [
     mutant,
-    { title: rules[mutant].rule, story: OF_RULES[mutant], rule: { mutant, source: rules[mutant].source } },
+    { title: rule, story: OF_RULES[mutant], rule: { mutant, source } },
   ]),
 ]);

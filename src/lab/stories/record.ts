@@ -1,6 +1,7 @@
 import { judgeHistory } from '../../sim/invariants/judge.ts';
 import { SteeredRun } from '../../sim/steered/steered-run.ts';
-import type { Transit } from '../playback/flights.ts';
+import { flightsOf, type Transit } from '../playback/flights.ts';
+import type { Clip } from '../playback/show.ts';
 import { WorldView } from '../simulated/world-view.ts';
 import type { Picture } from '../model/view.ts';
 import { DISK_MS } from './common/cues.ts';
@@ -9,6 +10,10 @@ import type { StoryCluster, StoryStep, Story } from './common/story.ts';
 /** The virtual time between two frames. */
 const FRAME_MS = 25;
 const APPEND_BYTES = 4096;
+/** The slow-motion factor, at which a message takes half a second. */
+const SLOWNESS = 5;
+/** Time to start reading the sentence before the animation begins. */
+const LEAD_MS = 1200;
 
 export interface Frame {
   /** Milliseconds since the epoch, by the simulated clock. */
@@ -19,8 +24,8 @@ export interface Frame {
 
 /** The recording of one story step, with the rule either on or off. */
 export interface Take {
-  /** Oldest first. There is at least one. */
-  readonly frames: readonly Frame[];
+  /** Oldest first. */
+  readonly frames: readonly [Frame, ...Frame[]];
   /** The checker's verdict on the client's calls up to the end of the step. */
   readonly isLinearizable: boolean;
   /** The first invariant that the run has violated. */
@@ -41,6 +46,21 @@ export async function record(story: Story, mutant: string | null): Promise<Take[
     takes.push(await stage.play(step));
   }
   return takes;
+}
+
+/** `sides` has the takes of each run, which are shown side by side. */
+export function clipsOf(story: Story, sides: readonly (readonly Take[])[]): Clip[] {
+  return story.map(({ words: { tell, on = '', off = '' }, cues }, step) => {
+    const lastsMs = cues.reduce<number>((sum, cue) => sum + (typeof cue === 'number' ? cue : 0), 0);
+    const takes = sides.flatMap((side) => side[step] ?? []);
+    const framesAt = (share: number) =>
+      takes.map(({ frames }) => {
+        const at = share < 1 ? frames[0].at + share * lastsMs : Infinity;
+        const { picture, transits } = frames.findLast((frame) => frame.at <= at) ?? frames[0];
+        return { picture, flights: flightsOf(transits, at) };
+      });
+    return { sentence: tell, captions: on + off, leadMs: LEAD_MS, movesMs: SLOWNESS * lastsMs, framesAt };
+  });
 }
 
 /** The cluster of a step, and the steps that have run on it before. */
@@ -72,7 +92,7 @@ class Stage {
   async play({ cues }: StoryStep): Promise<Take> {
     const run = this.#run;
     await run.advance({ ms: run.position[1] });
-    const frames = [this.#frame()];
+    const frames: [Frame, ...Frame[]] = [this.#frame()];
     for (const cue of cues) {
       if (typeof cue !== 'number') {
         await cue(run);

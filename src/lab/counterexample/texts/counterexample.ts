@@ -1,8 +1,5 @@
 export const openLab = 'Open the lab';
-export const whatHappens = 'What happens';
 export const controls = 'Step controls';
-export const back = 'Back';
-export const next = 'Next';
 export const toMistake = 'Skip to the mistake';
 export const toViolation = 'Skip to the violation';
 export const toStart = 'Back to the start';

@@ -1,14 +1,8 @@
 export const openingTitle = 'Why consensus?';
 export const missingTitle = 'Story not found';
-export const whatHappens = 'What happens';
 export const pictures = 'Diagrams';
 export const ruleOn = 'Rule on';
 export const ruleOff = 'Rule off';
-export const back = 'Back';
-export const next = 'Next';
-export const play = 'Play';
-export const pause = 'Pause';
-export const again = 'Play again';
 export const close = 'Close';
 export const lessons = 'Go to the lessons';
 export const openTab = 'Open another tab';
