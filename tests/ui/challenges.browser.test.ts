@@ -140,6 +140,8 @@ test('a rule links to its story, and its switch stays focused and visible when t
     await drawn();
     expect(controller.view.simulated?.setup).toMatchObject({ kind: 'free', mutant });
     expect(toggle.element()).toHaveProperty('checked', mutant === null);
+    const recipe = page.getByRole('listitem').getByText('To provoke a violation:');
+    expect(recipe.elements()).toHaveLength(mutant === null ? 0 : 1);
     expect(focused()).toBe(toggle.element());
     expectInSight(toggle.element());
   }

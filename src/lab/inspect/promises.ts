@@ -11,6 +11,7 @@ import { icon } from '../common/look/icons.ts';
 import { runsOf } from '../consistency/report.ts';
 import { RevealEvent } from '../common/reveal.ts';
 import { timeOfDay } from '../common/time-labels.ts';
+import type { LiveNodesView } from '../model/view.ts';
 import type { ShownCluster } from '../playback/cluster-at.ts';
 import { ClusterView } from './common/cluster-view.ts';
 import * as text from './texts/promises.ts';
@@ -67,7 +68,8 @@ export class Promises extends ClusterView {
         </header>
         <p class="notes small">${notes.join(' ').trim()}</p>
         <ul>
-          ${live.verdicts.map((verdict) => promiseRow(verdict, at !== null))} ${this.#checkerRow(at)}
+          ${live.verdicts.map((verdict) => promiseRow(verdict, at !== null))}
+          ${live.history === undefined ? this.#checkerRow(at) : historyRow(live.history, at)}
         </ul>
       </section>
     `;
@@ -88,6 +90,20 @@ export class Promises extends ClusterView {
     const detail = judged === null ? text.runTest : text.ofTest(test?.name ?? '');
     return row(verdict, text.linearizability, text.oneOrder, detail, nothing);
   }
+}
+
+/** The checker's verdict on the user's calls in a simulation. */
+function historyRow(history: NonNullable<LiveNodesView['history']> | null, at: number | null): unknown {
+  if (history?.verdict === 'not linearizable' && history.at <= (at ?? Infinity))
+    return row('violated', text.linearizability, text.oneOrder, '', html`<p>${history.detail}</p>`);
+  const verdict = history === null || history.verdict === 'unknown' ? 'unknown' : 'holds';
+  return row(
+    verdict,
+    text.linearizability,
+    text.oneOrder,
+    history === null ? text.nothingYet : text.ofCalls,
+    nothing,
+  );
 }
 
 function promiseRow({ invariant, verdict, checked, violations }: TraceVerdict, isPast: boolean): unknown {

@@ -10,8 +10,7 @@ export type ChallengeCondition =
   | 'staleRead'
   | 'noViolation'
   | 'linearizable'
-  | 'notLinearizable'
-  | 'singleCalls';
+  | 'notLinearizable';
 
 export interface Grade {
   readonly name: ChallengeName;

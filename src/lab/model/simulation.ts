@@ -38,6 +38,8 @@ export interface SimulatedView {
   readonly seat: string;
   readonly seatText: string;
   readonly messages: readonly MessageView[];
+  /** The names of the nodes whose disk is slow. */
+  readonly slowDisks: readonly string[];
   /** Tells the user about a violated invariant, a limit, an invalid link or a disabled rule. */
   readonly notice: { readonly level: 'info' | 'error'; readonly text: string } | null;
 }

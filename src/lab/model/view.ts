@@ -1,3 +1,4 @@
+import type { SteeredRun } from '../../sim/steered/steered-run.ts';
 import type { StopCode } from '../../node/driver/stop-code.ts';
 import type {
   FaultRule,
@@ -296,6 +297,8 @@ export interface LiveNodesView {
   readonly skipped: number;
   /** The results of checking Raft's invariants. */
   readonly verdicts: readonly TraceVerdict[];
+  /** In a simulation, the checker's verdict on the user's calls, or null if it has none yet. */
+  readonly history?: SteeredRun['history'];
   /** The names of the members with events that were not checked. If there are any, no verdict is `holds`. */
   readonly unchecked?: readonly string[];
   /** The newest entries of all members' logs. Index and term identify an entry in every log. */

@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import { NODES, type Setup } from '../../sim/steered/script.ts';
+import { NODES, type Act, type Setup } from '../../sim/steered/script.ts';
 import type { Algorithm } from '../model/api.ts';
 import { controls } from '../common/look/controls.ts';
 import * as views from '../common/texts/views.ts';
@@ -9,16 +9,18 @@ import '../start/client.ts';
 import { hasLeader, stateOf, type PageView } from '../model/view.ts';
 import type { SimulatedView } from '../model/simulation.ts';
 import { FIRST_SETUP } from '../simulated/player.ts';
+import { SLOW_DISK_MS } from './moves.ts';
+import { recipeOf } from './rule-switches.ts';
 import './share-link.ts';
 import { steer, steerButton, valueOf } from './steer.ts';
 import * as text from '../simulated/texts/free-play.ts';
-import { whatIsOff } from '../simulated/what-is-off.ts';
+import { whatIsOff } from '../simulated/safety-rules.ts';
 
 const MAX_SEED = 1_000_000;
 const SIZES = Array.from({ length: NODES.most - NODES.least + 1 }, (_, at) => NODES.least + at);
 const LOADS = ['none', 'raft', 'abd'] as const;
 
-/** Controls for a simulated cluster: a client, the setup, a share link and the election timers. */
+/** Controls for a simulated cluster: a client, the setup, a share link, the election timers and the disks. */
 @customElement('tabraft-free-play')
 export class FreePlay extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
@@ -67,6 +69,10 @@ export class FreePlay extends LitElement {
       <div class="part">
         <h3>${text.timers}</h3>
         ${timersOf(view)}
+      </div>
+      <div class="part">
+        <h3>${text.disks}</h3>
+        ${disksOf(view, simulated)}
       </div>
     </section>`;
   }
@@ -122,9 +128,10 @@ function ruleThatIsOff(setup: Setup): unknown {
   // A challenge is not valid with different rules, so start free play instead.
   const mended = setup.kind === 'plain' ? FIRST_SETUP : { ...setup, mutant: null };
   return html`<div class="row">
-    <strong class="small bad">${off}</strong>
-    ${steerButton(text.switchOn, { do: 'start', setup: mended })}
-  </div>`;
+      <strong class="small bad">${off}</strong>
+      ${steerButton(text.switchOn, { do: 'start', setup: mended })}
+    </div>
+    ${recipeOf(setup)}`;
 }
 
 function timersOf({ status, live, nodes }: PageView): unknown {
@@ -137,6 +144,16 @@ function timersOf({ status, live, nodes }: PageView): unknown {
     <div class="row">
       ${waiting.map(({ name }) => steerButton(name, { do: 'act', act: ['time-out', name] }, text.timeOut(name)))}
     </div>`;
+}
+
+function disksOf({ status }: PageView, { slowDisks }: SimulatedView): unknown {
+  const toggle = (name: string): unknown => {
+    const isSlow = slowDisks.includes(name);
+    const act: Act = ['slow-disk', name, isSlow ? 0 : SLOW_DISK_MS];
+    return steerButton(isSlow ? text.speedUp(name) : text.slowDown(name), { do: 'act', act });
+  };
+  return html`<p class="small soft">${text.aboutDisks(SLOW_DISK_MS)}</p>
+    <div class="row">${status.members.map(({ name }) => toggle(name))}</div>`;
 }
 
 declare global {

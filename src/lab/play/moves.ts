@@ -4,6 +4,8 @@ import { isolationRules } from '../common/action.ts';
 import { stateOf, type PageView } from '../model/view.ts';
 
 export const KEY = 'x';
+/** The extra time of a slow disk's write: longer than a round trip, but short enough to win an election. */
+export const SLOW_DISK_MS = 500;
 /** The client's timeout, which allows a commit on slow disks without making the user wait long for a failure. */
 const TIMEOUT_MS = 2000;
 

@@ -1,4 +1,4 @@
-import { LitElement, css, html } from 'lit';
+import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { live } from 'lit/directives/live.js';
 import type { Setup } from '../../sim/steered/script.ts';
@@ -48,11 +48,10 @@ export class RuleSwitches extends LitElement {
 
   #rule({ mutant, rule, without, source, also }: SafetyRule): unknown {
     const isOff = this.setup.mutant === mutant;
-    const free = this.setup.kind === 'free' ? this.setup : FIRST_SETUP;
     const tell = (): boolean => this.dispatchEvent(new ActionEvent({ kind: 'story', name: mutant }));
     const toggle = ({ target }: Event): void => {
       const isOn = (target as HTMLInputElement).checked;
-      steer(this, { do: 'start', setup: { ...free, mutant: isOn ? null : mutant } });
+      steer(this, { do: 'start', setup: { ...FIRST_SETUP, mutant: isOn ? null : mutant } });
     };
     return html`<li>
       <div>
@@ -73,8 +72,18 @@ export class RuleSwitches extends LitElement {
         >
         <strong class="small bad" ?hidden=${!isOff}>${text.isOff}</strong>
       </div>
+      ${isOff ? recipeOf(this.setup) : nothing}
     </li>`;
   }
+}
+
+/** Says how to provoke a violation, if free play has a rule disabled. */
+export function recipeOf({ kind, mutant }: Setup): unknown {
+  const off = SAFETY_RULES.find((rule) => rule.mutant === mutant);
+  if (off === undefined || kind !== 'free') return nothing;
+  return html`<p class="recipe small">
+    <strong>${text.howTo}</strong> ${off.recipe} <span class="soft">${text.where}</span>
+  </p>`;
 }
 
 declare global {

@@ -2,10 +2,10 @@ import { applyUrlOverrides, parseConfig, type PageConfig } from '../../shared/co
 import { messageOf } from '../../core/common/error-text.ts';
 import { findNode } from '../../sim/steered/actor.ts';
 import { linkOf } from '../../sim/steered/link.ts';
-import { MAX_TEXT_BYTES, type Setup } from '../../sim/steered/script.ts';
+import { MAX_TEXT_BYTES } from '../../sim/steered/script.ts';
 import { APPEND_BYTES } from '../../sim/steered/steered-run.ts';
+import { nameOf } from '../../sim/world/world.ts';
 import type { Tabraft } from '../model/api.ts';
-import type { Grade } from '../model/grade.ts';
 import type { PageController } from '../model/page-controller.ts';
 import { invoke } from '../real/api/cluster-port.ts';
 import { challengeOf } from './challenges/catalog.ts';
@@ -21,7 +21,7 @@ import { pageTime } from '../model/page-time.ts';
 import { stateOf, type LessonAct, type PageView } from '../model/view.ts';
 import { createSimulatedApi } from './api.ts';
 import type { SimulatedView, Steer } from '../model/simulation.ts';
-import { whatIsOff } from './what-is-off.ts';
+import { whatIsOff } from './safety-rules.ts';
 import { WorldView } from './world-view.ts';
 import { FIRST_SETUP, Player } from './player.ts';
 import * as text from './texts/player.ts';
@@ -188,13 +188,9 @@ export class SimulatedController implements PageController {
     });
   }
 
-  #grade(): Grade | null {
-    return this.#grader?.grade(this.player.timeline.script.steps.map(([, act]) => act)) ?? null;
-  }
-
   /** Pauses when the challenge is solved, because only a paused run has a link to share. */
   #pauseIfSolved(): void {
-    const isSolved = this.#grade()?.isSolved === true;
+    const isSolved = this.#grader?.grade().isSolved === true;
     if (isSolved && !this.#wasSolved) this.player.setPaused(true);
     this.#wasSolved = isSolved;
   }
@@ -305,6 +301,7 @@ export class SimulatedController implements PageController {
   #simulatedView(seatText: string): SimulatedView {
     const { timeline, run, ms, speed, isPaused, isSeeking } = this.player;
     const { script } = timeline;
+    const off = whatIsOff(timeline.setup);
     return {
       setup: timeline.setup,
       ms,
@@ -315,13 +312,14 @@ export class SimulatedController implements PageController {
       isSeeking,
       isOver: run.isOver,
       isInLesson: this.#isInLesson,
-      grade: this.#grade(),
+      grade: this.#grader?.grade() ?? null,
       hash: script.hash,
       link: isPaused && !isSeeking ? this.address + linkOf(script) : null,
       seat: this.#seat,
       seatText,
       messages: this.#observer.messages(),
-      notice: this.#notice() ?? noticeOfSetup(timeline.setup),
+      slowDisks: run.world.members().flatMap(({ id, disk }) => (disk.slowMs > 0 ? nameOf(id) : [])),
+      notice: this.#notice() ?? (off === null ? null : { level: 'info', text: off }),
     };
   }
 
@@ -338,12 +336,6 @@ export class SimulatedController implements PageController {
       : [text.violatedAt(violatedAt[1], ...what), isOver ? text.atLimit : (notice?.text ?? null)];
     return { level: 'error', text: sentences.filter((sentence) => sentence !== null).join(' ') };
   }
-}
-
-/** The notice that a safety rule is disabled. It appears in every view, unless there is another notice. */
-function noticeOfSetup(setup: Setup): SimulatedView['notice'] {
-  const off = whatIsOff(setup);
-  return off === null ? null : { level: 'info', text: off };
 }
 
 /**

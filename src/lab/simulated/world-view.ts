@@ -92,6 +92,7 @@ export class WorldView {
     for (const notice of this.#faults.take(state)) this.#notify(notice);
     const marks = this.#marks();
     const events = this.#allEvents();
+    const { history } = this.run;
     // A rewind skips early events. The simulator's own checks vouch for them, but only up to the first violation.
     const hasMissed = this.run.traceFromMs > 0 && this.run.violation !== null;
     const unchecked = hasMissed ? state.status.members.map(({ name }) => name) : [];
@@ -105,6 +106,7 @@ export class WorldView {
         events,
         verdicts,
         unchecked,
+        history: history && 'detail' in history ? { ...history, detail: withNames(history.detail) } : history,
         entries: this.#entries(marks),
         calls: this.#calls(),
         ...(marks && { marks }),

@@ -1,4 +1,3 @@
-import { judgeHistory } from '../../sim/invariants/judge.ts';
 import { SteeredRun } from '../../sim/steered/steered-run.ts';
 import { flightsOf, type Transit } from '../playback/flights.ts';
 import type { Clip } from '../playback/show.ts';
@@ -104,7 +103,7 @@ class Stage {
         frames.push(this.#frame());
       }
     }
-    const isLinearizable = judgeHistory(run.calls.history(() => true)) === null;
+    const isLinearizable = run.calls.verdict(() => true).verdict === 'linearizable';
     return { frames, isLinearizable, violated: run.violation?.invariant ?? null };
   }
 

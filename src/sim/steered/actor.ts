@@ -1,8 +1,9 @@
 import { encodeTransaction } from '../../core/kv/instruction.ts';
+import { decodeResult } from '../../core/kv/transaction.ts';
 import type { Operation, OperationResult } from '../../core/raft/message.ts';
 import { leaderTimeoutTicks } from '../../core/raft/pace.ts';
 import { ownKind } from '../../core/raft/state.ts';
-import { encodeEnvelope } from '../../core/session/envelope.ts';
+import { decodeReply, encodeEnvelope } from '../../core/session/envelope.ts';
 import type { FaultRule } from '../../shared/config/fault-rule.ts';
 import type { OperationResponse } from '../../node/contract/contract.ts';
 import { NodeOperations } from '../../node/operations/node-operations.ts';
@@ -17,7 +18,7 @@ export const DELAY_MS = 1000;
 /** Receives the result of a user's act, or null if the act has none. */
 export type Done = (response: OperationResponse | null) => void;
 
-const rejection = (code: 'invalid' | 'not-running', reason: string): Failure => ({
+const rejection = (code: 'invalid' | 'not-running' | 'assertion', reason: string): Failure => ({
   outcome: 'failed',
   code,
   reason,
@@ -90,6 +91,7 @@ function actOn(world: World, node: SimNode, act: NodeAct, done: Done): void {
   const [kind, name] = act;
   if (world.isPlain && (kind === 'crash' || kind === 'restart')) node.disk.loseWrite();
   if (kind === 'restart') node.restart();
+  else if (act[0] === 'slow-disk') node.disk.slowMs = act[2];
   else if (kind === 'wipe') {
     if (world.members().length === 1) {
       done(rejection('invalid', 'The last node cannot be wiped.'));
@@ -127,7 +129,13 @@ function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): vo
       return;
     }
     case 'read': {
-      operations.items(done, { method: 'items', of: act[2], consistency: 'linearizable' }, act[3]);
+      const committed = world.invariants.commitIndex;
+      const onRead: Done = (response) => {
+        // The history is checked first, because its violation names the stale value.
+        done(response);
+        if (response?.outcome === 'ok') world.invariants.onRead(node, committed);
+      };
+      operations.items(onRead, { method: 'items', of: act[2], consistency: 'linearizable' }, act[3]);
       return;
     }
     case 'local-read': {
@@ -187,9 +195,11 @@ function writeOnce(
   done: Done,
 ): void {
   const command = encodeEnvelope({ kind: 'plain', command: encodeTransaction(instructions) });
-  driver.request({ kind: 'command', command, repeatable: false }, timeoutMs, (result) =>
-    done(responseOf(result)),
-  );
+  driver.request({ kind: 'command', command, repeatable: false }, timeoutMs, (result) => {
+    const reply = result.outcome === 'ok' ? decodeReply(result.value) : null;
+    const isRefused = reply?.kind === 'done' && !decodeResult(reply.value).applied;
+    done(isRefused ? rejection('assertion', 'A condition failed: nothing was changed.') : responseOf(result));
+  });
 }
 
 function responseOf(result: OperationResult): OperationResponse {

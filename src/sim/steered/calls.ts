@@ -3,10 +3,11 @@ import type { OperationResponse } from '../../node/contract/contract.ts';
 import type { Process } from '../common/scheduler.ts';
 import type { Done } from './actor.ts';
 import type { Act } from './script.ts';
+import { verdictOf, type HistoryVerdict } from './verdict.ts';
 
 type Outcome = 'ok' | 'failed' | 'unknown';
 
-/** A read or a write of the person's client. A transaction is recorded as its last write. */
+/** A read or a write of the person's client. A transaction is shown as its last write. */
 export interface SteeredCall {
   readonly at: string;
   readonly algorithm: 'raft' | 'abd';
@@ -16,6 +17,16 @@ export interface SteeredCall {
   value: string | null;
   readonly askedMs: number;
   answer: { readonly outcome: Outcome; readonly ms: number } | null;
+}
+
+/** What a call writes or has read, by key. */
+type Values = Map<string, string | null>;
+
+interface Recorded {
+  readonly call: SteeredCall;
+  /** The call's position among all calls. */
+  readonly client: number;
+  readonly values: Values;
 }
 
 const CRASHED: OperationResponse = {
@@ -32,10 +43,13 @@ export class Calls {
   /** The log entry of each acknowledged write. */
   readonly entries = new Map<SteeredCall, { readonly index: number; readonly term: number }>();
   /** Lists each call twice: at its invocation and at its response. */
-  readonly #order: SteeredCall[] = [];
+  readonly #order: Recorded[] = [];
   readonly #open = new Map<Done, Process | undefined>();
 
-  constructor(private readonly now: () => number) {}
+  constructor(
+    private readonly now: () => number,
+    private readonly onAnswer: () => void,
+  ) {}
 
   /** The number of calls and answers so far. */
   get events(): number {
@@ -46,13 +60,15 @@ export class Calls {
   follow(act: Act, process: Process | undefined, done: Done): Done {
     const asked = askedBy(act);
     const call = asked && { ...asked, askedMs: this.now(), answer: null };
-    if (call !== null) {
-      this.all.push(call);
-      this.#order.push(call);
+    const client = this.all.length;
+    const recorded = call && { call, client, values: valuesIn(act) };
+    if (recorded !== null) {
+      this.all.push(recorded.call);
+      this.#order.push(recorded);
     }
     const finish: Done = (response) => {
       if (!this.#open.delete(finish)) return;
-      if (call !== null && response !== null) this.#answer(call, response);
+      if (recorded !== null && response !== null) this.#answer(recorded, response);
       done(response);
     };
     this.#open.set(finish, process);
@@ -64,31 +80,70 @@ export class Calls {
     for (const [finish, process] of this.#open) if (process?.isAlive === false) finish(CRASHED);
   }
 
-  /** The chosen calls, for the checker. Each has a client of its own, and a local read counts as a read. */
-  history(isChosen: (call: SteeredCall) => boolean): RegisterEvent[] {
+  /** The checker's verdict on the chosen calls. A local read counts as a read. `mention` names a node in the detail. */
+  verdict(
+    isChosen: (call: SteeredCall, key: string) => boolean,
+    mention = (name: string) => name,
+  ): HistoryVerdict {
+    return verdictOf(this.#history(isChosen), (client) =>
+      mention(this.all[Number.parseInt(client)]?.at ?? ''),
+    );
+  }
+
+  /**
+   * A call becomes one concurrent operation per key, and a transaction's conditions are left out. That only permits
+   * more orders, so it causes no false alarm.
+   */
+  #history(isChosen: (call: SteeredCall, key: string) => boolean): RegisterEvent[] {
     const invoked = new Set<SteeredCall>();
-    return this.#order.filter(isChosen).map((call, index) => {
+    const events: RegisterEvent[] = [];
+    for (const { call, client, values } of this.#order) {
       const answer = invoked.has(call) ? call.answer : null;
       invoked.add(call);
       const isWrite = call.kind === 'write';
-      return {
-        index,
-        time: Math.round((answer?.ms ?? call.askedMs) * 1e6),
-        process: `call ${this.all.indexOf(call) + 1}`,
-        type: answer === null ? 'invoke' : EVENT_TYPES[answer.outcome],
-        f: isWrite ? 'put' : 'get',
-        key: call.key,
-        value: isWrite || answer !== null ? call.value : null,
-      };
-    });
+      for (const [key, value] of values) {
+        if (!isChosen(call, key)) continue;
+        events.push({
+          index: events.length,
+          time: Math.round((answer?.ms ?? call.askedMs) * 1e6),
+          process: `${client} ${key}`,
+          type: answer === null ? 'invoke' : EVENT_TYPES[answer.outcome],
+          f: isWrite ? 'put' : 'get',
+          key,
+          value: isWrite || answer !== null ? value : null,
+        });
+      }
+    }
+    return events;
   }
 
-  #answer(call: SteeredCall, response: OperationResponse): void {
+  #answer(recorded: Recorded, response: OperationResponse): void {
+    const { call, values } = recorded;
     const { outcome } = response;
     call.answer = { outcome: outcome === 'failed' || outcome === 'unknown' ? outcome : 'ok', ms: this.now() };
-    if (call.kind !== 'write') call.value = valueIn(response);
-    else if (outcome === 'ok' && 'index' in response) this.entries.set(call, response);
-    this.#order.push(call);
+    if (call.kind !== 'write') {
+      for (const key of values.keys()) values.set(key, valueIn(response, key));
+      call.value = valueIn(response, call.key);
+    } else if (outcome === 'ok' && 'index' in response) this.entries.set(call, response);
+    this.#order.push(recorded);
+    this.onAnswer();
+  }
+}
+
+/** The keys that a call writes, with their final values, or those that it reads, with null. */
+function valuesIn(act: Act): Values {
+  switch (act[0]) {
+    case 'write':
+      return new Map(act[2].filter(({ op }) => op === 'SET').map(({ key, val }) => [key, val]));
+    case 'read':
+    case 'local-read':
+      return new Map(act[2].map((key) => [key, null]));
+    case 'write-register':
+      return new Map([[act[2], act[3]]]);
+    case 'read-register':
+      return new Map([[act[2], null]]);
+    default:
+      return new Map();
   }
 }
 
@@ -111,7 +166,7 @@ function askedBy(act: Act): Omit<SteeredCall, 'askedMs' | 'answer'> | null {
   }
 }
 
-function valueIn(response: OperationResponse): string | null {
-  const value = 'items' in response ? response.items[0]?.value : 'value' in response ? response.value : null;
-  return typeof value === 'string' ? value : null;
+function valueIn(response: OperationResponse, key: string): string | null {
+  const item = 'items' in response ? response.items.find((one) => one.key === key) : response;
+  return item !== undefined && 'value' in item && typeof item.value === 'string' ? item.value : null;
 }

@@ -78,6 +78,8 @@ const ActSchema = v.union([
   v.strictTuple([v.literal('heal')]),
   v.strictTuple([v.picklist(['drop', 'delay']), Count]),
   v.strictTuple([v.picklist(NODE_ACTIONS), Text]),
+  /** Sets the extra time that each write to the node's disk takes. */
+  v.strictTuple([v.literal('slow-disk'), Text, TimeoutMs]),
   v.strictTuple([v.literal('write'), Text, v.array(Instruction), TimeoutMs]),
   v.strictTuple([v.literal('read'), Text, v.array(Text), TimeoutMs]),
   v.strictTuple([v.literal('local-read'), Text, v.array(Text)]),

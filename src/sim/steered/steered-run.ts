@@ -15,6 +15,7 @@ import { nameOf, World } from '../world/world.ts';
 import { Actor, findNode, type Done } from './actor.ts';
 import { Calls } from './calls.ts';
 import { MAX_RUN_MS, MAX_TEXT_BYTES, type Act, type Position, type Setup } from './script.ts';
+import type { HistoryVerdict } from './verdict.ts';
 import { WatchedTracer, type TraceWatcher } from './watched-tracer.ts';
 
 /**
@@ -48,6 +49,8 @@ const CALM: Omit<Mix, 'algorithm' | 'nodes' | 'clients'> = {
   levels: [CLUSTER_VERSION],
 };
 const BUSY_CLIENTS = 4;
+/** Matches the keys of the background clients. */
+const BUSY_KEY = new RegExp(`^k[1-${CALM.keys}]$`);
 
 /**
  * Maps network faults to the proxy's counter names. A seed's faults bypass the proxy, but a link's counters include
@@ -121,7 +124,15 @@ export type LinkCounts = Partial<Record<ProxyAct | 'sent' | 'delivered', number>
  */
 export class SteeredRun implements Steering, TraceWatcher {
   readonly actor = new Actor();
-  readonly calls = new Calls(() => this.world.scheduler.now);
+  readonly calls = new Calls(
+    () => this.world.scheduler.now,
+    () => this.#checkHistory(),
+  );
+  /**
+   * The checker's verdict on the user's calls, and the time at which it last ran. Null before the first response. A
+   * seed's own history is checked at its end, and appears here only if it is not linearizable.
+   */
+  history: (HistoryVerdict & { readonly at: number }) | null = null;
   readonly world: World;
   /** The counters of each link. A key is the sender's id, a space and the receiver's id. */
   readonly counts = new Map<string, LinkCounts>();
@@ -202,7 +213,8 @@ export class SteeredRun implements Steering, TraceWatcher {
   }
 
   async perform(act: Act, done: Done = () => undefined): Promise<void> {
-    for (const invariant of OF_THE_SEED) this.world.invariants.excused.add(invariant);
+    if (this.setup.kind === 'seed')
+      for (const invariant of OF_THE_SEED) this.world.invariants.excused.add(invariant);
     const node = typeof act[1] === 'string' ? findNode(this.world, act[1]) : undefined;
     this.actor.perform(this.world, act, this.calls.follow(act, node?.process, done));
     await this.world.settle();
@@ -283,6 +295,25 @@ export class SteeredRun implements Steering, TraceWatcher {
     this.counts.set(link, counts);
   }
 
+  /** Runs at every response, so that the position of a violation does not depend on the pace. */
+  #checkHistory(): void {
+    const { setup, calls, world } = this;
+    if (setup.kind === 'seed' || this.history?.verdict === 'not linearizable') return;
+    const verdictOn = (algorithm: 'raft' | 'abd'): HistoryVerdict => {
+      // The background clients' calls are not kept, so their keys are left to the check of each read's index.
+      const isLoaded = setup.kind === 'free' && setup.load === algorithm;
+      return calls.verdict(
+        (call, key) =>
+          call.algorithm === algorithm && call.kind !== 'local-read' && !(isLoaded && BUSY_KEY.test(key)),
+        (name) => findNode(world, name)?.id ?? name,
+      );
+    };
+    const raft = verdictOn('raft');
+    const history = raft.verdict === 'linearizable' ? verdictOn('abd') : raft;
+    this.history = { ...history, at: this.now() };
+    if (history.verdict === 'not linearizable') world.invariants.violate('linearizability', history.detail);
+  }
+
   #afterStep(): void {
     this.calls.endCrashed();
     this.#violatedAt = this.violatedAt;
@@ -313,6 +344,13 @@ export class SteeredRun implements Steering, TraceWatcher {
       const { violation } = await playWorld(world, setup.seed);
       if (violation !== null && !world.invariants.excused.has(violation.invariant))
         this.#violation = violation;
+      if (this.#violation?.invariant === 'linearizability')
+        this.history = {
+          verdict: 'not linearizable',
+          detail: this.#violation.detail,
+          isStale: false,
+          at: this.now(),
+        };
     }
     if (this.violation === null) await world.runUntil(MAX_RUN_MS);
     this.#isOver = true;

@@ -5,6 +5,7 @@ const MAX_NAMES = 5;
 export const linearizability = 'linearizability';
 export const oneOrder = 'all results match a single real-time order of operations';
 export const runTest = 'run a test to check';
+export const ofCalls = 'in your reads and writes';
 export const nothingYet = 'no relevant events yet';
 export const showInTimeline = ': show in timeline';
 export const basis = 'based on the members’ traces';

@@ -59,7 +59,6 @@ export const conditions = {
   linearizable: 'The history is linearizable.',
   notLinearizable:
     'The history is not linearizable, even if unknown writes can take effect at any later time.',
-  singleCalls: 'Every operation is an unconditional read or write of one key.',
 };
 
 export const moves = {

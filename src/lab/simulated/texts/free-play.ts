@@ -18,6 +18,20 @@ export const timers = 'Election timers';
 export const aboutTimers =
   'Trigger an election timeout. The node first checks whether it could win (pre-vote).';
 
+export const disks = 'Disks';
+
+export function aboutDisks(ms: number): string {
+  return `A slow disk takes ${ms} ms longer for each write.`;
+}
+
+export function slowDown(name: string): string {
+  return `Slow down ${name}`;
+}
+
+export function speedUp(name: string): string {
+  return `Speed up ${name}`;
+}
+
 export function clientAt(name: string): string {
   return `Your client at ${name}`;
 }

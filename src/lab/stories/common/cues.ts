@@ -71,10 +71,7 @@ export function loseMessagesOf(name: string): Cue {
 
 /** Sets a member's disk speed. A write that starts on a slow disk does not finish during the story. */
 export function disk(name: string, speed: 'slow' | 'normal'): Cue {
-  return (run) => {
-    nodeOf(run, name).disk.slowMs = speed === 'slow' ? NEVER_MS : 0;
-    return Promise.resolve();
-  };
+  return act(['slow-disk', name, speed === 'slow' ? NEVER_MS : 0]);
 }
 
 /** Requests one configuration change that demotes `from` and promotes `to`. Each letter is a member. */

@@ -35,20 +35,6 @@ test('a plain Raft cluster does not replace a crashed voter, so it appends no in
   expect(timeline.run.world.members().map(({ raft }) => raft.log.lastIndex)).toEqual([2, 2, 2, 2]);
 });
 
-test('the history shows a read’s value only after its response', async () => {
-  const { run } = await played([
-    ['campaign', 'A'],
-    ['write', 'A', [{ op: 'SET', key: 'x', val: '1' }], 1000],
-    ['read', 'A', ['x'], 1000],
-  ]);
-  expect(run.calls.history(() => true).map(({ type, f, value }) => [type, f, value])).toEqual([
-    ['invoke', 'put', '1'],
-    ['ok', 'put', '1'],
-    ['invoke', 'get', null],
-    ['ok', 'get', '1'],
-  ]);
-});
-
 test('a link cannot ask for appends of more than 64 KiB', () => {
   const opened = (appendBytes: number) =>
     typeof scriptIn(linkOf({ setup: { ...PLAIN, appendBytes }, steps: [], at: [0, 0], hash: '' }));

@@ -75,7 +75,7 @@ function nameIn({ status }: Picture, memberId: string): string {
 function crossingsOfCuts(take: Take): string[] {
   const picture = pictureAfter(take);
   const keyOf = ({ from, to, type, sent }: Transit): string => `${from} ${to} ${type} ${sent}`;
-  const earlier = new Set(take.frames[0]?.transits.map(keyOf));
+  const earlier = new Set(take.frames[0].transits.map(keyOf));
   const covers = (names: string | string[] | undefined, name: string): boolean =>
     names === undefined || [names].flat().includes(name);
   const crossings = take.frames

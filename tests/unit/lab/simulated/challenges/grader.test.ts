@@ -127,9 +127,9 @@ test.for<[ChallengeName, string, string, ChallengeCondition[]]>([
   ],
   [
     'stale-read',
-    'a swap that fails looks like a write',
+    'a swap fails, and is not read',
     'elect A, wait, failingSwap A, wait, read A, wait',
-    ['singleCalls'],
+    ['acknowledged', 'staleRead', 'notLinearizable'],
   ],
   [
     'lost-write',
@@ -160,7 +160,7 @@ async function gradedAs(name: ChallengeName, { player }: SimulatedController) {
   const timeline = new SteeredTimeline(setup, steps);
   const grader = new Grader(challengeNamed(name), timeline.run);
   await timeline.advance({ events: at[0], ms: at[1] });
-  return grader.grade(steps.map(([, act]) => act));
+  return grader.grade();
 }
 
 test.for(['stale-read', 'lost-write'] as const)(
@@ -177,11 +177,11 @@ test.for(['stale-read', 'lost-write'] as const)(
 test('a goal that is reached with a violation or a stale read does not count', async () => {
   const { setup } = challengeNamed('two-at-once');
   for (const [mutant, missing] of [
-    ['vote-before-durable', 'noViolation'],
-    ['read-without-quorum', 'linearizable'],
+    ['vote-before-durable', ['noViolation']],
+    ['read-without-quorum', ['noViolation', 'linearizable']],
   ] as const) {
     const controller = await played({ ...setup, mutant }, SOLUTIONS['stale-read']);
-    expect(missingIn(await gradedAs('two-at-once', controller))).toEqual([missing]);
+    expect(missingIn(await gradedAs('two-at-once', controller))).toEqual(missing);
   }
 });
 
