@@ -1,7 +1,19 @@
-import { PRESETS } from '../../instruments/proxy/presets.ts';
+import type { PresetName } from '../../instruments/proxy/presets.ts';
 import * as text from './texts/fault-notices.ts';
 
-const NAMES = new Map([...PRESETS.map(({ name }) => [name, name] as const), ...Object.entries(text.sources)]);
+/** Listed again, so that the first download need not include the presets' code. The compiler checks the list. */
+const PRESETS: { readonly [Name in PresetName]: Name } = {
+  isolate: 'isolate',
+  split: 'split',
+  'majorities-ring': 'majorities-ring',
+  bridge: 'bridge',
+  'one-way': 'one-way',
+  flaky: 'flaky',
+  slow: 'slow',
+  swizzle: 'swizzle',
+};
+
+const NAMES = new Map(Object.entries({ ...PRESETS, ...text.sources }));
 
 /**
  * Derives a fault's name from a rule id, which is all that a trace records. Tests prefix preset ids with `test:`. A
