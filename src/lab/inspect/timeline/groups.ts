@@ -42,7 +42,7 @@ const OF_KIND: Readonly<Record<Exclude<EventKind, 'send' | 'receive' | 'proxy' |
     stop: 'faults',
     paused: 'faults',
     resumed: 'status',
-    gap: 'faults',
+    gap: 'status',
     removed: 'status',
     refused: 'errors',
     error: 'errors',

@@ -446,11 +446,14 @@ export class Timeline extends LitElement {
     else this.#choose(event);
   }
 
-  /** A search result also rewinds the page to its time, and so does a notice, which has no mark to select. */
+  /** A search result also rewinds the page. A notice only moves the diagram, because it is no moment of the cluster. */
   #chooseRow(row: Row): void {
-    if (isEvent(row)) this.#choose(row);
-    else this.#follow();
-    if (!isEvent(row) || this.query !== '') this.dispatchEvent(new SeekEvent(row.time));
+    if (!isEvent(row)) {
+      this.#show(centred(this.#shown, row.time, this.#model.whole));
+      return;
+    }
+    this.#choose(row);
+    if (this.query !== '') this.dispatchEvent(new SeekEvent(row.time));
   }
 
   #choose(event: TraceEvent): void {

@@ -125,7 +125,7 @@ export const styles = css`
       display: none;
     }
     nav button {
-      --side: clamp(0.25rem, 1.6vw, 0.75rem);
+      --side: clamp(0.25rem, 1.25vw, 0.75rem);
     }
     #menu .kinds {
       display: flex;
