@@ -1,5 +1,10 @@
-import type { Catalog, CatalogEntry, HintStorage } from '../../../library/platform.ts';
-import { withOthersAway, withoutRedirect } from '../../../tab/supervisor/platform.ts';
+import {
+  withOthersAway,
+  withoutRedirect,
+  type Catalog,
+  type CatalogEntry,
+  type HintStorage,
+} from '../../../library/platform.ts';
 import { SiteStorage } from './site-storage.ts';
 import type { Device, Thread } from './thread.ts';
 import { Uplink } from './uplink.ts';
