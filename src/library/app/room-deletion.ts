@@ -61,9 +61,12 @@ export class RoomDeletion {
   /** Implements `deleteCluster` and `deleteAllClusters`. */
   async delete(request: DeletionRequest): Promise<void> {
     const { platform, app } = this;
+    // A page that has closed may have left a request for the same rooms, which contains a secret.
+    const earlier = this.record.requests.filter(({ secret }) => (request.secret ?? secret) === secret);
     // Lock all rooms until the affected ones are hidden and locked. Other rooms need not wait for the rest.
     const hiding = this.locks.whileDeleting('all', async () => {
       await announced;
+      for (const each of earlier) await this.#hide(each);
       const families = await this.#hide(request);
       if (families.length === 0 && request.secret !== null)
         throw new TypeError('deleteCluster: invitation and roomId name different clusters');

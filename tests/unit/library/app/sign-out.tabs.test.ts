@@ -62,6 +62,17 @@ describe.each(['deleteAllClusters', 'deleteCluster'] as const)('%s', (call) => {
     }),
   );
 
+  it(
+    'erases the request of a page that has closed, with its secret',
+    inTabs(async (tabs) => {
+      const [{ tab, cluster }] = await tabs.gather('a');
+      tab.deleteCluster({ app, invitation: cluster.invitation, force: true }).catch(() => undefined);
+      tab.closeWithGoodbye();
+      await remove(tab, cluster);
+      expect(storedBy(tab)).toEqual([]);
+    }),
+  );
+
   it.each(['open', 'closed'])('keeps and hides a room that is %s while its other member is away', (state) =>
     inTabs(async (tabs) => {
       const [{ tab, cluster }, bob] = await tabs.gather('ab');
