@@ -194,7 +194,17 @@ export class Ledger {
       calledAt > requestedAt ||
       (deletion.secret !== null && link === '' && chosenAt > requestedAt && resolvedAt !== undefined);
     // A tab that was frozen during the deletion cleans up when it wakes. It cannot do so if it crashes first.
-    const isCutOff = ({ pageEndedAt = 0 }: Opening): boolean => pageEndedAt > requestedAt;
+    const isCutOff = ({ calledAt, pageEndedAt = 0, isClosed }: Opening): boolean =>
+      pageEndedAt > requestedAt ||
+      // Nothing names the room after that, so a later sign-out cannot find what the tab wrote when it woke.
+      (isClosed !== true &&
+        this.#deletions.some(
+          (each) =>
+            each.isComplete &&
+            covers(each, room) &&
+            calledAt < each.requestedAt &&
+            each.requestedAt < pageEndedAt,
+        ));
     // A call that ended before it reported its room may have chosen any.
     const openings = this.openings.filter(({ keys, resolvedAt, page }) =>
       keys === undefined ? resolvedAt === undefined && !page.isAlive : keys.secret === room.secret,
