@@ -8,7 +8,6 @@ import type { Through } from './stage.ts';
 import { spreadOf } from './statistics.ts';
 import type { Testbed } from './testbed.ts';
 
-const TABS = 3;
 /** A figure is clearly worse if its median is worse by more than this factor, and the two ranges do not overlap. */
 export const REGRESSION_FACTOR = 1.25;
 /** More of these is better. Less of every other unit is better. */
@@ -74,18 +73,14 @@ async function compareWhole(
   });
 }
 
-/**
- * Runs each load in both builds in turn. Each build has its own browser. Both use the library, or both use the lab if
- * the commit has no library.
- */
+/** Runs each load in both builds in turn. Each build has its own browser. */
 async function compareLoads(
   context: BenchContext,
   { name, pairedLoads = [] }: Benchmark,
   { commit, earlier }: Other,
 ): Promise<Row[]> {
-  const open = commit.hasLibrary ? openLibrary : openLab;
-  await using now = await open(context.testbed);
-  await using before = await open(earlier);
+  await using now = await openLibrary(context.testbed);
+  await using before = await openLibrary(earlier);
   const rows: Row[] = [];
   for (const [at, paired] of pairedLoads.entries()) {
     const { figure, through, inFlight, bytes } = paired;
@@ -112,7 +107,7 @@ function pairRows(
   const tail = of === 'p50' ? 'p99' : `${figure}: p99`;
   return ([of, 'p99'] as const).map((field) => {
     const row = rowOf(benchmark, {
-      figure: `${commit.hasLibrary ? 'library' : 'hidden lab'}, ${field === of ? figure : tail}`,
+      figure: `library, ${field === of ? figure : tail}`,
       unit: field === 'perSecond' ? 'writes/s' : 'ms',
       values: pairs.map(([now]) => now[field]),
       baseline: { what: commit.name, values: pairs.map(([, before]) => before[field]) },
@@ -150,13 +145,4 @@ async function openLibrary(testbed: Testbed): Promise<Build> {
   const tabs = await testbed.openApp();
   await testbed.showEmptyPage();
   return { run: (through, what) => tabs.putLoad(through, what), [Symbol.asyncDispose]: () => tabs.close() };
-}
-
-async function openLab(testbed: Testbed): Promise<Build> {
-  const cluster = await testbed.openCluster({ tabs: TABS });
-  await testbed.showEmptyPage();
-  return {
-    run: async (through, what) => cluster.runHidden(await cluster[through](), what),
-    [Symbol.asyncDispose]: () => cluster.close(),
-  };
 }

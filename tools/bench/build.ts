@@ -1,17 +1,11 @@
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'vite';
 import { ROOT } from '../../scripts/setup/setup.mjs';
 import tabraft from '../../src/library/bindings/vite.ts';
-import { ENTRY_PATHS } from './earlier.ts';
 
 const HERE = join(ROOT, 'tools/bench');
-
-/** Undefined: the sources in `root` are too old to have this entry. */
-function findEntry(root: string, paths: readonly string[]): string | undefined {
-  return paths.map((path) => join(root, path)).find((file) => existsSync(file));
-}
+const ENTRIES = ['src/library/index.ts', 'src/library/guest.ts', 'src/library/actions/index.ts'];
 
 /** Builds the page from the sources in `root`, because dist/ may be older. */
 export async function buildProduct(root: string, outDir: string): Promise<void> {
@@ -26,10 +20,7 @@ export type BenchPage = 'baseline' | 'app' | 'kept' | 'newcomer' | 'newcomer wit
 
 /** The page is always this checkout's. It gets the library from the sources in `root`. */
 export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {
-  const alias = Object.values(ENTRY_PATHS).flatMap((paths) => {
-    const replacement = findEntry(root, paths);
-    return replacement === undefined ? [] : { find: `../../../${paths[0]}`, replacement };
-  });
+  const alias = ENTRIES.map((path) => ({ find: `../../../${path}`, replacement: join(root, path) }));
   await build({
     root: join(HERE, page.replace(' without hints', '')),
     plugins: page === 'newcomer' ? [await pluginOf(root)] : [],
@@ -50,9 +41,7 @@ export async function buildPage(root: string, page: BenchPage, outDir: string): 
 /** The Vite plugin of the sources in `root`. */
 export async function pluginOf(root: string): Promise<ReturnType<typeof tabraft>> {
   if (root === ROOT) return tabraft();
-  const file = findEntry(root, ENTRY_PATHS.vite);
-  if (file === undefined) throw new Error('The commit to compare with has no Vite plugin.');
-  const url = pathToFileURL(file).href;
+  const url = pathToFileURL(join(root, 'src/library/bindings/vite.ts')).href;
   return ((await import(url)) as { default: typeof tabraft }).default();
 }
 

@@ -9,24 +9,14 @@ export interface Commit {
   /** The name that the user gave. */
   readonly name: string;
   readonly hash: string;
-  readonly hasLibrary: boolean;
 }
 
 /** The previous release, which is the baseline of idle rooms and keepers. */
 export const RELEASE = { name: 'release 1.0.0', commit: '2df6dd4e' };
 
-/** The paths of the library's entries: today's, and those of releases up to 0.7.0. */
-export const ENTRY_PATHS = {
-  library: ['src/library/index.ts', 'src/cluster/index.ts'],
-  guest: ['src/library/guest.ts', 'src/cluster/guest.ts'],
-  actions: ['src/library/actions/index.ts', 'src/actions/index.ts'],
-  vite: ['src/library/bindings/vite.ts', 'src/bindings/vite.ts'],
-} as const;
 export const SERVER_ENTRY = 'signaling/http.ts';
-/** The benchmark needs these files to build and serve the lab. */
-const LAB_FILES = ['config.json', 'vite.config.ts', SERVER_ENTRY];
 
-/** Throws a `UsageError` if git has no such commit, or if the commit has nothing to measure. */
+/** Throws a `UsageError` if git has no such commit, or if it is older than `RELEASE`. */
 export function findCommit(name: string, option = '--against'): Commit {
   if (tryGit('--version') === null) throw new UsageError(`${option} needs git, which is not installed`);
   if (tryGit('rev-parse', '--show-prefix') !== '')
@@ -36,11 +26,9 @@ export function findCommit(name: string, option = '--against'): Commit {
     throw new UsageError(
       `${option}: there is no commit "${name}". A shallow clone needs git fetch --unshallow`,
     );
-  const has = (path: string): boolean => tryGit('cat-file', '-e', `${hash}:${path}`) !== null;
-  const missing = LAB_FILES.find((path) => !has(path));
-  if (missing !== undefined)
-    throw new UsageError(`${option}: ${name} is too old, because it has no ${missing}`);
-  return { name, hash, hasLibrary: ENTRY_PATHS.library.some(has) };
+  if (tryGit('merge-base', '--is-ancestor', RELEASE.commit, hash) === null)
+    throw new UsageError(`${option}: ${name} is too old. The oldest baseline is ${RELEASE.name}`);
+  return { name, hash };
 }
 
 /** Writes the files of a commit to a new directory. They use the packages that this checkout has installed. */

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -224,9 +223,7 @@ export class Testbed {
 
   async #appFiles(): Promise<typeof Files> {
     if (this.root === ROOT) return import('../../signaling/site/app-files.ts');
-    // Up to 0.3.0, the server's files are in one folder.
-    const folder = existsSync(join(this.root, 'signaling/site')) ? 'signaling/site' : 'signaling';
-    return (await import(pathToFileURL(join(this.root, folder, 'app-files.ts')).href)) as typeof Files;
+    return (await import(pathToFileURL(join(this.root, 'signaling/site/app-files.ts')).href)) as typeof Files;
   }
 
   async #writeConfig(amend: (config: Config) => Config): Promise<string> {

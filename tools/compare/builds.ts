@@ -38,8 +38,7 @@ export async function bundleCommit(cache: Cache, commit: Commit): Promise<Bundle
       extract(commit, join(folder, 'sources'));
       code = await bundleRelease(join(folder, 'sources'));
     } catch (cause) {
-      const advice = 'Releases before 0.8.0 cannot be compared.';
-      throw new Error(`${commit.name} does not build. ${advice}\n${messageOf(cause)}`, { cause });
+      throw new Error(`${commit.name} does not build.\n${messageOf(cause)}`, { cause });
     } finally {
       rmSync(folder, { recursive: true, force: true });
     }

@@ -1,4 +1,3 @@
-import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -27,9 +26,7 @@ export type ComparedApp = keyof typeof ENTRIES;
  */
 export async function buildComparedApps(root: string, outDir: string): Promise<void> {
   const library = `${outDir}-library`;
-  // Releases before 0.5.0 have all scripts in one folder.
-  const folder = existsSync(join(root, 'scripts/package')) ? 'scripts/package' : 'scripts';
-  const script = pathToFileURL(join(root, folder, 'build-library.mjs')).href;
+  const script = pathToFileURL(join(root, 'scripts/package/build-library.mjs')).href;
   await ((await import(script)) as typeof Library).buildLibrary(library);
   for (const [app, entry] of Object.entries(ENTRIES))
     await build({

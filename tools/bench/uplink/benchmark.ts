@@ -15,12 +15,6 @@ import {
 
 const NAME = 'uplink';
 const QUICK: Workload = { ...IMPORT, name: '90 KB import on DSL', data: { ...IMPORT.data, values: 90 } };
-/** The slow member's rows show the last release too, and two that pace writes in other ways. */
-const RELEASES = [
-  { name: 'release 0.8.0', commit: 'e5183ee2' },
-  { name: 'release 0.9.0', commit: '6fbc178d' },
-  RELEASE,
-];
 const SLOW_MEMBER_FIGURES = [
   ['until it is acknowledged', 'acknowledgedMs'],
   ['slowest small write of the others', 'slowestWriteMs'],
@@ -59,11 +53,8 @@ async function slowMemberRows({ testbed, tell }: BenchContext): Promise<Row[]> {
   for (const workload of SLOW_MEMBER_WORKLOADS) {
     tell(workload.name);
     const result = await runTransfer(workload, 'direct', testbed);
-    const earlier = new Map<string, TransferResult>();
-    for (const { name, commit } of RELEASES) {
-      tell(`${workload.name}, ${name}`);
-      earlier.set(name, await runTransfer(workload, 'direct', await testbed.earlier(findCommit(commit))));
-    }
+    tell(`${workload.name}, ${RELEASE.name}`);
+    const earlier = await runTransfer(workload, 'direct', await testbed.earlier(findCommit(RELEASE.commit)));
     for (const [figure, field] of SLOW_MEMBER_FIGURES) {
       const secondsOf = (each: TransferResult): number[] => [each[field] / 1000];
       const row = rowOf(NAME, {
@@ -72,8 +63,7 @@ async function slowMemberRows({ testbed, tell }: BenchContext): Promise<Row[]> {
         values: secondsOf(result),
         baseline: { what: 'a fast learner', values: secondsOf(fast) },
       });
-      const others = [...earlier].map(([what, each]) => ({ what, ...spreadOf(secondsOf(each)) }));
-      rows.push({ ...row, others });
+      rows.push({ ...row, others: [{ what: RELEASE.name, ...spreadOf(secondsOf(earlier)) }] });
     }
     rows.push(...failuresOf(workload.name, result).map((figure) => rowOf(NAME, figure)));
   }

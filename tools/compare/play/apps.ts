@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto';
 import type { ActionScope } from '../../../src/library/actions/index.ts';
-import type { Cluster, LiveRange, LiveView } from '../../../src/library/index.ts';
+import type { Cluster, LiveView } from '../../../src/library/index.ts';
 import type { Page, Stamp } from './page.ts';
 
 type App = (page: Page) => void;
@@ -128,7 +128,7 @@ function pagedList(page: Page): void {
     const from = TALKS[turn % 2 === 0 ? 0 : 2];
     const since = page.now;
     isWaiting = true;
-    view = replaceView(page, view, { prefix: 'talk/', from, limit: 2 });
+    view = page.room.live({ prefix: 'talk/', from, limit: 2, replaces: view });
     view.subscribe(({ entries: [first] }) => {
       if (first === undefined && hasHadRows) page.count('list becomes empty');
       hasHadRows = first !== undefined;
@@ -137,17 +137,6 @@ function pagedList(page: Page): void {
       page.waited('list turns the page', since);
     });
   });
-}
-
-function replaceView({ room }: Page, view: LiveView<Stamp> | undefined, range: LiveRange): LiveView<Stamp> {
-  try {
-    return room.live({ ...range, replaces: view });
-  } catch (error) {
-    // Release 0.8.0 does not have the option.
-    if (!String(error).includes('there is no "replaces"')) throw error;
-    view?.close();
-    return room.live(range);
-  }
 }
 
 /** Saves a document of 30 KB about three times a second. */

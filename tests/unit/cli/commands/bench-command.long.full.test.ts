@@ -181,7 +181,7 @@ describe('--against', () => {
     const rows = await against(
       { ...context, tell: () => undefined, checkInterrupt: () => undefined },
       { name: 'any', about: '', run },
-      { name: 'main', hash: '', hasLibrary: true },
+      { name: 'main', hash: '' },
     );
     expect(measurements).toEqual([]);
     return rows;

@@ -8,7 +8,7 @@ import { ROOT } from '../../../../scripts/setup/setup.mjs';
 import { hasReleases } from '../../../support/release-sources.ts';
 import { RELEASE_COMMITS } from '../../../support/releases.ts';
 
-const FROM_0_8_0_TO_0_9_0 = ['--against', RELEASE_COMMITS['0.8.0'], '--candidate', RELEASE_COMMITS['0.9.0']];
+const BACK_TO_1_0_0 = ['--against', 'HEAD', '--candidate', RELEASE_COMMITS['1.0.0']];
 
 describe.skipIf(!hasReleases())('npm run compare', { timeout: 3_600_000 }, () => {
   const cache = mkdtempSync(join(tmpdir(), 'tabraft-compare-'));
@@ -28,21 +28,16 @@ describe.skipIf(!hasReleases())('npm run compare', { timeout: 3_600_000 }, () =>
     expect(status, text).toBe(0);
   });
 
-  it.for([
-    ['import/learner/slow-phone', '"import" (writer)'],
-    ['light/guests/stall', '"presence goes backward"'],
-    ['light/guests/guest-offline', '"list stays on the previous page" (guest)'],
-    ['import/two/long-absence', '"watch yields a deleted key" (odd)'],
-  ] as const)('reports that 0.9.0 is worse than 0.8.0 in %s', async ([cell, measure], { signal }) => {
-    const { status, text } = await compare(signal, ...FROM_0_8_0_TO_0_9_0, cell);
-    expect(text).toContain(`${cell}: worse`);
-    expect(text).toContain(measure);
+  it('reports a bug that has been fixed since 1.0.0', async ({ signal }) => {
+    const { status, text } = await compare(signal, ...BACK_TO_1_0_0, 'import/three/long-absence');
+    expect(text).toContain('import/three/long-absence: worse');
+    expect(text).toContain('"watch yields a deleted key"');
     expect(status).toBe(1);
   });
 
   it('plays nothing again that it has played before', async ({ signal }) => {
-    await compare(signal, ...FROM_0_8_0_TO_0_9_0, 'light/two/calm');
-    const { status, text } = await compare(signal, ...FROM_0_8_0_TO_0_9_0, 'light/two/calm');
+    await compare(signal, ...BACK_TO_1_0_0, 'light/two/calm');
+    const { status, text } = await compare(signal, ...BACK_TO_1_0_0, 'light/two/calm');
     expect(text).toContain('CPU time: 0.0 s for the baseline, 0.0 s for the candidate.');
     expect(status).toBe(0);
   });
@@ -50,7 +45,7 @@ describe.skipIf(!hasReleases())('npm run compare', { timeout: 3_600_000 }, () =>
   it.for([
     [['--against', 'no-such-commit'], '--against: there is no commit "no-such-commit"'],
     [['--candidate', 'no-such-commit'], '--candidate: there is no commit "no-such-commit"'],
-    [['--against', RELEASE_COMMITS['0.7.0']], 'Releases before 0.8.0 cannot be compared'],
+    [['--against', RELEASE_COMMITS['0.9.0']], 'The oldest baseline is release 1.0.0'],
   ] as const)('exits with 2 for %j', async ([args, message], { signal }) => {
     const { status, text } = await compare(signal, ...args);
     expect(text).toContain(message);
