@@ -4,11 +4,11 @@ import { databaseName, openDatabase } from '../../src/node/storage/indexeddb/mem
 
 it('a new member’s database is not recreated if it was deleted while closed for an upgrade', async () => {
   const identity = { clusterId: crypto.randomUUID(), memberId: 'new' };
-  const [db, openVersion] = await openDatabase(identity, false, () => undefined);
+  const [db, upgrade] = await openDatabase(identity, false, () => undefined);
   db.close();
   await deleteDB(databaseName(identity));
 
-  await expect(openVersion(db.version + 1)).rejects.toThrow('storage has been deleted');
+  await expect(upgrade()).rejects.toThrow('storage has been deleted');
   const names = (await indexedDB.databases()).map(({ name }) => name);
   expect(names).not.toContain(databaseName(identity));
 });

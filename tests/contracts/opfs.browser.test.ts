@@ -1,7 +1,7 @@
 import * as Comlink from 'comlink';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { MemberId } from '../../src/core/common/ids.ts';
-import { CHUNKED_FORMAT_VERSION, LOG_VERSION, encodeHead } from '../../src/node/storage/wal/format.ts';
+import { OLDEST_LOG_VERSION, LOG_VERSION, encodeHead } from '../../src/node/storage/wal/format.ts';
 import { StorageError, type Storage, type StoreIdentity } from '../../src/node/storage/common/storage.ts';
 import { listMembers, openMember } from '../../src/node/platform/stores.ts';
 import { privateDirectory, privateEntries } from '../../src/node/storage/common/private-files.ts';
@@ -205,8 +205,8 @@ describe('a log in OPFS', () => {
   });
 
   it.each([
-    ['newer-version', CHUNKED_FORMAT_VERSION + 1],
-    ['older-version', LOG_VERSION - 1],
+    ['newer-version', LOG_VERSION + 1],
+    ['older-version', OLDEST_LOG_VERSION - 1],
   ])('is rejected if its format version is unsupported: %s', async (kind, version) => {
     const identity = newIdentity();
     const head = encodeHead({ version, generation: 1, identity });

@@ -25,17 +25,7 @@ import type {
   WriteBatch,
 } from '../../src/node/storage/common/storage.ts';
 import firstDatabase from '../fixtures/0.0.1/indexeddb.json';
-import * as v0_2_0 from '../fixtures/0.2.0/node.js';
-import * as v0_3_0 from '../fixtures/0.3.0/node.js';
-import * as v0_4_0 from '../fixtures/0.4.0/node.js';
-import * as v0_5_0 from '../fixtures/0.5.0/node.js';
-import * as v0_6_0 from '../fixtures/0.6.0/node.js';
-import * as v0_7_0 from '../fixtures/0.7.0/node.js';
-import * as v0_8_0 from '../fixtures/0.8.0/node.js';
-import * as v0_9_0 from '../fixtures/0.9.0/node.js';
-import * as v1_0_0 from '../fixtures/1.0.0/node.js';
-import { FIXTURE_MEMBERS } from '../support/releases.ts';
-import { restoreDatabase, stateOf, WRITTEN } from '../support/stored-fixtures.ts';
+import { FIXTURE_MEMBERS, restoreDatabase, stateOf, WRITTEN } from '../support/stored-fixtures.ts';
 import { batch, command, entries, snapshotAt, storageContract } from './storage-suite.ts';
 
 let nextStore = 1;
@@ -138,14 +128,17 @@ describe('IndexedDB storage', () => {
     expect(await withRuns(identity, (runs) => runs.getAllKeys())).toEqual([1]);
   });
 
-  it('rejects a database that a newer version has written', async () => {
-    const identity = newIdentity();
-    (await openDB(databaseName(identity), 999)).close();
-    await expect(open(identity)).rejects.toMatchObject({
-      kind: 'newer-version',
-      message: expect.stringContaining('newer version of tabraft') as string,
-    });
-  });
+  it.each([true, false])(
+    'rejects a database that a newer version has written (must exist: %s)',
+    async (mustExist) => {
+      const identity = newIdentity();
+      (await openDB(databaseName(identity), DATABASE_VERSION + 1)).close();
+      await expect(openIndexedDbStorage(identity, unexpected, mustExist)).rejects.toMatchObject({
+        kind: 'newer-version',
+        message: expect.stringContaining('newer version of tabraft') as string,
+      });
+    },
+  );
 
   it('reports immediately that its database was deleted, and rejects later writes', async () => {
     const identity = newIdentity();
@@ -446,7 +439,7 @@ describe('IndexedDB storage', () => {
     });
     await db.put('identity', { ...identity, createdAt: 0 }, 'identity');
     db.close();
-    await expect(open(identity)).rejects.toMatchObject({
+    await expect(openIndexedDbStorage(identity, unexpected, true)).rejects.toMatchObject({
       kind: 'older-version',
       message:
         'This tab’s storage was written by an earlier version of tabraft, which this one cannot read. Wipe the storage to rejoin as a new member.',
@@ -461,22 +454,6 @@ describe('IndexedDB storage', () => {
     await anew.close();
   });
 
-  it('adds the registers to a database that version 2 has written, and keeps its log', async () => {
-    const identity = newIdentity();
-    const old = await openDB(databaseName(identity), 2, {
-      upgrade(created) {
-        for (const name of ['identity', 'state', 'snapshot', 'log']) created.createObjectStore(name);
-      },
-    });
-    await old.put('identity', { ...identity, createdAt: 0 }, 'identity');
-    await old.put('state', { term: 3, votedFor: null, commitIndex: 2 }, 'hardState');
-    old.close();
-    const storage = await open(identity);
-    expect(await storage.load()).toMatchObject({ hardState: { term: 3 }, entries: [] });
-    expect(await storage.loadRegisters()).toEqual({ state: { ready: 0, sealed: 0 }, registers: [] });
-    await storage.close();
-  });
-
   it('opens a database from release 0.0.1, and accepts new writes', async () => {
     await restoreDatabase(firstDatabase);
     const storage = await openIndexedDbStorage(FIXTURE_MEMBERS['0.0.1'], unexpected, true);
@@ -485,21 +462,6 @@ describe('IndexedDB storage', () => {
     await storage.close();
     const again = await openIndexedDbStorage(FIXTURE_MEMBERS['0.0.1'], unexpected, true);
     expect((await again.load()).entries.at(-1)?.index).toBe(17);
-    await again.close();
-  });
-
-  it('raises the database version with the cluster version, so that release 0.0.1 rejects it as too new', async () => {
-    const identity = newIdentity();
-    const storage = await open(identity);
-    await storage.load();
-    await storage.write(batch({ entries: entries(1, 3) }));
-    const upgrade = { index: 4, term: 1, payload: { kind: 'level', level: 2 } } as const;
-    await storage.write(batch({ entries: [upgrade] }));
-    await storage.write(batch({ entries: entries(5, 5) }));
-    await storage.close();
-    await expect(openDB(databaseName(identity), 3)).rejects.toMatchObject({ name: 'VersionError' });
-    const again = await open(identity);
-    expect((await again.load()).entries).toEqual([...entries(1, 3), upgrade, ...entries(5, 5)]);
     await again.close();
   });
 
@@ -800,55 +762,20 @@ describe('a chunked snapshot', () => {
     await storage.close();
   });
 
-  it.each([
-    ['0.2.0', 4, v0_2_0],
-    ['0.2.0', 5, v0_2_0],
-    ['0.3.0', 6, v0_3_0],
-    ['0.4.0', 6, v0_4_0],
-    ['0.5.0', 6, v0_5_0],
-    ['0.6.0', 6, v0_6_0],
-    ['0.7.0', 6, v0_7_0],
-    ['0.8.0', 6, v0_8_0],
-    ['0.9.0', 6, v0_9_0],
-    ['1.0.0', 6, v1_0_0],
-  ] as const)(
-    'a database written by release %s at cluster version %i opens and accepts new writes',
-    async (_, clusterVersion, release) => {
-      const identity = newIdentity();
-      const old = await release.openIndexedDbStorage(identity, unexpected);
-      await old.load();
-      const hardState = { term: 1, votedFor: null, commitIndex: 4 };
-      const log = [
-        ...entries(1, 3),
-        { index: 4, term: 1, payload: { kind: 'level', level: clusterVersion } } as const,
-      ];
-      await old.write(batch({ hardState, entries: log }));
-      const snapshot = await stage(old, 4, 'abc');
-      await old.write(batch(named(snapshot)));
-      await old.close();
-
-      const storage = await open(identity);
-      expect(await load(storage)).toEqual({ hardState, snapshot, entries: log });
-      await storage.write(batch({ entries: entries(5, 5) }));
-      expect((await load(storage)).entries).toEqual([...log, ...entries(5, 5)]);
-      await storage.close();
-    },
-  );
-
   it('raises the version of a release 0.0.1 database, which opening alone leaves unchanged', async () => {
     const identity = FIXTURE_MEMBERS['0.0.1'];
     await deleteStoredMember(identity);
     await restoreDatabase(firstDatabase);
-    const storage = await open(identity);
+    const storage = await openIndexedDbStorage(identity, unexpected, true);
     const { entries: log } = await storage.load();
     const last = log.at(-1)?.index ?? 0;
     const version = async (): Promise<number> =>
       (await indexedDB.databases()).find(({ name }) => name === databaseName(identity))?.version ?? 0;
-    expect(await version()).toBe(DATABASE_VERSION);
+    expect(await version()).toBe(3);
     const large = await stage(storage, last, 'abc');
     await storage.write(batch(named(large)));
     await storage.close();
-    expect(await version()).toBe(5);
+    expect(await version()).toBe(DATABASE_VERSION);
     const again = await open(identity);
     expect(await load(again)).toMatchObject({ snapshot: large, entries: log });
     await again.close();

@@ -10,10 +10,7 @@ import { deleted } from '../../src/node/storage/common/errors.ts';
 import type { StorageError } from '../../src/node/storage/common/storage.ts';
 import { openLogStorage } from '../../src/node/storage/wal/storage.ts';
 import { fakeFiles } from '../../src/sim/disk/fake-files.ts';
-import { readHead } from '../../src/node/storage/wal/format.ts';
-import { FileReader } from '../../src/node/storage/wal/file.ts';
-import { FIXTURE_MEMBERS } from '../support/releases.ts';
-import { stateOf, WRITTEN } from '../support/stored-fixtures.ts';
+import { FIXTURE_MEMBERS, stateOf, WRITTEN } from '../support/stored-fixtures.ts';
 import { batch, entries, storageContract } from './storage-suite.ts';
 
 storageContract('memory', () => Promise.resolve({ storage: new MemoryStorage(), reopen: null }));
@@ -97,31 +94,7 @@ it('a file-based log of version 2 opens, and then accepts chunked snapshots', as
   await storage.write(batch({ snapshot: { metadata, data: null }, compactTo: 12 }));
   await storage.close();
   const found = files.map(({ bytes }) => bytes);
-  const versions = fakeFiles(found).map((file) => readHead(new FileReader(file)));
-  // Earlier releases call it newer.
-  expect(versions).toEqual([
-    'missing',
-    expect.objectContaining({ head: expect.objectContaining({ version: 3 }) as unknown }),
-  ]);
   const again = openLogStorage(fakeFiles(found), options);
   expect(await again.load()).toMatchObject({ snapshot: { metadata, data: null }, entries: [] });
   expect(await again.staging.read(12, 0, data.length)).toEqual(data);
-});
-
-it('a file-based log raises its format version with the cluster version, and keeps all entries', async () => {
-  const files = fakeFiles();
-  const versions = (): unknown[] =>
-    files
-      .map((file) => readHead(new FileReader(file)))
-      .map((read) => typeof read === 'object' && read.head.version);
-  const options = { identity, mustExist: false, maxDeadBytes: Number.POSITIVE_INFINITY };
-  const storage = openLogStorage(files, options);
-  await storage.load();
-  await storage.write(batch({ entries: entries(1, 3) }));
-  expect(versions()).toEqual([1, false]);
-  const upgrade = { index: 4, term: 1, payload: { kind: 'level', level: 2 } } as const;
-  await storage.write(batch({ entries: [upgrade] }));
-  expect(versions()).toEqual([false, 2]);
-  const again = openLogStorage(fakeFiles(files.map(({ bytes }) => bytes)), { ...options, mustExist: true });
-  expect((await again.load()).entries).toEqual([...entries(1, 3), upgrade]);
 });

@@ -20,6 +20,7 @@ import { SimBrowser } from '../../src/sim/platform/device/browser.ts';
 import { SimTab } from '../../src/sim/platform/tab.ts';
 import { WITHOUT_WEBRTC } from '../../tools/compare/without-webrtc.ts';
 import { cachedBuild, type Builder } from './release-cache.ts';
+import type { Version } from './releases.ts';
 import type { SimTabs } from './sim-tabs.ts';
 
 const ENTRY = `
@@ -52,9 +53,7 @@ export interface ReleaseCode {
 }
 
 /** Builds the page's and the worker's code of a release from the repository's history. */
-export async function loadRelease(
-  version: '0.4.0' | '0.5.0' | '0.6.0' | '0.7.0' | '0.8.0' | '0.9.0' | '1.0.0',
-): Promise<ReleaseCode> {
+export async function loadRelease(version: Version): Promise<ReleaseCode> {
   const builder: Builder = (resolveDir, outDir) =>
     build({
       stdin: { contents: version < '0.8.0' ? ENTRY_UP_TO_0_7_0 : ENTRY, resolveDir },

@@ -2,8 +2,19 @@ import { KeyValueMachine } from '../../src/core/kv/machine.ts';
 import { SessionMachine } from '../../src/core/session/machine.ts';
 import { applyEntry } from '../../src/node/driver/state-machine.ts';
 import { wholeSnapshot } from '../../src/node/storage/common/extent.ts';
-import type { Storage } from '../../src/node/storage/common/storage.ts';
+import type { Storage, StoreIdentity } from '../../src/node/storage/common/storage.ts';
 import type firstDatabase from '../fixtures/0.0.1/indexeddb.json';
+
+const memberOf = (commit: string): StoreIdentity => ({
+  clusterId: `cluster-of-${commit}`,
+  memberId: `member-of-${commit}`,
+});
+
+/** The member whose storage is in each folder of tests/fixtures. Checksums cover these ids, so they cannot be renamed. */
+export const FIXTURE_MEMBERS = {
+  '0.0.1': memberOf('dc71417'),
+  'opfs-log-2': memberOf('2ed3fa9'),
+};
 
 /** The content of the storage in tests/fixtures/0.0.1, as `stateOf` returns it. */
 export const WRITTEN = {

@@ -2,8 +2,6 @@ import { deleteDB, unwrap, wrap } from 'idb';
 import { encodeRegister } from '../../../core/abd/codec.ts';
 import { NO_REGISTERS, type StoredRegisters } from '../../../core/abd/register.ts';
 import { encodeSnapshotMetadata } from '../../../core/raft/entry-codec.ts';
-import { FIRST_CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
-import { storedVersion } from '../../../core/raft/cluster-versions.ts';
 import type { LogEntry, HardState, HeldSnapshot } from '../../../core/raft/log-entry.ts';
 import { hasDatabase, listDatabases } from '../common/databases.ts';
 import { corrupt, databaseError, isTakenAway, noSpace } from '../common/errors.ts';
@@ -15,14 +13,13 @@ import { checkRecord, runRecordOf, type RunRecord } from './records.ts';
 import { repeatedRead } from './repeated-read.ts';
 import {
   databaseName,
-  UPGRADED_FORMAT_VERSION,
   NAME_PREFIX,
   openDatabase,
   readIdentity,
-  CHUNKED_FORMAT_VERSION,
+  DATABASE_VERSION,
   type NodeDatabase,
   type NodeSchema,
-  type OpenVersion,
+  type Upgrade,
 } from './member-database.ts';
 import { digestOf, CHUNK_BYTES, stageInTurn, type StoredChunk } from '../common/chunks.ts';
 import {
@@ -71,8 +68,8 @@ export async function openIndexedDbStorage(
   freeSpace: FreeSpace = () => Promise.resolve(),
 ): Promise<Storage> {
   let storage: IndexedDbStorage | null = null;
-  const [db, openVersion] = await openDatabase(identity, mustExist, (error) => storage?.lose(error));
-  storage = new IndexedDbStorage(db, onLost, freeSpace, openVersion);
+  const [db, upgrade] = await openDatabase(identity, mustExist, (error) => storage?.lose(error));
+  storage = new IndexedDbStorage(db, onLost, freeSpace, upgrade);
   return storage;
 }
 
@@ -98,7 +95,7 @@ class IndexedDbStorage implements Storage {
     private db: NodeDatabase,
     private readonly onLost: (error: StorageError) => void,
     private readonly freeSpace: FreeSpace,
-    private readonly openVersion: OpenVersion,
+    private readonly upgrade: Upgrade,
   ) {}
 
   readonly staging: StagingStorage = {
@@ -192,7 +189,7 @@ class IndexedDbStorage implements Storage {
 
   /** Loads the snapshot. For a chunked snapshot, only the metadata is loaded. */
   async #loadSnapshot(): Promise<HeldSnapshot | null> {
-    const hasChunks = this.db.version >= CHUNKED_FORMAT_VERSION;
+    const hasChunks = this.db.version >= DATABASE_VERSION;
     const stores: StoreName[] = hasChunks ? ['snapshot', 'pieces'] : ['snapshot'];
     const transaction = this.db.transaction(stores, 'readonly');
     const [snapshots, ids] = await Promise.all([
@@ -264,7 +261,6 @@ class IndexedDbStorage implements Storage {
     const state = this.#stateToPut(batch);
     const stores = storesOf(batch, state, this.db.version);
     if (stores.length === 0) return;
-    if (storedVersion(batch) > FIRST_CLUSTER_VERSION) await this.#upgradeTo(UPGRADED_FORMAT_VERSION);
     const shortened = batch.truncateFrom === null ? null : await this.#shortenedRun(batch.truncateFrom);
     // Use the native IndexedDB API, because the promises that `idb` adds cost more than a small write itself.
     const transaction = unwrap(this.db).transaction(stores, 'readwrite', { durability: 'strict' });
@@ -311,18 +307,15 @@ class IndexedDbStorage implements Storage {
     chunk: Uint8Array<ArrayBuffer>,
     digest: string,
   ): Promise<number> {
-    await this.#upgradeTo(CHUNKED_FORMAT_VERSION);
+    if (this.db.version < DATABASE_VERSION) {
+      this.db.close();
+      this.db = await this.upgrade();
+    }
     return this.#chunks.stage(this.#chunkDatabase, index, offset, chunk, digest);
   }
 
   get #chunkDatabase(): ChunkDatabase {
     return this.db as unknown as ChunkDatabase;
-  }
-
-  async #upgradeTo(version: number): Promise<void> {
-    if (this.db.version >= version) return;
-    this.db.close();
-    this.db = await this.openVersion(version);
   }
 
   #chunksOf({ metadata, data }: HeldSnapshot): readonly StoredChunk[] {
@@ -473,7 +466,7 @@ function storesOf(batch: WriteBatch, state: HardState | null, version: number): 
   if (changesLog) stores.push('log');
   if (state !== null) stores.push('state');
   if (snapshot !== null) stores.push('snapshot');
-  if (snapshot !== null && version >= CHUNKED_FORMAT_VERSION) stores.push('pieces');
+  if (snapshot !== null && version >= DATABASE_VERSION) stores.push('pieces');
   if (replica !== undefined && replica !== null) stores.push('replica');
   if (registers.length > 0) stores.push('registers');
   return stores;

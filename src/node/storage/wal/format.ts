@@ -17,14 +17,10 @@ import type { StoreIdentity } from '../common/storage.ts';
 /**
  * The format version of a new log. Every layout change needs a new version. The fixed fields of the file's head never
  * change, so any release can recognize a version that it cannot read.
- *
- * - 2: the same layout as 1, used once the data has a cluster version above the first. Release 0.0.1 then rejects the
- *   log as too new, instead of reporting it as corrupt.
- * - 3: used once the log has stored a snapshot chunk.
+ * Versions 1 and 2 have the same layout, so such a log keeps its head until it is rewritten.
  */
-export const LOG_VERSION = 1;
-export const UPGRADED_FORMAT_VERSION = 2;
-export const CHUNKED_FORMAT_VERSION = 3;
+export const LOG_VERSION = 3;
+export const OLDEST_LOG_VERSION = 1;
 
 export interface Head {
   readonly version: number;
@@ -78,7 +74,7 @@ export function readHead(source: ByteSource): { head: Head; end: number } | 'mis
   const bytes = source.read(0, end);
   if (headChecksum(bytes) !== fields.getUint32(16)) return 'damaged';
   const version = fields.getUint32(8);
-  if (version < LOG_VERSION || version > CHUNKED_FORMAT_VERSION)
+  if (version < OLDEST_LOG_VERSION || version > LOG_VERSION)
     return { head: { version, generation: 0, identity: { clusterId: '', memberId: '' } }, end };
   try {
     const reader = new Reader(bytes.subarray(HEAD_FRAME_BYTES));

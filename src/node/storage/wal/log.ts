@@ -1,8 +1,6 @@
 import { concatenate } from '../../../core/common/bytes.ts';
 import type { StoredRegisters } from '../../../core/abd/register.ts';
-import { FIRST_CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
 import { crc32 } from '../../../core/raft/checksum.ts';
-import { storedVersion } from '../../../core/raft/cluster-versions.ts';
 import type { HeldSnapshot } from '../../../core/raft/log-entry.ts';
 import { anotherMembers, corrupt, newerVersion, noSpace, olderVersion } from '../common/errors.ts';
 import { checkBatch } from '../common/extent.ts';
@@ -12,15 +10,7 @@ import { decodeMetadata, decodeSnapshot, decodeStoredRegister, extentOf } from '
 import { writeAll } from '../common/private-files.ts';
 import { EndFile, GUARDED_GENERATION } from './end-file.ts';
 import { FileReader, readExactly, type LogFile } from './file.ts';
-import {
-  encodeHead,
-  UPGRADED_FORMAT_VERSION,
-  LOG_VERSION,
-  CHUNKED_FORMAT_VERSION,
-  readHead,
-  readRecords,
-  type Head,
-} from './format.ts';
+import { encodeHead, LOG_VERSION, OLDEST_LOG_VERSION, readHead, readRecords, type Head } from './format.ts';
 import { Live, type LiveSnapshot } from './live.ts';
 import { contentOf, NO_CONTENT, type RecordContent } from './record.ts';
 import { applyTo, entriesOf, Rewriting, writeRecord } from './rewriting.ts';
@@ -51,7 +41,6 @@ const COPIED_BYTES = 262_144;
  */
 export class WriteAheadLog {
   #live = new Live();
-  #version: number;
   #generation: number;
   /** The position of the next record. */
   #end: number;
@@ -102,10 +91,9 @@ export class WriteAheadLog {
     private current: LogFile,
     private spare: LogFile,
     private readonly endFile: EndFile | null,
-    { version, generation }: Head,
+    { generation }: Head,
     private headBytes: number,
   ) {
-    this.#version = version;
     this.#generation = generation;
     const source = new FileReader(current);
     this.#end = readRecords(source, headBytes, generation, (payload, at) => {
@@ -149,7 +137,6 @@ export class WriteAheadLog {
   /** The batch is durable when this returns. */
   append(batch: WriteBatch): void {
     checkBatch(batch, this.#live.extent);
-    if (storedVersion(batch) > FIRST_CLUSTER_VERSION) this.#upgradeTo(UPGRADED_FORMAT_VERSION);
     if (batch.replacesHistory === true) this.#chunks.beginHistory();
     const { snapshot, inTransfer } = batch;
     const { index, bytes } = snapshot?.metadata ?? { index: 0, bytes: 0 };
@@ -166,7 +153,6 @@ export class WriteAheadLog {
   /** See `StagingStorage.stage`. The chunk is durable when this returns. */
   stage(index: number, offset: number, data: Uint8Array, digest: string): number {
     if (!this.#chunks.mayStage(index, offset)) throw noSpace();
-    this.#upgradeTo(CHUNKED_FORMAT_VERSION);
     const known = this.#chunks.withDigest(digest);
     const chunk = known ?? { id: this.#chunks.newId(), bytes: data.length, digest, checksum: crc32(data) };
     const written = known === null ? this.#write({ ...NO_CONTENT, chunk: { ...chunk, data } }) : 0;
@@ -231,11 +217,6 @@ export class WriteAheadLog {
     return length;
   }
 
-  #upgradeTo(version: number): void {
-    if (this.#version >= version) return;
-    this.#finish(this.#begin(), version);
-  }
-
   /**
    * Rewrites the log into the spare file once too much of it is obsolete. Snapshot chunks are copied incrementally.
    * Each call copies more than the `written` bytes just appended, so the rewrite eventually finishes. If the disk is
@@ -248,9 +229,10 @@ export class WriteAheadLog {
     const { spare, options } = this;
     const { copiedBytes = COPIED_BYTES } = options;
     try {
-      const rewriting = this.#begin();
-      if (rewriting.copyChunks(this.#live, this.current, written + copiedBytes))
-        this.#finish(rewriting, this.#version);
+      const generation = generationAfter(this.#generation, this.endFile);
+      this.#rewriting ??= new Rewriting(spare, generation, options.identity);
+      const rewriting = this.#rewriting;
+      if (rewriting.copyChunks(this.#live, this.current, written + copiedBytes)) this.#finish(rewriting);
     } catch (error) {
       if (!isFull(error) || this.spare !== spare) throw error;
       if (this.#rewriting !== null) empty(spare);
@@ -259,16 +241,10 @@ export class WriteAheadLog {
     }
   }
 
-  #begin(): Rewriting {
-    const generation = generationAfter(this.#generation, this.endFile);
-    this.#rewriting ??= new Rewriting(this.spare, generation, this.options.identity);
-    return this.#rewriting;
-  }
-
-  #finish(rewriting: Rewriting, version: number): void {
+  #finish(rewriting: Rewriting): void {
     const { current: old } = this;
     try {
-      rewriting.finish(this.#live, old, version);
+      rewriting.finish(this.#live, old);
     } catch (error) {
       this.#rewriting = null;
       if (isFull(error)) empty(rewriting.target);
@@ -281,7 +257,6 @@ export class WriteAheadLog {
     this.#live = rewriting.live;
     this.#end = rewriting.end;
     this.headBytes = rewriting.headBytes;
-    this.#version = version;
     this.#rewriting = null;
     this.#rewriteFrom = 0;
     this.#lastChunks = [];
@@ -303,8 +278,8 @@ function snapshotOf({ metadata: place, data, chunks }: LiveSnapshot, source: Fil
 }
 
 function checkHead({ version, identity }: Head, expected: StoreIdentity): void {
-  if (version > CHUNKED_FORMAT_VERSION) throw newerVersion();
-  if (version < LOG_VERSION) throw olderVersion();
+  if (version > LOG_VERSION) throw newerVersion();
+  if (version < OLDEST_LOG_VERSION) throw olderVersion();
   const { clusterId, memberId } = identity;
   if (clusterId !== expected.clusterId || memberId !== expected.memberId) throw anotherMembers();
 }

@@ -45,13 +45,13 @@ export class Rewriting {
   }
 
   /** Copies the remaining data and flushes it. Only then does it write the head, which makes the new file valid. */
-  finish(live: Live, file: LogFile, version: number): void {
+  finish(live: Live, file: LogFile): void {
     this.copyChunks(live, file, Number.POSITIVE_INFINITY);
     this.live.removeChunks([...this.live.chunks.keys()].filter((id) => !live.chunks.has(id)));
     for (const content of liveContents(live, new FileReader(file))) this.#write(content);
     this.target.flush();
     const { generation, identity } = this;
-    writeAll(this.target, encodeHead({ version, generation, identity }), 0);
+    writeAll(this.target, encodeHead({ version: LOG_VERSION, generation, identity }), 0);
     this.target.flush();
   }
 

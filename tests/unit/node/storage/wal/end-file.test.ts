@@ -11,7 +11,6 @@ import {
   fakeFiles,
 } from '../../../../../src/sim/disk/fake-files.ts';
 import { batch, entries, snapshotAt } from '../../../../contracts/storage-suite.ts';
-import * as v0_9_0 from '../../../../fixtures/0.9.0/node.js';
 import * as v1_0_0 from '../../../../fixtures/1.0.0/node.js';
 
 const identity = { clusterId: 'cluster-of-tests', memberId: 'member-A00000000' };
@@ -128,22 +127,11 @@ describe('a log with an end file', () => {
     log.discard(() => true);
     expect(reopen(bytesOf(files)).load()).toEqual(log.load());
   });
-
-  it.each([Infinity, 0])('can be used by release 0.9.0 in between (%d dead bytes)', async (maxDeadBytes) => {
-    const bytes = written();
-    const files = fakeFiles(bytes);
-    const storage = v0_9_0.openLogStorage(files, { ...EXISTING, maxDeadBytes });
-    await storage.write(batch({ hardState: vote(4), snapshot: snapshotAt(12, 2), compactTo: 12 }));
-    await storage.write(batch({ hardState: vote(5) }));
-    await storage.close();
-    const torn = bytesOf(files).map((each) => (each.length > 0 ? Uint8Array.of(...each, 1, 2, 3) : each));
-    expect(reopen([...torn, bytes[2] ?? NOTHING]).load().hardState).toEqual(vote(5));
-  });
 });
 
-it('a log of release 0.9.0 opens with a torn write, and is protected from then on', async () => {
+it('a log that has no end file opens with a torn write, and is protected from then on', async () => {
   const old = fakeFiles();
-  const storage = v0_9_0.openLogStorage(old, NEW);
+  const storage = openLogStorage(old, NEW);
   for (const change of SCRIPT) await storage.write(change);
   await storage.close();
   const files = filesOf([old[0].bytes.slice(0, -3)]);

@@ -3,11 +3,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { concatenate } from '../../../../../src/core/common/bytes.ts';
 import type { MemberId } from '../../../../../src/core/common/ids.ts';
 import type { StoredRegisters } from '../../../../../src/core/abd/register.ts';
-import {
-  encodeHead,
-  LOG_VERSION,
-  CHUNKED_FORMAT_VERSION,
-} from '../../../../../src/node/storage/wal/format.ts';
+import { encodeHead, LOG_VERSION, OLDEST_LOG_VERSION } from '../../../../../src/node/storage/wal/format.ts';
 import { crc32 } from '../../../../../src/core/raft/checksum.ts';
 import { WriteAheadLog, type LogOptions } from '../../../../../src/node/storage/wal/log.ts';
 import type { StoredState, WriteBatch } from '../../../../../src/node/storage/common/storage.ts';
@@ -168,8 +164,8 @@ describe('a log that belongs to another member or version', () => {
     encodeHead({ version: LOG_VERSION, generation: 1, identity, ...changes });
 
   it.each([
-    ['a newer version', { version: CHUNKED_FORMAT_VERSION + 1 }, 'newer-version'],
-    ['an older version', { version: LOG_VERSION - 1 }, 'older-version'],
+    ['a newer version', { version: LOG_VERSION + 1 }, 'newer-version'],
+    ['an older version', { version: OLDEST_LOG_VERSION - 1 }, 'older-version'],
     ['another member', { identity: { ...identity, memberId: 'member-B00000000' } }, 'corrupt'],
     ['another cluster', { identity: { ...identity, clusterId: 'another' } }, 'corrupt'],
   ])('is rejected: %s', (_, changes, kind) => {
