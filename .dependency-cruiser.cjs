@@ -126,7 +126,7 @@ module.exports = {
       comment: 'The core decides, the driver acts: no IO, and nothing but itself and what is as pure.',
       severity: 'error',
       from: { path: CORE },
-      to: { pathNot: [CORE, '^node_modules/fflate/'] },
+      to: { pathNot: [CORE, '^node_modules/(fflate|crc-32)/'] },
     },
     only('shared/base', [CORE], 'Small parts that the page and the worker share.'),
     only('shared/config', [CORE], 'The schema names message types.'),

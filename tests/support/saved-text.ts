@@ -6,8 +6,6 @@ export const SAVED_AS = [
   'UTF-8 with lone CR',
   'UTF-16 with a byte-order mark and CRLF',
   'UTF-16 big-endian with a byte-order mark',
-  'UTF-16 without a byte-order mark',
-  'UTF-16 big-endian without a byte-order mark',
 ] as const;
 
 export function saved(text: string, how: (typeof SAVED_AS)[number]): Buffer {

@@ -1,7 +1,6 @@
 import { closeSync, createReadStream, openSync, readFileSync, readSync } from 'node:fs';
-import { decodeText, indexOfInvalid, INVALID_REASON, TextFileDecoder } from '../../shared/text/decode.ts';
+import { decodeText, TextFileDecoder } from '../../shared/text/decode.ts';
 import { LineSplitter } from '../../shared/text/lines.ts';
-import { placeIn, TextError } from '../../shared/text/place.ts';
 
 const CHUNK_BYTES = 1 << 18;
 
@@ -13,20 +12,20 @@ export async function* readChunks(file: string): AsyncGenerator<string> {
   yield decoder.decode(new Uint8Array(), true);
 }
 
-/** Reads a whole text file. Throws a `TextError` if it has invalid bytes. */
+/** Reads a whole text file. Throws if it has invalid bytes. */
 export function readWhole(file: string): string {
-  const text = decodeText(readFileSync(file));
-  const invalid = indexOfInvalid(text);
-  if (invalid !== -1) throw new TextError(placeIn(text, invalid), INVALID_REASON);
-  return text;
+  return decodeText(readFileSync(file));
 }
 
-/** Reads a text file line by line. Only a part of the file is in memory. `number` counts from 1. */
+/**
+ * Reads a log line by line. Only a part of the file is in memory. `number` counts from 1. Invalid bytes become U+FFFD,
+ * because a crash can cut a log within a character.
+ */
 export function* readLines(file: string): Generator<{ readonly line: string; readonly number: number }> {
   const descriptor = openSync(file, 'r');
   try {
     const buffer = Buffer.allocUnsafe(CHUNK_BYTES);
-    const decoder = new TextFileDecoder();
+    const decoder = new TextFileDecoder('replace');
     const splitter = new LineSplitter();
     let number = 0;
     for (let isLast = false; !isLast;) {

@@ -2,7 +2,6 @@ import { readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { MemberId } from '../../core/common/ids.ts';
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
-import { indexOfInvalid, INVALID_REASON } from '../../shared/text/decode.ts';
 import { jsonError } from '../../shared/text/json.ts';
 import { parseEvent } from '../../instruments/trace/events/lines.ts';
 import { readLines } from './read-text.ts';
@@ -149,9 +148,8 @@ export function* readEvents(
   for (const { line, number } of readLines(file)) {
     if (line.trim() === '' || (mark !== null && !line.includes(mark) && line.includes('"node":"'))) continue;
     const parsed = parseEvent(line);
-    // Check for undecodable bytes separately, because JSON.parse accepts their `INVALID` marker inside a string.
-    if (!parsed.ok || indexOfInvalid(line) !== -1)
-      onDamaged({ file, line: number, reason: problemOf(line, parsed.ok ? INVALID_REASON : parsed.reason) });
+    if (!parsed.ok)
+      onDamaged({ file, line: number, reason: problemOf(line, parsed.reason) });
     else if (node === null || parsed.event.node === node) yield parsed.event;
   }
 }
@@ -166,11 +164,6 @@ export function* readMessages(file: string, onDamaged: OnDamaged): Generator<Log
   const name = basename(file, '.log');
   let message: LogMessage | null = null;
   for (const { line, number } of readLines(file)) {
-    const invalid = indexOfInvalid(line);
-    if (invalid !== -1) {
-      onDamaged({ file, line: number, reason: `column ${invalid + 1}: ${INVALID_REASON}` });
-      continue;
-    }
     const [, when = '', level, text] = MESSAGE.exec(line) ?? [];
     const time = Date.parse(when);
     if (!Number.isNaN(time)) {

@@ -27,7 +27,7 @@ export async function readBackupFile(path: string): Promise<BackupFile> {
   const bytes = await readFile(path).catch((error: unknown) => {
     throw new Error(`--restore: ${causeOf(error)}`);
   });
-  const records = recordsIn(decodeText(bytes));
+  const records = recordsIn(bytes);
   const { roomId, version } = records[0] ?? {};
   // Validate the id, because it is later used in file names and regular expressions.
   const isId = typeof roomId === 'string' && /^[\da-f]{8}$/.test(roomId);
@@ -35,8 +35,9 @@ export async function readBackupFile(path: string): Promise<BackupFile> {
 }
 
 /** Like the library, this accepts one object per line, or one array of objects. */
-function recordsIn(text: string): Fields[] {
+function recordsIn(bytes: Buffer): Fields[] {
   try {
+    const text = decodeText(bytes);
     const values = text.trimStart().startsWith('[')
       ? (JSON.parse(text) as unknown[])
       : text

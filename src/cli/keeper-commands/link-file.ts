@@ -1,6 +1,6 @@
 import { mkdir, open, readFile, realpath, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
-import { decodeText, indexOfInvalid } from '../../shared/text/decode.ts';
+import { decodeText } from '../../shared/text/decode.ts';
 import { LINE_END, parseLink, parseLinks, roomsIn, type BadLink, type RoomLink } from '../keeper/links.ts';
 import { writePrivateFile } from '../keeper/private-file.ts';
 
@@ -30,7 +30,7 @@ export class LinkFile {
   constructor(readonly path: string) {}
 
   async text(): Promise<string> {
-    return (await this.#read()).text;
+    return decodeText(await readFile(this.path));
   }
 
   /** Parses the file. A missing file counts as empty. */
@@ -114,23 +114,12 @@ export class LinkFile {
 
   #edit(change: (lines: string[]) => string[]): Promise<void> {
     const done = this.#editing.then(async () => {
-      const { text, encoding } = await this.#read();
+      const text = await this.text();
       const changed = change(text.split(LINE_END)).join(LINE_END.exec(text)?.[0] ?? '\n');
-      if (changed !== text) await this.#write(Buffer.from(changed, encoding));
+      if (changed !== text) await this.#write(Buffer.from(changed));
     });
     this.#editing = done.catch(() => undefined);
     return done;
-  }
-
-  /**
-   * Reads the file. A legacy 8-bit encoding is read as Latin-1, so that writing it back preserves its bytes. The exact
-   * encoding does not matter, because only comments contain non-ASCII characters.
-   */
-  async #read(): Promise<{ readonly text: string; readonly encoding: 'utf8' | 'latin1' }> {
-    const bytes = await readFile(this.path);
-    const text = decodeText(bytes);
-    const isOlder = indexOfInvalid(text) !== -1 && !bytes.includes(0);
-    return isOlder ? { text: bytes.toString('latin1'), encoding: 'latin1' } : { text, encoding: 'utf8' };
   }
 
   async #write(bytes: Buffer): Promise<void> {

@@ -1,6 +1,6 @@
 import { applyUrlOverrides, parseConfig, type Config, type PageConfig } from '../../shared/config/schema.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import { decodeText, indexOfInvalid, INVALID_REASON } from '../../shared/text/decode.ts';
+import { decodeText } from '../../shared/text/decode.ts';
 import { freshOrLast } from './last-config.ts';
 import { isGatewayError } from './server.ts';
 import { StartError, UnreachableError } from './start-error.ts';
@@ -20,8 +20,7 @@ async function fetchConfig(): Promise<Config> {
       `The server is not responding: ${messageOf(error)}`,
     ]);
   });
-  // Detect the encoding, because a static host sends the file in whichever one it was saved in.
-  const text = decodeText(new Uint8Array(await response.arrayBuffer()));
+  const text = textOf(response, new Uint8Array(await response.arrayBuffer()));
   const parsed = parseConfig(isMissing(response, text) ? {} : await parseAnswer(response, text));
   if (!parsed.ok) throw new StartError('config.json is not valid', parsed.problems);
   if (parsed.config.signaling.turnSecret !== null)
@@ -29,6 +28,16 @@ async function fetchConfig(): Promise<Config> {
       'signaling.turnSecret: this host exposes it publicly; only tabraft’s server keeps it private',
     ]);
   return parsed.config;
+}
+
+function textOf({ ok }: Response, bytes: Uint8Array): string {
+  try {
+    return decodeText(bytes);
+  } catch (error) {
+    // A host's own error page may have any encoding.
+    if (!ok) return '';
+    throw new StartError('config.json cannot be read', [messageOf(error)]);
+  }
 }
 
 /** Whether the file is missing. HTML counts as missing, because some hosts serve index.html for unknown paths. */
@@ -39,8 +48,6 @@ function isMissing({ ok, status }: Response, text: string): boolean {
 async function parseAnswer({ ok, status, statusText }: Response, text: string): Promise<unknown> {
   let json: unknown;
   try {
-    // Check the encoding first: JSON.parse would accept the placeholder for invalid bytes inside a string.
-    if (indexOfInvalid(text) !== -1) throw new SyntaxError(INVALID_REASON);
     json = JSON.parse(text);
   } catch (error) {
     if (ok) {

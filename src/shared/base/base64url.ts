@@ -1,18 +1,16 @@
+import { base64urlnopad } from '@scure/base';
+
 /** Encodes bytes as base64url (RFC 4648, section 5), without padding. */
 export function toBase64Url(bytes: Uint8Array): string {
-  const binary = Array.from(bytes, (byte) => String.fromCharCode(byte)).join('');
-  return btoa(binary).replaceAll('+', '-').replaceAll('/', '_').replaceAll('=', '');
+  return base64urlnopad.encode(bytes);
 }
 
-/** Decodes base64url. Returns null if `text` is invalid. */
+/** Decodes base64url. Returns null unless `text` is exactly what `toBase64Url` returns for some bytes. */
 export function fromBase64Url(text: string): Uint8Array<ArrayBuffer> | null {
-  if (!/^[A-Za-z0-9_-]*$/.test(text)) return null;
   try {
-    return Uint8Array.from(atob(text.replaceAll('-', '+').replaceAll('_', '/')), (char) =>
-      char.charCodeAt(0),
-    );
+    return base64urlnopad.decode(text);
   } catch {
-    return null; // a length that base64 cannot have
+    return null;
   }
 }
 

@@ -1,5 +1,4 @@
 import { parse, printParseErrorCode, visit, type ParseError } from 'jsonc-parser';
-import { indexOfInvalid, INVALID_REASON } from './decode.ts';
 import { placeIn, TextError, type TextPlace } from './place.ts';
 
 /** The parser's errors in plain words. */
@@ -25,18 +24,14 @@ const REASONS: Readonly<Record<string, string>> = {
 /** Parses JSON, or throws a `TextError` with the position and cause. `start` is the position of `text` in its file. */
 export function parseJson(text: string, start?: TextPlace): unknown {
   try {
-    // Check for the `INVALID` marker first, because `JSON.parse` would accept it inside a string.
-    if (indexOfInvalid(text) === -1) return JSON.parse(text);
+    return JSON.parse(text);
   } catch (error) {
     throw jsonError(text, start) ?? error;
   }
-  throw new TextError(placeIn(text, indexOfInvalid(text), start), INVALID_REASON);
 }
 
 /** Returns an error that explains why `text` is not valid JSON, or null if no problem is found. */
 export function jsonError(text: string, start?: TextPlace): TextError | null {
-  const invalid = indexOfInvalid(text);
-  if (invalid !== -1) return new TextError(placeIn(text, invalid, start), INVALID_REASON);
   const errors: ParseError[] = [];
   try {
     parse(text, errors, { disallowComments: true });

@@ -1,4 +1,4 @@
-import { fromBase64Url, toBase64Url } from '../../shared/base/base64url.ts';
+import { fromBase64Url } from '../../shared/base/base64url.ts';
 import { SECRET_BYTES } from './secret.ts';
 
 /**
@@ -75,8 +75,7 @@ export function valuesIn(hash: string, name: string): string[] {
 
 /** Whether the string is a secret in canonical base64url, in which the last character's four unused bits are zero. */
 function isSecret(text: string): boolean {
-  const bytes = fromBase64Url(text);
-  return bytes?.length === SECRET_BYTES && toBase64Url(bytes) === text;
+  return fromBase64Url(text)?.length === SECRET_BYTES;
 }
 
 /** Whether a value is about as long as a secret, and has more capital letters than a name or a slug has. */

@@ -1,4 +1,3 @@
-import { indexOfInvalid, INVALID_REASON } from '../../../shared/text/decode.ts';
 import { TextError, type TextPlace } from '../../../shared/text/place.ts';
 
 /** The maximum nesting of an event. It bounds the recursion of the parsers. */
@@ -35,7 +34,6 @@ export class FormSplitter {
 
   /** Consumes the next chunk of input. Throws a `TextError` if it is malformed. */
   add(piece: string): void {
-    const invalid = indexOfInvalid(piece);
     let from = 0;
     for (let at = 0; at < piece.length; at += 1) {
       const character = piece[at] ?? '';
@@ -47,7 +45,6 @@ export class FormSplitter {
         continue;
       }
       this.#wasReturn = false;
-      if (at === invalid) throw new TextError(this.#placeOf(at), INVALID_REASON);
       if (this.#mode !== 'code') {
         this.#mode = nextMode(this.#mode, character);
       } else if (character === ';' && this.isEdn) {

@@ -7,7 +7,7 @@ import { crc32 } from '../../../core/raft/checksum.ts';
 import { MAX_STATE_BYTES } from '../../../core/raft/log-entry.ts';
 import { SessionMachine } from '../../../core/session/machine.ts';
 import { checkKey, checkValue } from '../../../shared/base/text-checks.ts';
-import { encodingOf } from '../../../shared/text/decode.ts';
+import { TextFileDecoder, UNDECODABLE } from '../../../shared/text/decode.ts';
 import { LineSplitter } from '../../../shared/text/lines.ts';
 import { REVISION_GAP } from '../../contract/fingerprint.ts';
 import type { RestoreOptions, RoomConfig } from '../../contract/room-contract.ts';
@@ -210,7 +210,7 @@ function rejection(problem: string): BackupError {
  */
 async function readRecords(file: Blob, take: (record: object) => string | null): Promise<void> {
   const splitter = new LineSplitter();
-  let decoder: TextDecoder | undefined;
+  const decoder = new TextFileDecoder();
   let number = 0;
   let count = 0;
   const add = (record: unknown, place: string): void => {
@@ -225,11 +225,10 @@ async function readRecords(file: Blob, take: (record: object) => string | null):
     const bytes = new Uint8Array(await file.slice(offset, offset + CHUNK_SIZE).arrayBuffer());
     let text: string;
     try {
-      text = (decoder ??= new TextDecoder(encodingOf(bytes), { fatal: true })).decode(bytes, {
-        stream: true,
-      });
+      // A last character that is cut off is reported below, as a truncated file.
+      text = decoder.decode(bytes, false);
     } catch {
-      throw rejection('it is neither UTF-8 nor UTF-16');
+      throw rejection(UNDECODABLE);
     }
     if (offset === 0 && text.trimStart().startsWith('[')) array = [];
     if (array?.push(text)) continue;

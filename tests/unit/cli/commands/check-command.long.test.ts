@@ -113,15 +113,14 @@ describe('npm run check', () => {
     expect(status).toBe(1);
   });
 
-  it('invalid bytes are reported with their position, with status 2', LIMIT, async () => {
+  it('invalid bytes are reported with status 2', LIMIT, async () => {
     const [first, second, third = '', ...others] = textOfGood.split('\n');
     const damaged = third.replace('"key":"x"', '"key":"ü"');
     const text = [first, second, damaged, ...others].join('\n');
     const latin = file('latin.jsonl', Buffer.from(text, 'latin1'));
-    const column = damaged.indexOf('ü') + 1;
     expect(await check(latin)).toMatchObject({
       status: 2,
-      err: `${latin}:3:${column}: it is not JSON: the bytes here are neither UTF-8 nor UTF-16\n`,
+      err: `${latin}: cannot be read: it is neither UTF-8 nor UTF-16 with a byte-order mark; save it as UTF-8\n`,
     });
   });
 

@@ -37,7 +37,7 @@ describe.each<[string, (text: string) => string | Buffer]>([
   ['as exported', (text) => text],
   ['with a BOM, CRLF and blank lines', (text) => `\uFEFF \n${text}`.replaceAll('\n', '\r\n')],
   ['in UTF-16LE', (text) => Buffer.from(`\uFEFF${text}`, 'utf16le')],
-  ['in UTF-16BE without a BOM', (text) => Buffer.from(text, 'utf16le').swap16()],
+  ['in UTF-16BE', (text) => Buffer.from(`\uFEFF${text}`, 'utf16le').swap16()],
   [
     'formatted as a JSON array',
     (text) => `\n${JSON.stringify(JSON.parse(`[${text.trim().replaceAll('\n', ',')}]`), null, 2)}`,

@@ -455,12 +455,12 @@ describe('a rollback that the keeper has not noticed yet', () => {
   });
 });
 
-test('a command preserves comments in a legacy encoding byte for byte', async () => {
+test('a command rejects a file in a legacy encoding, and leaves it unchanged', async () => {
   const machine = new FakeMachine('');
   const comment = Buffer.from(`# Büro \x80, paused: ${OTHER_URL}\n`, 'latin1');
   writeFileSync(machine.linksFile, comment);
-  await runTask(machine.start(), { kind: 'add', link: LINK.url });
-  expect(readFileSync(machine.linksFile)).toEqual(Buffer.concat([comment, Buffer.from(`${LINK.url}\n`)]));
+  await expect(runTask(machine.start(), { kind: 'add', link: LINK.url })).rejects.toThrow('save it as UTF-8');
+  expect(readFileSync(machine.linksFile)).toEqual(comment);
 });
 
 test('repeating a step leaves the file unchanged', async () => {
@@ -470,12 +470,6 @@ test('repeating a step leaves the file unchanged', async () => {
   const once = machine.links;
   await file.retire(LINK.id, { note: 'Gone' });
   expect(machine.links).toBe(once);
-});
-
-test('a file in UTF-16 keeps its links if a comment is damaged', async () => {
-  const machine = new FakeMachine('');
-  writeFileSync(machine.linksFile, Buffer.from(`\uFEFF# \uD800\n${LINK.url}\n`, 'utf16le'));
-  expect(await machine.start().deps.file.lines()).toMatchObject([{ id: LINK.id }]);
 });
 
 test('a repeated --forget deletes the replica once the site is reachable again', async () => {

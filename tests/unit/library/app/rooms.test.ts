@@ -118,7 +118,7 @@ describe('a backup', () => {
     ['in its original format', TEXT],
     ['with a byte-order mark and CRLF', `\uFEFF${TEXT.replaceAll('\n', '\r\n')}`],
     ['in UTF-16', utf16(`\uFEFF${TEXT}`)],
-    ['in big-endian UTF-16 without a byte-order mark', utf16(TEXT).swap16()],
+    ['in big-endian UTF-16', utf16(`\uFEFF${TEXT}`).swap16()],
     ['with blank lines and no trailing newline', LINES.join('\n\n')],
     ['as an indented array', JSON.stringify(JSON.parse(`[${LINES.join()}]`), null, 2)],
   ])('is restored %s', (_, content) =>

@@ -6,7 +6,6 @@ import {
 } from '../../../../../src/instruments/check/formats/initial-value.ts';
 import { HistoryReader, parseHistory } from '../../../../../src/instruments/check/formats/read-history.ts';
 import type { ValidHistory } from '../../../../../src/instruments/check/history/history.ts';
-import { INVALID, INVALID_REASON } from '../../../../../src/shared/text/decode.ts';
 import {
   atRevision,
   get,
@@ -99,7 +98,6 @@ describe('the reader', () => {
     [`${ONE}\n#op]`, '2:4: expected an event, which begins with {, received ]'],
     [`${ONE}\n#op`, '2:1: the input ends inside this event'],
     [`[${ONE}\n {:a [(1)`, '2:10: the input ends before the "[" of line 2, column 6 is closed'],
-    [`${ONE}\n{:a "${INVALID}"}`, `2:6: ${INVALID_REASON}`],
     ['#op[1]', '1:1: expected a map'],
     ['{:a "\\q"}', '1:1: it is not EDN: Unexpected escape character'],
     [`${json(1, { time: 2 })}\n${json(2, { time: 1 })}`, '2:1: time: earlier than the previous event'],
