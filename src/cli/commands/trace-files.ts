@@ -148,8 +148,7 @@ export function* readEvents(
   for (const { line, number } of readLines(file)) {
     if (line.trim() === '' || (mark !== null && !line.includes(mark) && line.includes('"node":"'))) continue;
     const parsed = parseEvent(line);
-    if (!parsed.ok)
-      onDamaged({ file, line: number, reason: problemOf(line, parsed.reason) });
+    if (!parsed.ok) onDamaged({ file, line: number, reason: problemOf(line, parsed.reason) });
     else if (node === null || parsed.event.node === node) yield parsed.event;
   }
 }

@@ -15,7 +15,9 @@ export class TextFileDecoder {
   constructor(private readonly invalidBytes: 'throw' | 'replace' = 'throw') {}
 
   decode(piece: Uint8Array, isLast: boolean): string {
-    this.#decoder ??= new TextDecoder(getBOMEncoding(piece) ?? 'utf-8', { fatal: this.invalidBytes === 'throw' });
+    this.#decoder ??= new TextDecoder(getBOMEncoding(piece) ?? 'utf-8', {
+      fatal: this.invalidBytes === 'throw',
+    });
     try {
       return this.#decoder.decode(piece, { stream: !isLast });
     } catch (cause) {

@@ -48,7 +48,10 @@ export async function compile(file: string): Promise<Program> {
     const { errors } = error as Partial<BuildFailure>;
     if (errors === undefined) throw error;
     const messages = await formatMessages(errors, { kind: 'error' });
-    throw new Error(`Your file does not compile:\n\n${messages.join('')}It must be TypeScript, saved as plain text in UTF-8.`, { cause: error });
+    throw new Error(
+      `Your file does not compile:\n\n${messages.join('')}It must be TypeScript, saved as plain text in UTF-8.`,
+      { cause: error },
+    );
   }
 }
 
