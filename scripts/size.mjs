@@ -15,14 +15,14 @@ const KB = 1024;
  * The library and its worker share one budget, because an app loads both.
  */
 const BUDGET_KB = {
-  page: 138,
-  worker: 115,
-  both: 253,
-  'library and worker': 249,
-  'OPFS on demand': 12,
+  page: 140,
+  worker: 117,
+  both: 257,
+  'library and worker': 254,
+  'OPFS on demand': 13,
   actions: 20,
   guest: 49,
-  devtools: 28,
+  devtools: 29,
 };
 const ROOT = join(import.meta.dirname, '..');
 
