@@ -10,7 +10,6 @@ function pageWith(changes: object = {}) {
   const scope = {
     location: { origin },
     isSecureContext: true,
-    BroadcastChannel: EventTarget,
     tabraftActions: { find: () => ({ roomActions: 'none', newerRequests: 0 }), watchCallers },
     ...changes,
   } as unknown as typeof globalThis;

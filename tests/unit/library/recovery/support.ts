@@ -130,6 +130,7 @@ export function fakeTab() {
     ...browser.platform,
     rollbacks: fakeStore(() => step('update rollbacks')),
     heldLocks: vi.fn(() => Promise.resolve<string[]>([])),
+    holdLock: () => Promise.resolve(() => undefined),
     canShareHints: vi.fn(() => true),
   };
   const supervisor = {

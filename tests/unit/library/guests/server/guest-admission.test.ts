@@ -157,7 +157,7 @@ describe('a guest', () => {
     forks.onSighting.mockImplementation(() => server.setProblems(['forked']));
     const release = hold(platform.deriveKeys);
     const wire = dial();
-    await wire.say({ ...helloOf(link), sighting: sighting?.token });
+    await wire.say({ ...helloOf(link), sighting: sighting.token });
     await release();
     expect(wire.received).toMatchObject([{ type: 'welcome', problems: ['forked'] }]);
   });
