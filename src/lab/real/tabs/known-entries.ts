@@ -23,6 +23,8 @@ interface KnownLog {
 export class KnownEntries {
   #ids: Set<string>;
   readonly #logs = new Map<string, KnownLog>();
+  /** The user's writes that no member has reported after applying them, so that their effect is unknown. */
+  readonly #pending = new WeakSet<BriefEntry>();
 
   constructor(
     /** In order of arrival. Each change creates a new array. */
@@ -39,6 +41,7 @@ export class KnownEntries {
 
   /** Records the log content from a member's report. */
   take(memberId: string, log: LogSummary, { entries, lastWrite }: Content): void {
+    this.#settle(this.#logs.get(memberId)?.applied?.index ?? 0, log, entries);
     this.#logs.set(memberId, {
       end: positionOf(log, log.last),
       applied: positionOf(log, log.appliedIndex),
@@ -46,14 +49,36 @@ export class KnownEntries {
     });
     const added = entries.filter((entry) => !this.#ids.has(idOf(entry)));
     if (added.length === 0) return;
+    for (const entry of added)
+      if (entry.index > log.appliedIndex && isUserWrite(entry)) this.#pending.add(entry);
     const all = [...this.list, ...added];
     // Test entries have a separate limit, so that they do not evict the user's entries.
     const kept = new Set([
       ...all.filter(({ run }) => run === undefined).slice(-MAX_KEPT),
       ...all.filter(({ run }) => run !== undefined).slice(-MAX_KEPT),
     ]);
-    this.list = all.filter((entry) => kept.has(entry) || this.#isAtAnEnd(entry));
-    this.#ids = new Set(this.list.map(idOf));
+    this.#keep(all.filter((entry) => kept.has(entry) || this.#isAtAnEnd(entry)));
+  }
+
+  /**
+   * A busy node reports only its newest entries. If it has applied a pending entry without reporting it again, the page
+   * forgets the content, because it would otherwise draw a refused write as a normal one.
+   */
+  #settle(appliedBefore: number, log: LogSummary, reported: readonly BriefEntry[]): void {
+    const missed = new Set<BriefEntry>();
+    for (const entry of this.list) {
+      const { index, term } = entry;
+      if (!this.#pending.has(entry) || index <= appliedBefore || index > log.appliedIndex) continue;
+      this.#pending.delete(entry);
+      const isOverwritten = (termAt(log, index) ?? term) !== term;
+      if (!isOverwritten && !reported.some((other) => other.index === index)) missed.add(entry);
+    }
+    if (missed.size > 0) this.#keep(this.list.filter((entry) => !missed.has(entry)));
+  }
+
+  #keep(list: readonly BriefEntry[]): void {
+    this.list = list;
+    this.#ids = new Set(list.map(idOf));
   }
 
   /** Discards the log state of a member that has left the cluster. */
@@ -68,6 +93,10 @@ export class KnownEntries {
         return true;
     return false;
   }
+}
+
+function isUserWrite({ kind, run }: BriefEntry): boolean {
+  return kind === 'transaction' && run === undefined;
 }
 
 function positionOf(log: LogSummary, index: number): LogPosition | null {

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { BriefEntry, LastWrite } from '../../../../../src/lab/node/contract.ts';
 import { KnownEntries } from '../../../../../src/lab/real/tabs/known-entries.ts';
 import { liveNode } from '../../../../ui/fake-controller.ts';
@@ -59,4 +59,55 @@ it('the last write is taken from the highest term among the remaining members', 
   expect(known.knownOf('deposed').lastWrite?.key).toBe('new');
   known.forget('leader');
   expect(known.knownOf('deposed').lastWrite?.key).toBe('old');
+});
+
+describe('an entry that was reported before it was applied', () => {
+  const swap: BriefEntry = {
+    index: 5,
+    term: 1,
+    kind: 'transaction',
+    data: [{ op: 'SET', key: 'x', val: '1' }],
+  };
+  const take = (
+    known: KnownEntries,
+    member: string,
+    appliedIndex: number,
+    entries: BriefEntry[],
+    term = 1,
+  ): void => {
+    const log = { ...liveNode('A').detail.log, last: 100, appliedIndex, terms: [[1, term] as const] };
+    known.take(member, log, { entries, lastWrite: null });
+  };
+
+  it('is forgotten if a burst of entries hides its effect, until another member reports it', () => {
+    const known = new KnownEntries();
+    take(known, 'a', 4, [swap]);
+    take(known, 'b', 4, []);
+    expect(known.list).toEqual([swap]);
+    take(known, 'a', 5, []);
+    expect(known.list).toEqual([]);
+    take(known, 'b', 5, [swap]);
+    expect(known.list).toEqual([swap]);
+  });
+
+  it.each([
+    ['a member has reported its effect', swap, [swap], 1],
+    ['another entry was applied in its place', swap, [], 2],
+    ['it is no write', { ...swap, kind: 'noop', data: null }, [], 1],
+    ['it ends a test’s run', { ...swap, run: { by: 'test', from: 2 } } satisfies BriefEntry, [], 1],
+  ])('is kept if %s', (_, entry, reported, term) => {
+    const known = new KnownEntries();
+    take(known, 'a', 4, [entry]);
+    take(known, 'a', 5, reported, term);
+    take(known, 'b', 100, [], term);
+    expect(known.list).toEqual([entry]);
+  });
+
+  it('is kept while a lagging member reports it', () => {
+    const known = new KnownEntries();
+    take(known, 'a', 5, []);
+    take(known, 'behind', 4, [swap]);
+    take(known, 'a', 100, []);
+    expect(known.list).toEqual([swap]);
+  });
 });
