@@ -1,6 +1,6 @@
 import type { FaultRule, MemberStatus } from '../model/api.ts';
 import { firstAt } from '../../shared/base/first-at.ts';
-import type { LiveNode, PageView, Picture } from '../model/view.ts';
+import { stateOf, type LiveNode, type PageView, type Picture } from '../model/view.ts';
 
 /** The state of the cluster, as this page knew it. */
 export interface Moment {
@@ -15,6 +15,12 @@ export interface Moment {
   readonly isObserved?: boolean;
   /** The ids of the members that the page was not polling at this past moment. They have no report. */
   readonly unobserved?: readonly string[];
+}
+
+/** The time from which the page showed a member as crashed. */
+export interface Crash {
+  readonly memberId: string;
+  readonly at: number;
 }
 
 /** Moments that are less than this far apart are merged. */
@@ -41,10 +47,15 @@ function statesOf(moment: Moment | null): string {
 /** The history of displayed states, for rewinding. The newest moment is the current state. */
 export class Moments {
   readonly #moments: Moment[] = [];
+  /** Oldest first. Each change creates a new array. */
+  crashes: readonly Crash[] = [];
 
   constructor(private readonly most = MAX_MOMENTS) {}
 
   add(moment: Moment): void {
+    for (const { id, name } of moment.members)
+      if (stateOf(moment.states, name) === 'stopped' && stateOf(this.last?.states ?? [], name) !== 'stopped')
+        this.crashes = [...this.crashes, { memberId: id, at: moment.at }].slice(-this.most);
     const before = this.#moments.at(-2);
     const isClose = before !== undefined && moment.at - before.at < LEAST_MS;
     // A crash records no event, so only its moment tells when it happened.

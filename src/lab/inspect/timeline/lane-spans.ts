@@ -29,7 +29,12 @@ export class LaneSpans {
   /** The last time at which the node's state is known. */
   #knownAt: number;
 
-  constructor(role: LaneRole, from: number) {
+  /** `crashes` are the times at which the page learned that the node had crashed, oldest first. */
+  constructor(
+    role: LaneRole,
+    from: number,
+    private readonly crashes: readonly number[],
+  ) {
     this.#role = role;
     this.#since = from;
     this.#knownAt = from;
@@ -39,7 +44,7 @@ export class LaneSpans {
     const { time } = event;
     if (event.kind === 'role') this.#become(event.role, time);
     if (event.kind === 'start') {
-      this.fallSilent();
+      this.fallSilent(time);
       this.#become('follower', time);
     }
     // Detect a promotion from the configuration. It has no role event, because traces record learners as followers.
@@ -64,10 +69,15 @@ export class LaneSpans {
     this.#knownAt = to;
   }
 
-  /** Ends the role and fault spans at the node's last event. A crash records no event, so its time is unknown. */
-  fallSilent(): void {
+  /**
+   * Ends the role and fault spans at the node's last event. A crash records no event, so the role is unknown until the
+   * page has learned of one.
+   */
+  fallSilent(until = Infinity): void {
     if (this.#role !== 'stopped') this.#become('unknown', this.#knownAt);
     this.#closeAll(this.#knownAt);
+    const crash = this.crashes.find((at) => at >= this.#knownAt && at < until);
+    if (crash !== undefined) this.#become('stopped', crash);
   }
 
   end(to: number): void {

@@ -3,6 +3,7 @@ import { wasBlocked } from '../../../shared/config/fault-rule.ts';
 import { groupOf, type Group } from './groups.ts';
 import type { Span } from '../../model/api.ts';
 import type { EventGap } from '../../model/view.ts';
+import type { Crash } from '../../playback/moments.ts';
 import { LaneSpans, type FaultSpan, type LaneRole, type RoleSpan } from './lane-spans.ts';
 
 type Node = TraceEvent['node'];
@@ -50,9 +51,10 @@ export function timelineModel(
   members: TimelineMembers = new Map(),
   away: ReadonlySet<string> = new Set(),
   gaps: readonly EventGap[] = [],
+  crashes: readonly Crash[] = [],
 ): TimelineModel {
   const from = events[0]?.time ?? (Number.isFinite(until) ? until - 1000 : 0);
-  const whole = { from, to: Math.max(until, events.at(-1)?.time ?? 0, from + 1) };
+  const whole = { from, to: Math.max(until, events.at(-1)?.time ?? 0, crashes.at(-1)?.at ?? 0, from + 1) };
   const byNode = new Map<Node, TraceEvent[]>([...members.keys()].map((node) => [node as Node, []]));
   const names = new Map<string, string>(members);
   for (const event of events) {
@@ -63,7 +65,8 @@ export function timelineModel(
   }
   const lanes = [...byNode]
     .map(([node, own]): Lane => {
-      const spans = new LaneSpans(firstRoles.get(node) ?? 'unknown', whole.from);
+      const ownCrashes = crashes.filter(({ memberId }) => memberId === node).map(({ at }) => at);
+      const spans = new LaneSpans(firstRoles.get(node) ?? 'unknown', whole.from, ownCrashes);
       const ownGaps = gaps.filter(({ memberId }) => memberId === node);
       addInOrder(spans, own, ownGaps);
       if (away.has(node)) spans.fallSilent();

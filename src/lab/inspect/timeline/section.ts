@@ -84,6 +84,7 @@ export class TimelineSection extends LitElement {
           .events=${view.live.events}
           .firstRoles=${firstRolesOf(view.live.events, moments, view.live.gaps)}
           .gaps=${view.live.gaps ?? []}
+          .crashes=${moments.crashes}
           .members=${new Map(view.status.members.map(({ id, name }) => [id, name]))}
           .away=${awayIn(view)}
           .cursor=${playback.at}

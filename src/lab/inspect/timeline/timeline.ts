@@ -6,6 +6,7 @@ import { labelsOf, type LabelOf } from '../../common/entry-label.ts';
 import { timeLabel } from '../../common/time-labels.ts';
 import type { Span } from '../../model/api.ts';
 import type { EventGap, Notice } from '../../model/view.ts';
+import type { Crash } from '../../playback/moments.ts';
 import { Names } from '../../../instruments/trace/events/describe.ts';
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { TRACE_FORMATS, type TraceFormatName } from '../../../instruments/trace/merging/formats.ts';
@@ -68,6 +69,7 @@ export class Timeline extends LitElement {
   /** The events to draw, sorted by time. */
   @property({ attribute: false }) events: readonly TraceEvent[] = [];
   @property({ attribute: false }) gaps: readonly EventGap[] = [];
+  @property({ attribute: false }) crashes: readonly Crash[] = [];
   @property({ attribute: false }) firstRoles: FirstRoles = new Map();
   @property({ attribute: false }) members: TimelineMembers = new Map();
   /** The members that have no running node now. */
@@ -163,7 +165,7 @@ export class Timeline extends LitElement {
    */
   #renewModel(): void {
     const now = performance.now();
-    const members = [...this.members, ...this.away].join();
+    const members = [...this.members, ...this.away, this.crashes.at(-1)?.at].join();
     const isDue = this.events !== this.#modelled && now - this.#modelledAt >= MODEL_PERIOD_MS;
     if (!isDue && members === this.#modelledMembers) return;
     this.#modelled = this.events;
@@ -177,6 +179,7 @@ export class Timeline extends LitElement {
       this.members,
       this.away,
       this.gaps,
+      this.crashes,
     );
   }
 

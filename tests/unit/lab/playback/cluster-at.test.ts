@@ -39,7 +39,17 @@ test('a rewound moment equals what was shown live, and has the roles of the time
   const view = played.view.picture();
   const { events } = view.live;
   const { moments } = played.view;
-  const { lanes } = timelineModel(events, firstRolesOf(events, moments), played.run.now() + 1);
+  const firstRoles = firstRolesOf(events, moments);
+  const { lanes } = timelineModel(
+    events,
+    firstRoles,
+    played.run.now() + 1,
+    new Map(),
+    new Set(),
+    [],
+    moments.crashes,
+  );
+  expect(moments.crashes).toHaveLength(1);
   const playback = new Playback(undefined, {
     now: () => played.run.now(),
     isPaused: () => true,
@@ -51,11 +61,10 @@ test('a rewound moment equals what was shown live, and has the roles of the time
     expect(factsOf(members)).toEqual(facts);
     expect(members.filter(({ role, live }) => role === 'leader' && live?.detail.timer !== null)).toEqual([]);
     for (const [place, { roles, events: own }] of lanes.entries()) {
-      // A crash records no event, so a lane claims no role between a node's last event and its restart.
-      const isSilent = own.find(({ time }) => time > at)?.kind === 'start';
-      expect(roles.findLast(({ from }) => from <= at)?.role).toBe(
-        isSilent ? 'unknown' : members[place]?.role,
-      );
+      // A crash records no event, so a lane claims no role between a node's last event and its crash.
+      const role = members[place]?.role;
+      const isSilent = role !== 'stopped' && own.find(({ time }) => time > at)?.kind === 'start';
+      expect(roles.findLast(({ from }) => from <= at)?.role).toBe(isSilent ? 'unknown' : role);
     }
   }
 });

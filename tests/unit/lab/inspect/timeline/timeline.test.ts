@@ -265,3 +265,21 @@ it('the summary counts the visible events, and excludes heartbeats and pings by 
   expect(said(21, 29)).toBe('This 2 s window shows commits up to entry 5.');
   expect(said(21, 40, B)).toBe('No new leaders or commits in this 2 s window.');
 });
+
+it('a lane is stopped from a crash that the page saw, but not in a later silence', () => {
+  const start = { kind: 'start', term: 1 } as const;
+  const events = [at(10, start, 1), at(30, start, 2), at(50, start, 3)];
+  const crashes = [
+    { memberId: A, at: 20 },
+    { memberId: B, at: 40 },
+    { memberId: A, at: 60 },
+  ];
+  const [lane] = timelineModel(events, new Map(), 70, new Map(), new Set([A]), [], crashes).lanes;
+  expect(lane?.roles.map(({ from, role }) => `${from} ${role}`)).toEqual([
+    '10 unknown',
+    '20 stopped',
+    '30 unknown',
+    '50 unknown',
+    '60 stopped',
+  ]);
+});
