@@ -45,13 +45,13 @@ export function describeTraceEvent(event: TraceEvent, nameOf: NameOf): string {
     case 'proxy':
       return `${event.message} to ${nameOf(event.to)} is ${event.act}`;
     case 'append':
-      return `appends ${entriesText(event.first, event.first + event.terms.length - 1)}, term ${[...new Set(event.terms)].join(', ')}`;
+      return `appends ${entriesText(event.first, event.first + event.terms.length - 1)}, term ${[...new Set(event.terms)].join(', ')}${periodText(event)}`;
     case 'truncate':
       return `truncates its log from entry ${event.from}`;
     case 'commit':
-      return `commits up to ${event.to}`;
+      return `commits up to ${event.to}${periodText(event)}`;
     case 'apply':
-      return `applies ${entriesText(event.from, event.to)}`;
+      return `applies ${entriesText(event.from, event.to)}${periodText(event)}`;
     case 'snapshot':
       return `${event.origin === 'taken' ? 'takes a snapshot' : 'installs a snapshot'} up to ${event.index}`;
     case 'configuration':
@@ -87,6 +87,11 @@ export function describeTraceEvent(event: TraceEvent, nameOf: NameOf): string {
     case 'error':
       return `error: ${event.message}`;
   }
+}
+
+/** A merged event has the time of its first part, so its later parts may follow events that are listed after it. */
+function periodText({ mergedMs = 0 }: TraceEvent): string {
+  return mergedMs > 0 ? `, over the next ${Math.ceil(mergedMs)} ms` : '';
 }
 
 function factsText(facts: MessageFacts, nameOf: NameOf): string {

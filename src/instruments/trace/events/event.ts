@@ -16,6 +16,8 @@ export interface EventHeader {
   /** Fractional milliseconds since 1970, by the node's own clock. */
   readonly time: number;
   readonly clock: VectorClock;
+  /** Only in a live view's sample: the time from this event to the last one that was merged into it. */
+  readonly mergedMs?: number;
 }
 
 /** For each node, the `seq` of its newest known event. Nodes without a known event are absent. */

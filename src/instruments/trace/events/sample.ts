@@ -48,7 +48,7 @@ function merge(events: readonly TraceEvent[]): TraceEvent[] {
     const before = at === undefined ? undefined : merged[at];
     const joined = before === undefined ? null : join(before, event);
     if (joined !== null && at !== undefined) {
-      merged[at] = joined;
+      merged[at] = { ...joined, mergedMs: event.time - joined.time };
       continue;
     }
     // A commit must not move ahead of the append of its entries, or the invariant checker would not see them committed.

@@ -188,6 +188,14 @@ describe('a sample', () => {
     expect(sample(events, 2)).toEqual({ events, skipped: 0 });
   });
 
+  it('says how long a merged event took, also in another tab', () => {
+    const events = [0, 40, 119.5].map((ms, at) => ({ ...appendOf(15 + at, 1, at + 1), time: 1000 + ms }));
+    const received = parseTrace(sample(events, 1).events.map(formatEvent).join('\n')).events;
+    expect(received.map((event) => [event.time, describeTraceEvent(event, String)])).toEqual([
+      [1000, 'appends entries 15 to 17, term 2, over the next 120 ms'],
+    ]);
+  });
+
   it('of many events keeps those that affect logs, terms and roles, and counts the omitted ones', () => {
     const events: TraceEvent[] = [];
     const add = (detail: Record<string, unknown>): void => {
