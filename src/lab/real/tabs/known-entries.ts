@@ -41,7 +41,7 @@ export class KnownEntries {
 
   /** Records the log content from a member's report. */
   take(memberId: string, log: LogSummary, { entries, lastWrite }: Content): void {
-    this.#settle(this.#logs.get(memberId)?.applied?.index ?? 0, log, entries);
+    this.#dropApplied(this.#logs.get(memberId)?.applied?.index ?? 0, log);
     this.#logs.set(memberId, {
       end: positionOf(log, log.last),
       applied: positionOf(log, log.appliedIndex),
@@ -61,19 +61,18 @@ export class KnownEntries {
   }
 
   /**
-   * A busy node reports only its newest entries. If it has applied a pending entry without reporting it again, the page
-   * forgets the content, because it would otherwise draw a refused write as a normal one.
+   * Drops the pending entries that this log has just applied. Its report usually has them again, with their effect. A
+   * busy node reports only its newest entries, and the old copy would then show a refused write as a normal one.
    */
-  #settle(appliedBefore: number, log: LogSummary, reported: readonly BriefEntry[]): void {
-    const missed = new Set<BriefEntry>();
+  #dropApplied(appliedBefore: number, log: LogSummary): void {
+    const applied = new Set<BriefEntry>();
     for (const entry of this.list) {
       const { index, term } = entry;
       if (!this.#pending.has(entry) || index <= appliedBefore || index > log.appliedIndex) continue;
       this.#pending.delete(entry);
-      const isOverwritten = (termAt(log, index) ?? term) !== term;
-      if (!isOverwritten && !reported.some((other) => other.index === index)) missed.add(entry);
+      if ((termAt(log, index) ?? term) === term) applied.add(entry);
     }
-    if (missed.size > 0) this.#keep(this.list.filter((entry) => !missed.has(entry)));
+    if (applied.size > 0) this.#keep(this.list.filter((entry) => !applied.has(entry)));
   }
 
   #keep(list: readonly BriefEntry[]): void {
