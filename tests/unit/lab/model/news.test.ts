@@ -19,7 +19,10 @@ it.each([
   ['dropped in another simulation', viewOf('one', 1), viewOf('one', 2), 0],
 ])('requests are %s', async (_, before, after, count) => {
   const records = new OperationRecords({ requestUpdate: () => undefined } as ReactiveControllerHost, false);
-  await records.run({ kind: 'put', algorithm: 'raft', key: 'x', value: '1' }, new FakeController(readyView()));
+  await records.run(
+    { kind: 'put', algorithm: 'raft', key: 'x', value: '1' },
+    new FakeController(readyView()),
+  );
   records.enter(clusterOf(before));
   records.enter(clusterOf(after));
   expect(records.list).toHaveLength(count);

@@ -49,8 +49,10 @@ it('cancelling ends a wait at once, and prevents further faults', async () => {
 it('healing undoes the faults that are left, including a rule that could not be cleared before', async () => {
   const clearRules = vi.fn<ClusterPort['clearRules']>().mockResolvedValue();
   const act = vi.fn<ClusterPort['act']>().mockResolvedValue();
-  const driver = new Driver({ setRules: () => Promise.resolve(), clearRules, act });
+  const setRules = vi.fn<ClusterPort['setRules']>().mockResolvedValue();
+  const driver = new Driver({ setRules, clearRules, act });
   await driver.setRules(['a', 'b'].map((id) => ({ id, kind: 'drop' })));
+  expect(setRules.mock.lastCall).toMatchObject([[{ id: 'own:a' }, { id: 'own:b' }]]);
   await driver.clearRules(['own:a']);
   clearRules.mockRejectedValueOnce(new Error('No node.'));
   await expect(driver.clearRules(['own:b'])).rejects.toThrow('No node.');
@@ -64,12 +66,15 @@ it('healing undoes the faults that are left, including a rule that could not be 
 
 it('keys are deleted at the next member if one fails, and reported if all fail', async () => {
   const asked: string[] = [];
-  const call: ClusterPort['call'] = (member, method) => {
+  const options: unknown[] = [];
+  const call: ClusterPort['call'] = (member, method, args) => {
     asked.push(`${method} at ${member}`);
+    options.push(args.at(-1));
     if (member === 'A') return Promise.reject(new Error('No node.'));
     return Promise.resolve({ outcome: method === 'abd.put' ? 'unknown' : 'ok' });
   };
   expect(await new Driver({ call }).deleteAt(['A', 'B'])).toEqual(['z']);
+  expect(options).toEqual(asked.map(() => ({ timeoutMs: 5000 })));
   expect(asked.join('; ')).toBe(
     'raft.transact at A; abd.put at A; raft.transact at B; raft.transact at B; abd.put at B',
   );

@@ -24,6 +24,10 @@ function factsOf(members: readonly ShownMember[]): string[] {
   );
 }
 
+function pausedIn({ run }: Played): Playback {
+  return new Playback(undefined, { now: () => run.now(), isPaused: () => true, flights: () => [] });
+}
+
 test('a rewound moment equals what was shown live, and has the roles of the timeline’s lanes', async () => {
   const played = await Played.start();
   const shownLive = new Map<number, string[]>();
@@ -50,11 +54,7 @@ test('a rewound moment equals what was shown live, and has the roles of the time
     moments.crashes,
   );
   expect(moments.crashes).toHaveLength(1);
-  const playback = new Playback(undefined, {
-    now: () => played.run.now(),
-    isPaused: () => true,
-    flights: () => [],
-  });
+  const playback = pausedIn(played);
   for (const [at, facts] of shownLive) {
     playback.seek(at);
     const { members } = clusterAt(view, moments, playback);
@@ -67,4 +67,31 @@ test('a rewound moment equals what was shown live, and has the roles of the time
       expect(roles.findLast(({ from }) => from <= at)?.role).toBe(isSilent ? 'unknown' : role);
     }
   }
+});
+
+test('a call’s answer and a violation’s marks appear only from their time on', async () => {
+  const played = await Played.start();
+  await played.play(1000, write('x', '1'));
+  const { live, ...rest } = played.view.picture();
+  const at = played.run.now() - 100;
+  const asked = { at: 'A', algorithm: 'raft', kind: 'write', key: 'x', value: '1', askedAt: at - 1 } as const;
+  const call = { ...asked, answer: { outcome: 'ok', at } } as const;
+  const marks = { invariant: 'linearizability', detail: '', members: ['B'], index: null, term: null, at };
+  const playback = pausedIn(played);
+  const shownAt = (time: number): unknown[] => {
+    playback.seek(time);
+    const { calls, members } = clusterAt(
+      { ...rest, live: { ...live, marks, calls: [call] } },
+      played.view.moments,
+      playback,
+    );
+    return [
+      calls.map(({ answer }) => answer?.outcome),
+      members.filter(({ isMarked }) => isMarked).map(({ name }) => name),
+    ];
+  };
+  expect([shownAt(at - 1), shownAt(at)]).toEqual([
+    [[undefined], []],
+    [['ok'], ['B']],
+  ]);
 });

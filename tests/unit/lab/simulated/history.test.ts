@@ -115,3 +115,25 @@ test('a read of a value that nobody wrote is named, but is not called stale', ()
     isStale: false,
   });
 });
+
+test('a read that goes back to the acknowledged value is not said to have missed it', () => {
+  const steps = [
+    ['first', 'invoke', 'put', '1'],
+    ['first', 'ok', 'put', '1'],
+    ['second', 'invoke', 'put', '2'],
+    ['reader', 'invoke', 'get', null],
+    ['reader', 'ok', 'get', '2'],
+    ['reader', 'invoke', 'get', null],
+    ['reader', 'ok', 'get', '1'],
+  ] as const;
+  const events = steps.map(([process, type, f, value], index) => ({
+    index,
+    time: index,
+    process,
+    type,
+    f,
+    key: 'x',
+    value,
+  }));
+  expect(verdictOf(events, () => 'C')).toMatchObject({ verdict: 'not linearizable', isStale: false });
+});
