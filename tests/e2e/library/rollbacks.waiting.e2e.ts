@@ -17,6 +17,11 @@ test('a fork is resolved, and its rollback backup is restored', async ({ otherBr
     await bob.until({ advice: 'join-other-side' });
     await ada.until({ advice: 'wait' });
     await bob.page.evaluate(() => appCluster.put('seat', 'Bob'));
+    await ada.until({ advice: 'join-other-side' });
+    const code = await ada.page.evaluate(() =>
+      appCluster.joinOtherSide().catch((error: unknown) => (error as Library.ClusterError).code),
+    );
+    expect(code).toBe('newer-copy');
     await ada.until({ advice: 'drop-writes' });
   });
 
