@@ -19,8 +19,11 @@ export const JSON_CODEC: Codec<unknown> = {
 export const BYTES: Codec<Uint8Array> = {
   encode(value) {
     // Check the type tag, because `instanceof` would reject an array created in an iframe.
-    if (Object.prototype.toString.call(value) === '[object Uint8Array]') return toBase64Url(value);
-    throw new TypeError('expected a Uint8Array');
+    if (Object.prototype.toString.call(value) !== '[object Uint8Array]')
+      throw new TypeError('expected a Uint8Array');
+    // Copy it, because the encoder rejects a subclass from another realm, and takes a transferred array for an empty
+    // one. Copying a transferred array throws.
+    return toBase64Url(new Uint8Array(value));
   },
   decode(text) {
     const bytes = fromBase64Url(text);

@@ -1,3 +1,4 @@
+import { runInNewContext } from 'node:vm';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
@@ -138,5 +139,27 @@ it(
       expect((await cluster.get('k'))?.value).toEqual(bytes);
     }
     await expect(cluster.put('k', 'text' as never)).rejects.toThrow('expected a Uint8Array');
+  }),
+);
+
+it(
+  'the bytes codec accepts a Buffer of another realm, as in Jest',
+  inTabs(async (tabs) => {
+    const cluster = await tabs.openTab().openCluster<Uint8Array>({ app: 'test', codec: 'bytes' });
+    const foreign = runInNewContext('new (class Buffer extends Uint8Array {})([1, 2, 3])') as Uint8Array;
+    await cluster.put('k', foreign.subarray(1));
+    expect((await cluster.get('k'))?.value).toEqual(Uint8Array.of(2, 3));
+  }),
+);
+
+it(
+  'the bytes codec rejects an array whose buffer was transferred, and keeps the stored value',
+  inTabs(async (tabs) => {
+    const cluster = await tabs.openTab().openCluster<Uint8Array>({ app: 'test', codec: 'bytes' });
+    const bytes = Uint8Array.of(1, 2);
+    await cluster.put('k', bytes);
+    structuredClone(bytes, { transfer: [bytes.buffer] });
+    await expect(cluster.put('k', bytes)).rejects.toMatchObject({ code: 'invalid' });
+    expect((await cluster.get('k'))?.value).toEqual(Uint8Array.of(1, 2));
   }),
 );
