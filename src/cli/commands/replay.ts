@@ -98,7 +98,7 @@ async function run(
   for (const file of files) {
     const text = read(file);
     const parsed = parseRecording(text);
-    if (!parsed.ok) throw new Error(`${file}:${problemOf(text, parsed)}. Is it a recording?`);
+    if (!parsed.ok) throw new Error(`${file}:${problemOf(text, parsed)}`);
     const replay = begin(file, parsed.recording);
     const outcome = await replayAll(file, parsed.recording, replay, until, steps);
     if (isInterrupted) return 130;
@@ -125,7 +125,7 @@ function problemOf(
   const error = content === '' ? null : jsonError(content, { line, column: 1 });
   return error === null
     ? `${line}: ${reason}`
-    : `${line}:${error.place.column}: it is not JSON: ${error.reason}`;
+    : `${line}:${error.place.column}: it is not JSON: ${error.reason}. Is it a recording?`;
 }
 
 /** Creates the replay. This also validates the recorded state, which parsing does not check. */

@@ -32,6 +32,13 @@ describe('npm run replay', () => {
     expect(status).toBe(0);
   });
 
+  it('says how to replay a recording of another release', LIMIT, async () => {
+    const old = file('old', recording.replace(/"version":\d+/, '"version":8'));
+    const { status, err } = await runCommand('replay', [old]);
+    expect(err).toMatch(/:1: only recordings of version \d+ .* with the release that made them\n$/);
+    expect(status).toBe(1);
+  });
+
   it('reports the line, column and cause of invalid JSON', LIMIT, async () => {
     const lines = recording.split('\n');
     const damaged = file('damaged', [lines[0], '{"type":"state",}', ...lines.slice(2)].join('\n'));
