@@ -378,7 +378,8 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
       onPeers: () => {
         this.#remotes?.onPages();
         this.#gossip?.onPages();
-        this.live.keep(this.#others().map((other) => other.memberId));
+        const others = this.#others().map((other) => other.memberId);
+        this.live.keep(others, this.isTakenOver ? null : this.memberId);
       },
       onConnected: (page) => {
         this.#gossip?.greet(page);

@@ -216,8 +216,11 @@ export class LiveFeed {
     this.#take(node, { events, ...watched }, askedAt, isCut || problem !== null);
   }
 
-  /** Marks the nodes that are not in `others` as stopped. Their last report stays until they leave the cluster. */
-  keep(others: readonly string[]): void {
+  /**
+   * Marks the nodes that are not in `others` as stopped. Their last report stays until they leave the cluster. `hosted` is
+   * this tab's member, which cannot record events unseen even while its node is stopped.
+   */
+  keep(others: readonly string[], hosted: string | null = null): void {
     const snapshot = this.deps.snapshot();
     const own = snapshot?.memberId;
     const members = snapshot && observedMembers(snapshot, this.reports);
@@ -228,7 +231,7 @@ export class LiveFeed {
         this.#entries?.forget(id);
       } else if (node.role !== 'stopped') this.#nodes.set(id, stopped(node));
       this.#times?.forget(id as MemberId);
-      this.deps.verdicts?.loseSight(id);
+      if (id !== hosted) this.deps.verdicts?.loseSight(id);
       this.#asked.delete(id);
     }
   }

@@ -1,6 +1,8 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { WatchTurns } from '../../../../../src/lab/real/tabs/in-turn.ts';
+import type { LastSeen } from '../../../../../src/lab/real/tabs/last-seen.ts';
 import { LiveFeed, newest } from '../../../../../src/lab/real/tabs/live.ts';
+import type { ClusterVerdicts } from '../../../../../src/lab/real/verdicts/cluster-verdicts.ts';
 import type { TraceEvent } from '../../../../../src/instruments/trace/events/event.ts';
 import type { LabStatus } from '../../../../../src/lab/node/contract.ts';
 import { liveNode } from '../../../../ui/fake-controller.ts';
@@ -132,4 +134,28 @@ it('a member’s last report is kept after its tab closes, until the member is r
   members = [];
   live.keep([]);
   expect(live.view.nodes).toEqual([]);
+});
+
+it('a tab whose node has crashed loses sight of closed tabs, but not of its own member', async () => {
+  const lost: (string | undefined)[] = [];
+  const verdicts = { load: () => Promise.resolve(), loseSight: (id?: string) => lost.push(id) };
+  const nodes = ['own', 'other'].map((memberId) => ({ ...liveNode('A'), memberId }));
+  const live = new LiveFeed({
+    verdicts: verdicts as unknown as ClusterVerdicts,
+    lastSeen: { load: () => ({ nodes, entries: [] }), save: () => undefined } as unknown as LastSeen,
+    snapshot: () => null,
+    watch: () => Promise.resolve(null),
+    others: () => [],
+    send: () => true,
+    faultsOf: () => ({ isPaused: false, rules: [] }),
+    needsQuickPace: () => false,
+    onChange: () => undefined,
+    onRejected: expect.unreachable,
+  });
+  onTestFinished(() => live.close());
+  live.setWatching(true);
+  await vi.dynamicImportSettled();
+  live.keep([], 'own');
+  expect(live.reports.map(({ role }) => role)).toEqual(['stopped', 'stopped']);
+  expect(lost).toEqual(['other']);
 });
