@@ -62,6 +62,21 @@ test('the headline, the marks and the verdicts show a violation only from its mo
   await expect.element(invariant()).toHaveTextContent(/^\s*violated/);
 });
 
+test('the Invariants panel lists a violation that only the simulator sees, once and from its moment on', async () => {
+  const at = pageTime() - 2000;
+  const { live } = violatedAt(at);
+  const durable = page.getByRole('listitem').filter({ hasText: 'a vote is durable' });
+  await show({ live: { ...live, firstViolation: { invariant: 'log matching', detail: 'They differ', at } } });
+  await goTo('promises');
+  await expect.element(invariant()).toHaveTextContent(/^\s*violated.*Entries differ/);
+  await show({
+    live: { ...live, firstViolation: { invariant: 'a vote is durable', detail: 'B voted', at } },
+  });
+  await expect.element(durable).toHaveTextContent(/^\s*violated.*B voted/);
+  await seek(at - 1);
+  await expect.element(durable).not.toBeInTheDocument();
+});
+
 test('the Invariants panel names the members whose events are missing', async () => {
   const cluster = clusterOf(3);
   await show({ live: { ...cluster.live, unchecked: ['A', 'C'] } });

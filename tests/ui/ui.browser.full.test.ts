@@ -1174,14 +1174,14 @@ describe('the invariants', () => {
   test('include the last test’s linearizability verdict', async () => {
     await expect.element(row('linearizability')).toHaveTextContent(/unknown.*run a test to check/);
     controller.change({ test: failedTest() });
-    await expect.element(row('linearizability')).toHaveTextContent(/violated.*in the test nemesis/);
+    await expect.element(row('linearizability')).toHaveTextContent(/violated.*in the test Random faults/);
   });
 
   test('keep that verdict during and after a test that records no history, and a violation after a pass', async () => {
     const passed = testView({ name: 'faults', report: testReport({ verdict: 'linearizable' }) });
     for (const report of [null, testReport({ verdict: null })]) {
       controller.change({ test: { ...passed, earlier: [failedTest()] } });
-      await expect.element(row('linearizability')).toHaveTextContent(/violated.*in the test nemesis/);
+      await expect.element(row('linearizability')).toHaveTextContent(/violated.*in the test Random faults/);
       controller.change({ test: testView({ name: 'performance', report, earlier: [passed] }) });
       await expect.element(row('linearizability')).toHaveTextContent(/holds.*in the test faults/);
     }

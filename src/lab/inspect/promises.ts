@@ -14,6 +14,7 @@ import { timeOfDay } from '../common/time-labels.ts';
 import type { LiveNodesView } from '../model/view.ts';
 import type { ShownCluster } from '../playback/cluster-at.ts';
 import { ClusterView } from './common/cluster-view.ts';
+import { titleOf } from './tests/words.ts';
 import * as text from './texts/promises.ts';
 import * as views from '../common/texts/views.ts';
 
@@ -68,7 +69,7 @@ export class Promises extends ClusterView {
         </header>
         <p class="notes small">${notes.join(' ').trim()}</p>
         <ul>
-          ${live.verdicts.map((verdict) => promiseRow(verdict, at !== null))}
+          ${simulatorRow(live, at)} ${live.verdicts.map((verdict) => promiseRow(verdict, at !== null))}
           ${live.history === undefined ? this.#checkerRow(at) : historyRow(live.history, at)}
         </ul>
       </section>
@@ -87,9 +88,26 @@ export class Promises extends ClusterView {
     const judged = test?.report?.verdict ?? null;
     const verdict =
       judged === 'linearizable' ? 'holds' : judged === null || judged === 'unknown' ? 'unknown' : 'violated';
-    const detail = judged === null ? text.runTest : text.ofTest(test?.name ?? '');
+    const detail = judged === null ? text.runTest : text.ofTest(titleOf(test?.name ?? ''));
     return row(verdict, text.linearizability, text.oneOrder, detail, nothing);
   }
+}
+
+/** The simulator's first violation, unless another row reports it. */
+function simulatorRow(
+  { firstViolation: first, verdicts, history }: LiveNodesView,
+  at: number | null,
+): unknown {
+  if (first === undefined || first.at > (at ?? Infinity)) return nothing;
+  const isListed =
+    (first.invariant === 'linearizability' && history?.verdict === 'not linearizable') ||
+    verdicts.some(
+      ({ invariant, verdict }) =>
+        verdict === 'violated' && TRACE_INVARIANTS[invariant].name === first.invariant,
+    );
+  return isListed
+    ? nothing
+    : row('violated', first.invariant, text.bySimulator, '', html`<p>${first.detail}</p>`);
 }
 
 /** The checker's verdict on the user's calls in a simulation. */

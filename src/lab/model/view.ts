@@ -299,6 +299,8 @@ export interface LiveNodesView {
   readonly verdicts: readonly TraceVerdict[];
   /** In a simulation, the checker's verdict on the user's calls, or null if it has none yet. */
   readonly history?: SteeredRun['history'];
+  /** In a simulation, the first violation. The simulator also checks invariants that traces do not show. */
+  readonly firstViolation?: Pick<Required<Marks>, 'invariant' | 'detail' | 'at'>;
   /** The names of the members with events that were not checked. If there are any, no verdict is `holds`. */
   readonly unchecked?: readonly string[];
   /** The newest entries of all members' logs. Index and term identify an entry in every log. */

@@ -5,6 +5,7 @@ import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { configurationInForce, createRaft, snapshotIndex, type Raft } from '../../core/raft/state.ts';
 import { RegisterWatch } from '../../instruments/register-watch.ts';
 import { roleOf } from '../../node/contract/role.ts';
+import { dateOf } from '../../sim/common/traces.ts';
 import type { SimNode } from '../../sim/nodes/node.ts';
 import { findNode } from '../../sim/steered/actor.ts';
 import { KEPT_ENTRIES, type SteeredRun } from '../../sim/steered/steered-run.ts';
@@ -92,9 +93,9 @@ export class WorldView {
     for (const notice of this.#faults.take(state)) this.#notify(notice);
     const marks = this.#marks();
     const events = this.#allEvents();
-    const { history } = this.run;
+    const { history, violation, violatedAt } = this.run;
     // A rewind skips early events. The simulator's own checks vouch for them, but only up to the first violation.
-    const hasMissed = this.run.traceFromMs > 0 && this.run.violation !== null;
+    const hasMissed = this.run.traceFromMs > 0 && violation !== null;
     const unchecked = hasMissed ? state.status.members.map(({ name }) => name) : [];
     const verdicts = this.#invariants
       .verdicts()
@@ -110,6 +111,14 @@ export class WorldView {
         entries: this.#entries(marks),
         calls: this.#calls(),
         ...(marks && { marks }),
+        ...(violation &&
+          violatedAt && {
+            firstViolation: {
+              invariant: violation.invariant,
+              detail: this.violationDetail(),
+              at: dateOf({ now: () => violatedAt[1] }),
+            },
+          }),
       },
     };
   }

@@ -6,6 +6,7 @@ export const linearizability = 'linearizability';
 export const oneOrder = 'all results match a single real-time order of operations';
 export const runTest = 'run a test to check';
 export const ofCalls = 'in your reads and writes';
+export const bySimulator = 'checked by the simulator, which also sees the disks';
 export const nothingYet = 'no relevant events yet';
 export const showInTimeline = ': show in timeline';
 export const basis = 'based on the members’ traces';

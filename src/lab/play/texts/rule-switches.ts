@@ -3,7 +3,8 @@ export const aboutStories =
   'a new free play run, and shows how to provoke a violation. The run pauses when one happens.';
 export const howTo = 'To provoke a violation:';
 export const where =
-  'Click a node or a link for its actions. To put or get at a node, choose it as Your node. Details has the speed and the skip buttons.';
+  'Stop when the headline reports the violation. Click a node or a link for its actions, some of which are under More. ' +
+  'To put or get at a node, choose it as Your node. Times are simulated, and Details has the speed and the skip buttons.';
 export const story = 'Watch the story';
 export const inForce = 'Enabled in free play';
 export const isOff = '(off)';

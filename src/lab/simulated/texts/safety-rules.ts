@@ -13,7 +13,7 @@ export const rules = {
     rule: 'A node votes at most once per term',
     without: 'Otherwise two candidates could both get a majority.',
     recipe:
-      'Make A the leader. Wait 1 second. Pause the run. Force an election on B. Force an election on C. Press Run.',
+      'Make A the leader. Wait 3 seconds. Pause the run. Force an election on B. Force an election on C. Press Run.',
     source: '(§5.2)',
   },
   'leader-votes-again': {

@@ -48,7 +48,7 @@ class User {
             .members.every(({ id, kind }) => kind !== 'voter' || nameOf(id) !== 'C'),
         ),
     ],
-    [/^Wait 1 second$/, () => this.#wait(1000)],
+    [/^Wait (\d) seconds?$/, (seconds) => this.#wait(1000 * Number(seconds))],
     [/^Skip to the next commit$/, () => this.controller.perform({ do: 'next', until: 'commit' })],
     [/^Make (.) the leader$/, (name) => this.#makeLeader(name)],
     [/^Pause the run$/, () => this.#setPaused(true)],
@@ -161,6 +161,7 @@ describe.for(SAFETY_RULES)('the recipe for $mutant', ({ mutant, recipe }) => {
     await user.follow(recipe, mutant);
     const { live, simulated } = user.controller.view;
     expect(live.marks?.invariant).toBe(VIOLATED[mutant]);
+    expect(live.firstViolation).toMatchObject({ invariant: VIOLATED[mutant], at: live.marks?.at });
     expect(simulated).toMatchObject({ isPaused: true, notice: { level: 'error' } });
   });
 
