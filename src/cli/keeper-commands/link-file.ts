@@ -1,5 +1,6 @@
 import { mkdir, open, readFile, realpath, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
+import { messageOf } from '../../core/common/error-text.ts';
 import { decodeText } from '../../shared/text/decode.ts';
 import { LINE_END, parseLink, parseLinks, roomsIn, type BadLink, type RoomLink } from '../keeper/links.ts';
 import { writePrivateFile } from '../keeper/private-file.ts';
@@ -30,7 +31,13 @@ export class LinkFile {
   constructor(readonly path: string) {}
 
   async text(): Promise<string> {
-    return decodeText(await readFile(this.path));
+    const bytes = await readFile(this.path);
+    try {
+      return decodeText(bytes);
+    } catch (cause) {
+      // A command such as --restore reads another file too.
+      throw new Error(`${this.path}: ${messageOf(cause)}`, { cause });
+    }
   }
 
   /** Parses the file. A missing file counts as empty. */
