@@ -3,8 +3,7 @@ import { MAX_FRAME_BYTES } from './link.ts';
 
 /**
  * The frame versions that this release reads. A frame's first byte is its version, which covers both its layout and its
- * messages. This release sends the newest. Release 1.0.0 sends version 2 in each hello,
- * and until a greeting has arrived.
+ * messages. This release sends the newest. Release 1.0.0 sends version 2 in each hello, and until a greeting has arrived.
  */
 export const FRAME_VERSIONS = { oldest: 2, newest: 4 };
 /** From this frame version on, messages omit the sender and receiver ids, which make up most of a heartbeat's size. */

@@ -9,7 +9,7 @@ import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts
 
 const TOO_OLD = 'Another tab runs a much older version of the app and cannot connect. Reload that tab.';
 
-/** Makes the pages with these hosts greet without `updates`. Returns the list of their greetings. */
+/** Makes the pages with these hosts greet without `updates`. Returns the list of the other pages' greetings. */
 function greetAsTooOld(oldHosts: WeakSet<object>): object[] {
   const greetings: object[] = [];
   const original = Object.getOwnPropertyDescriptor(ControlChannel.prototype, 'hello');
@@ -18,9 +18,9 @@ function greetAsTooOld(oldHosts: WeakSet<object>): object[] {
   ) {
     const hello = original?.get?.call(this) as object;
     const { host } = Reflect.get(this, 'context') as { host: object };
-    if (!oldHosts.has(host)) return hello;
+    if (oldHosts.has(host)) return { ...hello, reads: CAPABILITIES.filter((each) => each !== 'updates') };
     greetings.push(hello);
-    return { ...hello, reads: CAPABILITIES.filter((each) => each !== 'updates') };
+    return hello;
   });
   onTestFinished(() => spy.mockRestore());
   return greetings;
@@ -31,7 +31,7 @@ function createOldTab(tabs: SimTabs, browser = new SimBrowser(tabs.time, tabs.op
   const hosts = new WeakSet<object>();
   class OldTab extends SimTab {
     isOld = true;
-    readonly greetings = greetAsTooOld(hosts);
+    readonly greetingsOfOthers = greetAsTooOld(hosts);
 
     protected override createMesh(...parts: ConstructorParameters<typeof Mesh>): Mesh {
       if (this.isOld) hosts.add(parts[2]);
@@ -56,15 +56,16 @@ it.each(['another browser', 'the same browser'])(
       const old = createOldTab(tabs, place === 'the same browser' ? tab.browser : undefined);
       const refused = await tabs.open(old);
       await tabs.sleep(10_000);
-      const { length } = old.greetings;
+      const { length } = old.greetingsOfOthers;
       await tabs.sleep(50_000);
       await cluster.put('k', 'v');
       expect(cluster.status).toMatchObject({ phase: 'ready', message: TOO_OLD, failedConnections: 0 });
       expect(cluster.status.members).toHaveLength(1);
       expect(tab.notices).toEqual([expect.stringContaining('before 1.0.0')]);
       expect(refused.cluster.status.phase).toBe('joining');
-      // It does not connect again and again.
-      expect(old.greetings.length - length).toBeLessThan(10);
+      // No path to it opens again.
+      expect(old.greetingsOfOthers).toHaveLength(length);
+      expect((await cluster.diagnose()).links).toMatchObject([{ state: 'failed' }]);
 
       old.closeWithGoodbye();
       old.isOld = false;

@@ -132,4 +132,13 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     expect(itemsOf(node)).toEqual(itemsOf(first));
     expect(await member.transact(node, create, [{ op: 'SET', key: 'new', val: '' }])).toEqual([false, true]);
   });
+
+  it('opens in 1.0.0 after this release has added to a file of an older format version', async () => {
+    const member = new Member(form);
+    await (await member.start('1.0.0')).driver.close('closed');
+    const node = await member.start('current');
+    await member.transact(node, create);
+    await member.stop(node);
+    expect(itemsOf(await member.start('1.0.0'))).toEqual(itemsOf(node));
+  });
 });

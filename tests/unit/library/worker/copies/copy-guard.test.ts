@@ -27,6 +27,15 @@ describe('the replica guard', () => {
     expect(node.told).toEqual(['b']);
   });
 
+  it('neither answers nor yields to a summary before the greeting', () => {
+    const node = new GuardedNode('A', [[3, 7]]);
+    node.open('b', 'B');
+    node.hear('b', new GuardedNode('B', [[4, 8], 'write']));
+    expect([node.hasWithdrawn, node.told]).toEqual([false, []]);
+    node.guard.onGreeted('b');
+    expect([node.hasWithdrawn, node.told.includes('b')]).toEqual([true, true]);
+  });
+
   it.each([
     ['write', true],
     [[5, 8], false],

@@ -3,7 +3,13 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { concatenate } from '../../../../../src/core/common/bytes.ts';
 import type { MemberId } from '../../../../../src/core/common/ids.ts';
 import type { StoredRegisters } from '../../../../../src/core/abd/register.ts';
-import { encodeHead, LOG_VERSION, OLDEST_LOG_VERSION } from '../../../../../src/node/storage/wal/format.ts';
+import {
+  encodeHead,
+  LOG_VERSION,
+  OLDEST_LOG_VERSION,
+  readHead,
+} from '../../../../../src/node/storage/wal/format.ts';
+import { FileReader } from '../../../../../src/node/storage/wal/file.ts';
 import { crc32 } from '../../../../../src/core/raft/checksum.ts';
 import { WriteAheadLog, type LogOptions } from '../../../../../src/node/storage/wal/log.ts';
 import type { StoredState, WriteBatch } from '../../../../../src/node/storage/common/storage.ts';
@@ -171,6 +177,18 @@ describe('a log that belongs to another member or version', () => {
   ])('is rejected: %s', (_, changes, kind) => {
     for (const bytes of [[headOf(changes)], [written.bytes, headOf({ generation: 0, ...changes })]])
       expect(() => reopened(bytes)).toThrow(expect.objectContaining({ kind }) as Error);
+  });
+
+  it('keeps an old version until it is rewritten', () => {
+    const versionAfter = (maxDeadBytes: number): unknown[] => {
+      const files = fakeFiles([headOf({ version: 1 })]);
+      const log = WriteAheadLog.open(files, { ...existing, maxDeadBytes });
+      for (const change of SCRIPT) log.append(change);
+      expect(contentOf(reopened(files.map(({ bytes }) => bytes)))).toEqual(written.states.at(-1));
+      const heads = files.map((file) => readHead(new FileReader(file)));
+      return heads.flatMap((found) => (typeof found === 'string' ? [] : found.head.version));
+    };
+    expect([versionAfter(Infinity), versionAfter(0)]).toEqual([[1], [LOG_VERSION]]);
   });
 
   it('is rejected if both files claim to be the newest', () => {

@@ -54,6 +54,13 @@ it.each(['before', 'after'])(
   },
 );
 
+it('ignores everything that follows the greeting of a page that is too old', () => {
+  const { channel, circuit, received } = createEnd('a');
+  const messages = [{ ...channel.hello, reads: ['topic'] }, { type: 'first' }, channel.hello];
+  for (const message of messages) channel.onText(circuit, JSON.stringify(message));
+  expect([channel.isTooOld, channel.memberId, received]).toEqual([true, null, []]);
+});
+
 describe('a large message', () => {
   const topic = (name: string, body = '') => ({ type: 'topic', topic: name, body, lossy: false });
   const large = topic('one', `x${'🙂'.repeat(100_000)}`);
