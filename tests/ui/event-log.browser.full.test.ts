@@ -297,3 +297,22 @@ test('“Follow” keeps the width of “All”', async () => {
   await expect.element(button('Follow, on')).toBeVisible();
   await expect.element(timeline.getByText(/this 10\.0 min window/i)).toBeVisible();
 });
+
+test('the list is not blank after it was hidden in the middle of a scroll', async () => {
+  // The virtualizer reads the offset again 150 ms after a scroll, and a hidden list's offset is 0.
+  const scrollEnd = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 500));
+  tell(500);
+  await expect.poll(() => isSeen(TRACE[499])).toBe(true);
+  const element = scroller();
+  // The first return also measures new rows, which scrolls the list by itself.
+  for (let visit = 0; visit < 2; visit += 1) {
+    await scrollEnd();
+    await button('Logs').click();
+    await expect.poll(() => element.clientHeight).toBe(0);
+    element.dispatchEvent(new Event('scroll'));
+    await scrollEnd();
+    await button('Timeline').click();
+    await untilPainted();
+    await expect.poll(() => isSeen(TRACE[499])).toBe(true);
+  }
+});

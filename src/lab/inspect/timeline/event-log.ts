@@ -99,6 +99,8 @@ export class EventLog extends LitElement {
     // Render again after a resize, which changes how rows wrap and therefore their heights.
     new Resized(this, () => {
       this.#items = [];
+      // While the list was hidden, the virtualizer may have read an offset of 0. Showing it fires no scroll event.
+      if (this.offsetHeight > 0) this.scroller?.dispatchEvent(new Event('scroll'));
       this.requestUpdate();
     });
   }
