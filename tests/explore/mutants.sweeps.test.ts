@@ -89,7 +89,7 @@ const IN_WALKS = [
   ['own-log-time', 'room', '3', 3],
   ['read-joins-round', 'room', '3+2', 194],
   ['abd-no-query-phase', 'abd', '3', 35],
-  ['abd-majority-hands-over', 'abd', '2+1', 16],
+  ['abd-majority-hands-over', 'abd', '2+1', 44],
   ['abd-new-tag', 'abd', '3', 67],
   ['abd-reused-tags', 'abd', '3', 122],
 ] as const;

@@ -65,7 +65,7 @@ describe('a liveness counterexample', () => {
   });
 
   it('shows ABD’s unanswered read, and the disks after healing', async () => {
-    const { output } = command('--walks 1 --seed 16 --members 2+1 --mutant abd-majority-hands-over');
+    const { output } = command('--walks 1 --seed 44 --members 2+1 --mutant abd-majority-hands-over');
     expect((await linkedIn(output)).calls).toMatchObject([
       { at: 'B', kind: 'read', askedAt: 2, answer: null },
     ]);
