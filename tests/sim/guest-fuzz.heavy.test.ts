@@ -1,5 +1,6 @@
 import { assert, expect, it, onTestFinished } from 'vitest';
 import { withActions, type ActionScope } from '../../src/library/actions/index.ts';
+import { CONNECTIONS_PREFIX } from '../../src/library/contract/room-keys.ts';
 import { TRANSIENT_PREFIX } from '../../src/library/seam/action-protocol.ts';
 import type { Wire } from '../../src/library/platform.ts';
 import { GUEST_MUTANTS } from '../../src/sim/scenarios/guests/mutants.ts';
@@ -104,7 +105,10 @@ async function play(tabs: SimTabs, oracle: Oracle, seed: number) {
   const ids = [raw.id, `guest-${await tab.guestNetwork.digest(honest.self.id)}`];
   const isOfSender = (text: string, before = ''): boolean => ids.some((id) => text.startsWith(before + id));
   oracle.onChange = ({ key, value }) => {
-    const isOwn = isOfSender(key, 'lobby/') || (key === 'notes/fuzz' && isOfSender(value ?? ''));
+    const isOwn =
+      isOfSender(key, 'lobby/') ||
+      (isOfSender(key, CONNECTIONS_PREFIX) && !value) ||
+      (key === 'notes/fuzz' && isOfSender(value ?? ''));
     const isHonest =
       key === 'open/bid'
         ? value === honest.self.id
