@@ -74,8 +74,8 @@ test('navigation skips filtered-out events, and a received message links to its 
   await expect(diagram(page)).toHaveAccessibleName(/A, B, C/);
   await timeline(page).getByRole('checkbox', { name: 'Heartbeats' }).check();
   await timeline(page).getByText('Filter').click();
-  for (const group of ['elections', 'log', 'clients', 'storage', 'faults', 'errors', 'votes', 'appends'])
-    await timeline(page).getByRole('checkbox', { name: group }).uncheck();
+  const groups = ['elections', 'log', 'clients', 'storage', 'faults', 'errors', 'votes', 'appends'];
+  for (const name of groups) await timeline(page).getByRole('checkbox', { name }).uncheck();
   await expect(timeline(page).getByText('Filter, 8 hidden')).toBeVisible();
   await diagram(page).focus();
   const button = timeline(page).getByRole('button', { name: 'Go to send event' });
@@ -86,6 +86,8 @@ test('navigation skips filtered-out events, and a received message links to its 
   const sender = /receives \w+ from (\w+)/.exec(await chosen(page).innerText())?.[1];
   await button.click();
   await expect(chosen(page)).toContainText(new RegExp(`${sender} sends`));
+  // The next tests share this page, and the filter also applies to their searches.
+  for (const name of groups) await timeline(page).getByRole('checkbox', { name }).check();
 });
 
 test('the view can freeze, rewind, step and play slowly while the cluster keeps running', async () => {
