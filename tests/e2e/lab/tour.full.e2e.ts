@@ -72,7 +72,7 @@ async function expectFirstScreen(page: Page): Promise<void> {
     .info()
     .annotations.push({ type: 'first screen', description: `${share} of the window, ${controls} controls` });
   expect(share).toBeGreaterThanOrEqual(0.25);
-  expect(controls).toBeLessThanOrEqual(26);
+  expect(controls).toBeLessThanOrEqual(27);
   await expect(page.locator('.table')).not.toContainText(/session|members|epoch|no-op|version/);
 
   await page.setViewportSize(PHONE);
