@@ -238,8 +238,8 @@ function readTexts(reader: Reader): string[] {
 /** A reserved call id. In a batch of responses, it is followed by the index and term of a `SeenWrite`. */
 export const SEEN_ID = 0;
 /**
- * A reserved call id, sent before a response that contains ephemeral keys. The response with this id lists the owners
- * of those keys.
+ * A reserved call id. Before the worker sends a response that contains ephemeral keys, it sends an extra response with
+ * this id, which lists the owner of each ephemeral key.
  */
 export const OWNERS_ID = Number.MAX_SAFE_INTEGER;
 /**
