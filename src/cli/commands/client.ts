@@ -1,6 +1,7 @@
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { isAlgorithm } from '../../lab/model/algorithms.ts';
 import type { TestReport } from '../../lab/model/api.ts';
 import { formatHistory } from '../../instruments/check/history/history.ts';
 import type { Algorithm } from '../../lab/model/endpoint.ts';
@@ -194,7 +195,7 @@ function mismatchOf({ tabs, servers }: Options): string | null {
 
 function algorithmsOf(text: string): Algorithm[] {
   if (text === 'both') return ['raft', 'abd'];
-  if (text === 'raft' || text === 'abd') return [text];
+  if (isAlgorithm(text)) return [text];
   throw new UsageError(`--algorithm: expected raft, abd or both, received "${text}"`);
 }
 

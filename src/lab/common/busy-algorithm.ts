@@ -1,8 +1,9 @@
+import { isAlgorithm } from '../model/algorithms.ts';
 import type { Setup } from '../../sim/steered/script.ts';
 import type { Algorithm } from '../model/api.ts';
 
 /** The algorithm of a simulation's background workload. Defaults to Raft. */
 export function busyAlgorithm(setup: Setup | undefined): Algorithm {
   const busyWith = setup?.kind === 'free' ? setup.load : setup?.kind === 'seed' ? setup.algorithm : null;
-  return busyWith === 'abd' ? 'abd' : 'raft';
+  return isAlgorithm(busyWith) ? busyWith : 'raft';
 }

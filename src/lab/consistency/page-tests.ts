@@ -200,7 +200,7 @@ function startOf(name: string, options: TestOptions): TestView {
 }
 
 /** Validates the options and fills in defaults. Throws a `TypeError` for an invalid option. */
-function checkOptions(options: TestRunOptions, algorithm: 'raft' | 'abd'): TestOptions {
+function checkOptions(options: TestRunOptions, algorithm: TestOptions['algorithm']): TestOptions {
   const { seed = Math.floor(Math.random() * 1_000_000), durationMs = DEFAULT_DURATION_MS } = options;
   const { faults = [] } = options;
   if (!Number.isSafeInteger(seed) || seed < 0) throw new TypeError('seed: expected a non-negative integer');

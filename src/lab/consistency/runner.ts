@@ -1,3 +1,4 @@
+import { hasLog } from '../model/algorithms.ts';
 import type { TestObstacle, TestReport } from '../model/api.ts';
 import { operationsOf, type HistoryEvent } from '../../instruments/check/history/history.ts';
 import { checkOperations, type CheckResult } from '../../instruments/check/linearizability.ts';
@@ -197,7 +198,7 @@ export function errorOf(
   const isNamed = thrown instanceof TestFailure && !(thrown instanceof PropertyViolated);
   return new PropertyViolated({
     property: 'linearizability',
-    section: algorithm === 'raft' ? '§8' : null,
+    section: hasLog(algorithm) ? '§8' : null,
     detail: isNamed ? thrown.message : 'the history is not linearizable',
   });
 }

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { ALGORITHM_IDS } from '../model/algorithms.ts';
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import type { TestView } from '../model/view.ts';
 
@@ -9,7 +10,7 @@ const WITHOUT_HISTORY = { earlier: [], history: [], check: null, openWrites: [],
 
 const RunSchema = v.object({
   name: v.string(),
-  algorithm: v.picklist(['raft', 'abd']),
+  algorithm: v.picklist(ALGORITHM_IDS),
   seed: v.number(),
   durationMs: v.number(),
   faults: v.pipe(v.array(v.string()), v.readonly()),

@@ -1,6 +1,7 @@
 import { LitElement, html, nothing } from 'lit';
 import { customElement } from 'lit/decorators.js';
 import { guard } from 'lit/directives/guard.js';
+import { ALGORITHMS } from '../model/algorithms.ts';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
 import { ShowPlayer, stageOf } from '../diagram/show-player.ts';
@@ -13,9 +14,6 @@ import { describeMistake } from './mistake.ts';
 import { membersAfter, type RecordedMessage, type Recording } from './recording.ts';
 import { styles } from './styles.ts';
 import * as text from './texts/counterexample.ts';
-
-/** The stage draws the algorithm that its sentence names first. */
-const ALGORITHM_NAMES = { raft: 'Raft', abd: 'ABD' } as const;
 
 /** A page that steps through a counterexample on the stage. */
 @customElement('tabraft-counterexample')
@@ -63,7 +61,8 @@ export class CounterexampleViewer extends LitElement {
     const { recording, step } = this;
     const { steps, members, violation } = recording;
     const { show } = this.#player;
-    const sentence = `${ALGORITHM_NAMES[members[0]?.algorithm ?? 'raft']}: ${show.clip.sentence}`;
+    // The stage draws the algorithm that its sentence names first.
+    const sentence = `${ALGORITHMS[members[0]?.algorithm ?? 'raft'].name}: ${show.clip.sentence}`;
     return html`<main>
       <header>
         <h1>${text.title(violation.invariant)}</h1>

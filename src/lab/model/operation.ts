@@ -18,6 +18,11 @@ export type PageOperation =
   | { kind: 'delete'; algorithm: Algorithm; key: string }
   | { kind: 'transaction'; instructions: LabInstruction[] };
 
+/** The algorithm that runs an operation. Those that name none exist only in Raft. */
+export function algorithmOfOperation(operation: PageOperation): Algorithm {
+  return 'algorithm' in operation ? operation.algorithm : 'raft';
+}
+
 export type PageOutcome = ReadResult | WriteResult | ({ readonly outcome: 'ok' } & Written);
 
 /** An operation by this page's user. It is in flight while `result` is null. */

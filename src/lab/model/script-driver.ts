@@ -1,3 +1,4 @@
+import { ALGORITHM_IDS, hasLog } from './algorithms.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { Clock } from '../../shared/base/clock.ts';
 import type { Algorithm, FaultRule } from './api.ts';
@@ -35,7 +36,7 @@ export abstract class ScriptDriver<State> {
   protected rules: readonly string[] = [];
   /** The members that the script has paused or crashed, each with the action that brings it back. */
   protected readonly down = new Map<string, MemberAction>();
-  readonly #keys = { raft: new Set<string>(), abd: new Set<string>() };
+  readonly #keys = new Map(ALGORITHM_IDS.map((algorithm) => [algorithm, new Set<string>()]));
 
   constructor(private readonly driver: DriverDeps) {}
 
@@ -144,7 +145,7 @@ export abstract class ScriptDriver<State> {
 
   /** Registers a key for `deleteKeys`, and returns it. */
   protected ownKey(algorithm: Algorithm, key: string): string {
-    this.#keys[algorithm].add(key);
+    this.#keys.get(algorithm)?.add(key);
     return key;
   }
 
@@ -152,16 +153,15 @@ export abstract class ScriptDriver<State> {
   protected async deleteKeys(members: readonly string[]): Promise<string[]> {
     const timeoutMs = Math.ceil(DELETE_MS / members.length);
     for (const member of members)
-      for (const algorithm of ['raft', 'abd'] as const)
-        for (const key of this.#keys[algorithm]) {
-          const { raft, abd } = this.at(member);
-          const deleting =
-            algorithm === 'abd'
-              ? abd.put(key, null, { timeoutMs })
-              : raft.transact([{ op: 'SET', key, val: null }], { timeoutMs });
+      for (const [algorithm, keys] of this.#keys)
+        for (const key of keys) {
+          const endpoint = this.at(member);
+          const deleting = hasLog(algorithm)
+            ? endpoint[algorithm].transact([{ op: 'SET', key, val: null }], { timeoutMs })
+            : endpoint[algorithm].put(key, null, { timeoutMs });
           if ((await deleting.catch(() => null))?.outcome !== 'ok') break;
-          this.#keys[algorithm].delete(key);
+          keys.delete(key);
         }
-    return [...new Set([...this.#keys.raft, ...this.#keys.abd])];
+    return [...new Set([...this.#keys.values()].flatMap((keys) => [...keys]))];
   }
 }

@@ -1,4 +1,5 @@
 import type { LitElement } from 'lit';
+import { isAlgorithm } from '../model/algorithms.ts';
 import type { Algorithm } from '../model/api.ts';
 import { busyAlgorithm } from '../common/busy-algorithm.ts';
 import { TabMemory } from '../common/tab-memory.ts';
@@ -12,7 +13,7 @@ export class ChosenAlgorithm {
 
   constructor(host: LitElement, name: string) {
     const { before } = new TabMemory(host, name, () => ({ algorithm: this.#algorithm }));
-    this.#algorithm = before.algorithm === 'abd' ? 'abd' : 'raft';
+    this.#algorithm = isAlgorithm(before.algorithm) ? before.algorithm : 'raft';
     host.addEventListener('tabraft-algorithm', ({ detail }) => {
       this.#algorithm = detail;
       host.requestUpdate();

@@ -1,5 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
+import { hasLog } from '../model/algorithms.ts';
 import type { Algorithm, TestRunOptions } from '../model/api.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
@@ -119,7 +120,7 @@ export class Check extends LitElement {
 
   /** Random faults rarely expose a student's wrong rule, so the scenarios that target it run first. */
   #scenarios({ exercise }: PageView): readonly string[] {
-    return this.algorithm === 'raft' ? (exercise?.scenarios ?? []) : [];
+    return hasLog(this.algorithm) ? (exercise?.scenarios ?? []) : [];
   }
 
   #about(view: PageView): string {

@@ -1,11 +1,12 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query } from 'lit/decorators.js';
+import { ALGORITHMS } from '../model/algorithms.ts';
 import { repeat } from '../common/look/repeat.ts';
 import type { Algorithm } from '../model/api.ts';
 import { ActionEvent } from '../common/action.ts';
 import { endOf } from '../common/entry-label.ts';
 import { controls } from '../common/look/controls.ts';
-import type { PageOperation, OperationRecord } from '../model/operation.ts';
+import { algorithmOfOperation, type PageOperation, type OperationRecord } from '../model/operation.ts';
 import { storeOfRead, TONES } from '../use/outcome.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import { formatMs } from '../model/texts/format.ts';
@@ -158,7 +159,7 @@ export class ClientPanel extends LitElement {
 }
 
 function callRow({ operation, result }: OperationRecord, showsValue: boolean, hasLeader: boolean): unknown {
-  const needsLeader = !hasLeader && !('algorithm' in operation && operation.algorithm === 'abd');
+  const needsLeader = !hasLeader && ALGORITHMS[algorithmOfOperation(operation)].hasLeader;
   const outcome = result?.outcome;
   const found =
     showsValue && outcome !== undefined && 'value' in outcome ? text.found(outcome.value) : nothing;

@@ -1,5 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
+import { hasLeader } from '../model/algorithms.ts';
 import type { Algorithm } from '../model/api.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
@@ -146,7 +147,7 @@ export class Tour extends LitElement {
       ></tabraft-check>`;
     if (!isCurrent) return nothing;
     const button = BUTTONS[step];
-    const hints = this.algorithm === 'abd' ? { ...text.hints, ...text.abdHints } : text.hints;
+    const hints = hasLeader(this.algorithm) ? text.hints : { ...text.hints, ...text.leaderlessHints };
     return html`<p class="hint">${hints[step]}</p>
       ${
         button === undefined

@@ -1,5 +1,6 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
+import { hasLog } from '../model/algorithms.ts';
 import type { Algorithm } from '../model/api.ts';
 import { controls } from '../common/look/controls.ts';
 import type { OperationRecord } from '../model/operation.ts';
@@ -52,8 +53,8 @@ export class Data extends LitElement {
   override render(): unknown {
     const latestOf = (isTransaction: boolean): OperationRecord | null =>
       this.records.find(({ operation }) => (operation.kind === 'transaction') === isTransaction) ?? null;
-    // ABD has no replica table, transactions or locks, because they all depend on Raft's log.
-    const isAbd = this.algorithm === 'abd';
+    // The replica table, transactions and locks all depend on Raft's log.
+    const lacksLog = !hasLog(this.algorithm);
     return html`
       <section aria-labelledby="heading">
         <header>
@@ -64,14 +65,14 @@ export class Data extends LitElement {
           .latest=${latestOf(false)}
         ></tabraft-key-value-form>
         <div class="views">
-          <tabraft-states-table ?hidden=${isAbd} .states=${this.states}></tabraft-states-table>
+          <tabraft-states-table ?hidden=${lacksLog} .states=${this.states}></tabraft-states-table>
           <tabraft-operation-history .records=${this.records}></tabraft-operation-history>
         </div>
-        <details ?hidden=${isAbd}>
+        <details ?hidden=${lacksLog}>
           <summary>${text.transaction}</summary>
           <tabraft-transaction-form .latest=${latestOf(true)}></tabraft-transaction-form>
         </details>
-        <details ?hidden=${isAbd || this.locks === null}>
+        <details ?hidden=${lacksLog || this.locks === null}>
           <summary>${text.locks}</summary>
           ${this.locks === null ? null : html`<tabraft-locks .locks=${this.locks}></tabraft-locks>`}
         </details>

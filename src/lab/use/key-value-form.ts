@@ -2,6 +2,7 @@ import type WaButton from '@awesome.me/webawesome/dist/components/button/button.
 import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
 import { LitElement, css, html } from 'lit';
 import { customElement, property, query } from 'lit/decorators.js';
+import { ALGORITHMS } from '../model/algorithms.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import type { PageOperation, OperationRecord } from '../model/operation.ts';
@@ -80,7 +81,7 @@ export class KeyValueForm extends LitElement {
   ];
 
   override render(): unknown {
-    const isRaft = this.algorithm === 'raft';
+    const { hasLog, hasCas } = ALGORITHMS[this.algorithm];
     const { key = '', value = '', expected = '', consistency } = this.#memory.before;
     return html`
       <form @submit=${this.#submit}>
@@ -104,10 +105,10 @@ export class KeyValueForm extends LitElement {
         <div class="row buttons">
           <div class="read">
             <wa-button type="submit" appearance="outlined" value="get">${text.get}</wa-button>
-            <select id="consistency" aria-label=${text.consistency} ?disabled=${!isRaft}>
+            <select id="consistency" aria-label=${text.consistency} ?disabled=${!hasLog}>
               <option value="linearizable">${text.linearizable}</option>
               <option value="local" ?selected=${consistency === 'local'}>
-                ${isRaft ? text.local : text.linearizable}
+                ${hasLog ? text.local : text.linearizable}
               </option>
             </select>
           </div>
@@ -128,10 +129,10 @@ export class KeyValueForm extends LitElement {
               @enter=${() => this.#enter('cas')}
             ></tabraft-value-field>
             <div class="row">
-              <wa-button type="submit" appearance="outlined" value="cas" ?disabled=${!isRaft}
+              <wa-button type="submit" appearance="outlined" value="cas" ?disabled=${!hasCas}
                 >${text.compareAndSet}</wa-button
               >
-              <wa-button type="submit" appearance="outlined" value="put-ephemeral" ?disabled=${!isRaft}
+              <wa-button type="submit" appearance="outlined" value="put-ephemeral" ?disabled=${!hasLog}
                 >${text.putEphemeral}</wa-button
               >
             </div>
@@ -139,7 +140,7 @@ export class KeyValueForm extends LitElement {
           </div>
         </details>
       </form>
-      ${latestOutcome(this.latest, isRaft ? text.raftHint : text.abdHint)}
+      ${latestOutcome(this.latest, text.hints[this.algorithm])}
       ${wholeValue(longValueOf(this.latest?.result?.outcome, SHOWN_CHARACTERS))}
     `;
   }
@@ -165,7 +166,8 @@ export class KeyValueForm extends LitElement {
           kind,
           algorithm,
           key,
-          consistency: algorithm === 'raft' && this.consistency?.value === 'local' ? 'local' : 'linearizable',
+          consistency:
+            ALGORITHMS[algorithm].hasLog && this.consistency?.value === 'local' ? 'local' : 'linearizable',
         };
       case 'put':
         return { kind, algorithm, key, value };

@@ -1,5 +1,6 @@
 import type { ReactiveControllerHost } from 'lit';
-import type { PageOperation, OperationRecord } from '../model/operation.ts';
+import { hasLog } from '../model/algorithms.ts';
+import { algorithmOfOperation, type PageOperation, type OperationRecord } from '../model/operation.ts';
 import type { PageController } from '../model/page-controller.ts';
 import { pageTime } from '../model/page-time.ts';
 import { timeOf, type ClientCall } from '../model/view.ts';
@@ -93,9 +94,9 @@ function askedBy(operation: PageOperation): Pick<ClientCall, 'algorithm' | 'kind
     return { algorithm: 'raft', kind: 'write', key, value: val };
   }
   const { key } = operation;
-  const algorithm = 'algorithm' in operation ? operation.algorithm : 'raft';
+  const algorithm = algorithmOfOperation(operation);
   if (operation.kind !== 'get')
     return { algorithm, kind: 'write', key, value: 'value' in operation ? operation.value : null };
-  const isLocal = algorithm === 'raft' && operation.consistency === 'local';
+  const isLocal = hasLog(algorithm) && operation.consistency === 'local';
   return { algorithm, kind: isLocal ? 'local-read' : 'read', key, value: null };
 }

@@ -1,3 +1,4 @@
+import { hasLog } from '../model/algorithms.ts';
 import { ClusterError } from '../../tab/index.ts';
 import type { Algorithm, Tabraft } from '../model/api.ts';
 import { messageOf } from '../../core/common/error-text.ts';
@@ -7,7 +8,7 @@ import { onlyMembers } from './texts/operation-records.ts';
 
 export type { Algorithm };
 
-export type Algorithms = Pick<Tabraft, 'raft' | 'abd' | 'cluster' | 'faults' | 'status'>;
+export type Algorithms = Pick<Tabraft, Algorithm | 'cluster' | 'faults' | 'status'>;
 
 /** The timeout for a write from an isolated member, which no other member can acknowledge. */
 const CUT_OFF_MS = 2000;
@@ -26,20 +27,20 @@ export async function runOperation(operation: PageOperation, api: Algorithms): P
 }
 
 async function request(operation: PageOperation, api: Algorithms): Promise<PageOutcome> {
-  const { raft, abd, cluster } = api;
+  const { raft, cluster } = api;
   switch (operation.kind) {
     case 'get':
-      if (operation.algorithm === 'abd') return abd.get(operation.key);
-      return raft.get(operation.key, { consistency: operation.consistency });
+      if (!hasLog(operation.algorithm)) return api[operation.algorithm].get(operation.key);
+      return api[operation.algorithm].get(operation.key, { consistency: operation.consistency });
     case 'put':
       if (operation.isEphemeral === true && operation.value !== null)
         return { outcome: 'ok', ...(await cluster.put(operation.key, operation.value, { ephemeral: true })) };
       if (operation.isCutOff === true) return putCutOff(operation, api);
-      return (operation.algorithm === 'abd' ? abd : raft).put(operation.key, operation.value);
+      return api[operation.algorithm].put(operation.key, operation.value);
     case 'cas':
       return raft.cas(operation.key, operation.expected, operation.value);
     case 'delete':
-      return (operation.algorithm === 'abd' ? abd : raft).put(operation.key, null);
+      return api[operation.algorithm].put(operation.key, null);
     case 'transaction':
       return raft.transact(operation.instructions);
   }
@@ -47,15 +48,16 @@ async function request(operation: PageOperation, api: Algorithms): Promise<PageO
 
 async function putCutOff(
   { algorithm, key, value }: PageOperation & { kind: 'put' },
-  { raft, abd, faults, status }: Algorithms,
+  api: Algorithms,
 ): Promise<PageOutcome> {
+  const { faults, status } = api;
   const { name } = await status();
   // An observer or a joining tab cannot be isolated, because it has no name for fault rules to refer to.
   if (name === null) return { outcome: 'failed', code: 'error', reason: onlyMembers };
   const cuts = transientIsolation(name);
   try {
     await Promise.all(cuts.map((rule) => faults.set(rule)));
-    return await (algorithm === 'abd' ? abd : raft).put(key, value, { timeoutMs: CUT_OFF_MS });
+    return await api[algorithm].put(key, value, { timeoutMs: CUT_OFF_MS });
   } finally {
     await faults.clear(cuts.map(({ id }) => id));
   }

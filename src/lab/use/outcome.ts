@@ -1,6 +1,8 @@
 import { html, nothing, type TemplateResult } from 'lit';
+import type { Algorithm, WriteResult } from '../model/api.ts';
+import { hasLog } from '../model/algorithms.ts';
 import { ActionEvent } from '../common/action.ts';
-import type { OperationRecord } from '../model/operation.ts';
+import { algorithmOfOperation, type OperationRecord } from '../model/operation.ts';
 import { formatMs } from '../model/texts/format.ts';
 import { icon } from '../common/look/icons.ts';
 import { label } from '../common/look/label.ts';
@@ -9,15 +11,23 @@ import { RevealEvent } from '../common/reveal.ts';
 import * as text from '../common/texts/outcome.ts';
 
 export const TONES = { ok: 'good', failed: 'bad', unknown: 'doubt' } as const;
+
+/** Describes a successful write. The meaning of its `index` depends on the algorithm. */
+const WRITES: Record<
+  Algorithm,
+  (written: Extract<WriteResult, { index: number }>, at: string | null) => string
+> = {
+  raft: (written) => describeOutcome(written),
+  abd: ({ index }, at) => describeTag(index, at),
+};
+
 /** Renders an operation's outcome, result and duration. */
 export function outcomeView({ operation, result, at }: OperationRecord): TemplateResult {
   if (result === null) return html`<span class="mark soft">${icon('running')}${text.running}</span>`;
   const { outcome } = result.outcome;
-  // ABD returns the counter of its tag as `index`.
-  const isAbd = 'algorithm' in operation && operation.algorithm === 'abd';
   const detail =
-    isAbd && 'index' in result.outcome
-      ? describeTag(result.outcome.index, at ?? null)
+    result.outcome.outcome === 'ok' && 'index' in result.outcome
+      ? WRITES[algorithmOfOperation(operation)](result.outcome, at ?? null)
       : describeOutcome(result.outcome);
   return html`<strong class="mark ${TONES[outcome]}" title=${text.meanings[outcome]}
       >${icon(outcome)}${outcome}</strong
@@ -26,10 +36,10 @@ export function outcomeView({ operation, result, at }: OperationRecord): Templat
     <span class="number soft">${formatMs(result.durationMs)}</span>`;
 }
 
-/** Explains an `unknown` outcome, or offers a button that does. Not available for ABD, which has no log. */
+/** Explains an `unknown` outcome, or offers a button that does. It needs a log. */
 export function whyView(record: OperationRecord): unknown {
   const { id, operation, result, story } = record;
-  const isTold = !('algorithm' in operation) || operation.algorithm === 'raft';
+  const isTold = hasLog(algorithmOfOperation(operation));
   if (result?.outcome.outcome !== 'unknown' || !isTold) return nothing;
   const ask = ({ currentTarget }: Event): void => {
     currentTarget?.dispatchEvent(new ActionEvent({ kind: 'explain', id }));
@@ -49,7 +59,7 @@ export function whyView(record: OperationRecord): unknown {
     }`;
 }
 
-/** Says whether Raft or ABD served a read. They hold separate data, so the value might otherwise look stale. */
+/** Says which algorithm served a read. They hold separate data, so the value might otherwise look stale. */
 export function storeOfRead({ operation, result }: OperationRecord): string | null {
   return operation.kind === 'get' && result?.outcome.outcome === 'ok'
     ? text.readFrom[operation.algorithm]

@@ -1,3 +1,4 @@
+import { hasLog, type RegisterAlgorithm } from '../../model/algorithms.ts';
 import type { Consistency, Failure, LabInstruction, ReadResult, WriteResult } from '../../model/api.ts';
 import type { HistoryEvent } from '../../../instruments/check/history/history.ts';
 import { nextFraction, nextInteger, type Random } from '../../../core/common/random.ts';
@@ -85,8 +86,10 @@ export class TestClient {
     const recorder = consistency === 'local' ? null : this.#recorder;
     const asked: RecordedRequest = { f: 'get', key, value: null };
     recorder?.record('invoke', asked);
-    const result = await this.#try<ReadResult>(true, ({ raft, abd }, timeoutMs) =>
-      algorithm === 'abd' ? abd.get(key, { timeoutMs }) : raft.get(key, { timeoutMs, consistency }),
+    const result = await this.#try<ReadResult>(true, (endpoint, timeoutMs) =>
+      hasLog(algorithm)
+        ? endpoint[algorithm].get(key, { timeoutMs, consistency })
+        : endpoint[algorithm].get(key, { timeoutMs }),
     );
     if (result.outcome === 'ok') recorder?.record('ok', asked, { value: result.value });
     else recorder?.fail(asked, result.outcome);
@@ -94,10 +97,11 @@ export class TestClient {
   }
 
   async put(key: string, value: string | null): Promise<WriteResult> {
+    const { algorithm } = this.parts;
     return this.#write({ f: 'put', key, value }, async (attempts) =>
-      this.parts.algorithm === 'abd'
-        ? this.#writeRegister(key, value, attempts)
-        : this.#transact([{ op: 'SET', key, val: value }], attempts),
+      hasLog(algorithm)
+        ? this.#transact([{ op: 'SET', key, val: value }], attempts)
+        : this.#writeRegister(algorithm, key, value, attempts),
     );
   }
 
@@ -188,8 +192,17 @@ export class TestClient {
    * Writes an ABD register, retrying only attempts that definitely failed. ABD has no sessions to deduplicate retries,
    * so a repeated write would get a later tag and could overwrite another client's intervening write.
    */
-  async #writeRegister(key: string, value: string | null, { tries }: Attempts): Promise<WriteResult> {
-    return this.#try<WriteResult>(false, ({ abd }, timeoutMs) => abd.put(key, value, { timeoutMs }), tries);
+  async #writeRegister(
+    algorithm: RegisterAlgorithm,
+    key: string,
+    value: string | null,
+    { tries }: Attempts,
+  ): Promise<WriteResult> {
+    return this.#try<WriteResult>(
+      false,
+      (endpoint, timeoutMs) => endpoint[algorithm].put(key, value, { timeoutMs }),
+      tries,
+    );
   }
 
   /** `isRepeatable` allows a retry after an unknown outcome. Every attempt is appended to `tries`. */

@@ -1,3 +1,4 @@
+import { hasLeader } from '../../model/algorithms.ts';
 import type { TestRun } from '../common/test-run.ts';
 import { reasonOf, shown } from '../common/words.ts';
 
@@ -15,7 +16,7 @@ export async function faultTolerance(run: TestRun): Promise<void> {
 async function isolateOne(run: TestRun, isolated: string): Promise<void> {
   const key = run.key(`without-${isolated}`);
   const rest = run.members.filter((name) => name !== isolated);
-  const hasLed = run.options.algorithm === 'raft' && (await run.leader()) === isolated;
+  const hasLed = hasLeader(run.options.algorithm) && (await run.leader()) === isolated;
   const before = await run.client('first writer').put(key, 'before');
   run.need(before.outcome === 'ok', `the first write did not succeed: ${reasonOf(before)}`);
   await run.whileIsolated(isolated, async () => {

@@ -1,3 +1,4 @@
+import { ALGORITHMS, hasLog } from '../../model/algorithms.ts';
 import { nextFraction, nextInteger } from '../../../core/common/random.ts';
 import { runNemesis } from '../../../instruments/proxy/nemesis.ts';
 import { PRESETS } from '../../../instruments/proxy/presets.ts';
@@ -33,7 +34,7 @@ const RETRY_POLICY = { attemptMs: 1000, totalMs: 6000 };
 export async function nemesis(run: TestRun): Promise<void> {
   const kinds = kindsOf(run);
   const workload = new Workload(run);
-  const library = run.options.algorithm === 'raft' ? new LibraryWorkload(run) : null;
+  const library = hasLog(run.options.algorithm) ? new LibraryWorkload(run) : null;
   run.onEnd(async () => library?.endWatches());
   const seen = new FaultsSeen(run);
   const count = (): number =>
@@ -189,7 +190,7 @@ class Workload {
 
   async #operate(client: TestClient, key: string, value: string): Promise<void> {
     const chance = nextFraction(this.run.random);
-    const hasCas = this.run.options.algorithm === 'raft';
+    const { hasCas } = ALGORITHMS[this.run.options.algorithm];
     if (hasCas && chance < 0.3) {
       const read = await client.get(key);
       // Compare against the value just read, so that many swaps succeed. Only a successful swap can reveal that a

@@ -1,3 +1,4 @@
+import { hasLog } from '../../model/algorithms.ts';
 import { cellAt } from '../../model/cells.ts';
 import { isInPreVote, type ClientCall, type LiveNode } from '../../model/view.ts';
 import { leadersAmong } from '../../playback/members.ts';
@@ -22,7 +23,7 @@ export function extensionIn({ figures, newestCall, isStranded }: Scene): Extensi
   const [leader] = leadersAmong(running);
   const ofLeader = leader?.live ?? null;
   const isWaitingWrite =
-    newestCall?.algorithm === 'raft' && newestCall.kind === 'write' && newestCall.answer === null;
+    newestCall?.kind === 'write' && hasLog(newestCall.algorithm) && newestCall.answer === null;
   const checks: [Extension['kind'], (node: LiveNode, name: string) => boolean][] = [
     ['commitOffer', (node) => ofLeader !== null && commitsBefore(node, ofLeader)],
     [

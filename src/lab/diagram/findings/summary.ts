@@ -1,3 +1,4 @@
+import { hasLeader, hasLog } from '../../model/algorithms.ts';
 import type { Algorithm, FaultRule } from '../../model/api.ts';
 import { isolationRules } from '../../common/action.ts';
 import { cellAt } from '../../model/cells.ts';
@@ -126,7 +127,7 @@ function brokenLink(rules: readonly FaultRule[], ends: DrawnLink['ends']): Broke
 }
 
 function leadOf({ figures, algorithm }: Cluster, running: readonly Figure[], outlook: Outlook): Lead {
-  if (algorithm === 'abd') return { kind: 'not-needed' };
+  if (!hasLeader(algorithm)) return { kind: 'not-needed' };
   const leaders = leadersAmong(running).map(({ name }) => name);
   const [first] = leaders;
   const isStranded = leaders.length === 1 && (outlook.kind === 'electable' || outlook.kind === 'no-majority');
@@ -147,7 +148,7 @@ function reachedBy({ figures, rules }: Cluster, one: Figure, exchange: keyof typ
 }
 
 /** Excludes members in a later term, because they reject this leader. */
-function followersOf(cluster: Cluster, leader: Figure, exchange: 'raft' | 'heartbeat'): Figure[] {
+function followersOf(cluster: Cluster, leader: Figure, exchange: keyof typeof EXCHANGES): Figure[] {
   const term = leader.live?.term ?? Infinity;
   return reachedBy(cluster, leader, exchange).filter(({ live }) => (live?.term ?? 0) <= term);
 }
@@ -165,22 +166,21 @@ function outlookOf(cluster: Cluster, running: readonly Figure[]): Outlook {
   const voters = figures.filter(({ kind }) => kind === 'voter').length;
   const needed = Math.floor(voters / 2) + 1;
   const awake = running.filter(({ kind }) => kind === 'voter');
-  const groups =
-    algorithm === 'abd'
-      ? awake.map((one) => reachedBy(cluster, one, 'abd'))
-      : leadersAmong(running).map((one) => followersOf(cluster, one, 'raft'));
+  const groups = hasLeader(algorithm)
+    ? leadersAmong(running).map((one) => followersOf(cluster, one, algorithm))
+    : awake.map((one) => reachedBy(cluster, one, algorithm));
   const able = Math.max(0, ...groups.map(({ length }) => length));
   if (able < needed) {
     // Followers that receive heartbeats do not start an election, even if they receive no entries.
     const isHeard = isLeaderHeard(cluster);
     const canElect =
-      algorithm === 'raft' &&
+      hasLeader(algorithm) &&
       !isHeard &&
       awake.some((one) => reachedBy(cluster, one, 'election').length >= needed);
     return canElect ? { kind: 'electable' } : { kind: 'no-majority', needed, voters };
   }
   if (voters === 1 && seats > figures.length) return { kind: 'few-tabs', seats, members: figures.length };
-  if (able < voters || algorithm === 'abd') return { kind: 'majority', able, voters };
+  if (able < voters || !hasLog(algorithm)) return { kind: 'majority', able, voters };
   return agreementOf(figures);
 }
 

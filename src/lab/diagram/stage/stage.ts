@@ -1,5 +1,6 @@
 import { LitElement, adoptStyles, html, nothing, svg } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
+import { hasLeader } from '../../model/algorithms.ts';
 import { repeat } from '../../common/look/repeat.ts';
 import type { Algorithm } from '../../model/api.ts';
 import { ActionEvent } from '../../common/action.ts';
@@ -119,7 +120,7 @@ export class Stage extends LitElement {
   #card(figure: Figure, scene: StageScene | undefined): unknown {
     const { parts } = this;
     return cardOf(figure, {
-      isAbd: scene?.algorithm === 'abd',
+      hasRoles: scene === undefined || hasLeader(scene.algorithm),
       isSelf: figure.id === this.self,
       isChosen: parts?.choice.isChosen({ kind: 'member', name: figure.name }) === true,
       facts: scene && parts?.factsOf(scene, figure),

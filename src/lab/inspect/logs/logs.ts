@@ -184,7 +184,7 @@ export class Logs extends ClusterView {
 function memberText(scene: RowScene, figure: Figure, index: number | null): unknown {
   const log = figure.live?.detail.log;
   const entry = log === undefined || index === null ? '' : entryText(scene, figure, index, log);
-  const role = figure.state === 'stopped' ? shortWordFor(figure, false) : wordFor(figure, false);
+  const role = figure.state === 'stopped' ? shortWordFor(figure, true) : wordFor(figure, true);
   return html`<b>${figure.name}: ${role}.</b> ${entry}
     <span class="soft number">${log === undefined ? text.unknown : indexesText(scene, figure, log)}</span>`;
 }

@@ -1,5 +1,6 @@
 import { LitElement, css, html, nothing, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
+import { hasLog } from '../../model/algorithms.ts';
 import type { TestFigure } from '../../model/api.ts';
 import * as text from '../texts/test-result.ts';
 import { ActionEvent } from '../../common/action.ts';
@@ -102,7 +103,7 @@ export class TestResultCard extends LitElement {
               .check=${check}
               .begin=${historyBegin}
               .momentMs=${this.momentMs}
-              .isTold=${algorithm === 'raft'}
+              .isTold=${hasLog(algorithm)}
             ></tabraft-history-picture>`
           : nothing
       }`;

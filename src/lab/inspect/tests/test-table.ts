@@ -1,4 +1,5 @@
 import { css, html, nothing } from 'lit';
+import { ALGORITHM_IDS } from '../../model/algorithms.ts';
 import type { Algorithm } from '../../model/api.ts';
 import { icon } from '../../common/look/icons.ts';
 import { countOf, endOf, isSameTest, runsOf, type TestChoice } from '../../consistency/report.ts';
@@ -16,7 +17,6 @@ export interface TestTable {
   run(choices: readonly TestChoice[]): void;
 }
 
-const ALGORITHMS = ['raft', 'abd'] as const;
 const BASIC_TESTS: readonly TestName[] = [
   'read-after-write',
   'fault-tolerant-linearizability',
@@ -87,7 +87,7 @@ export function testTable(table: TestTable): unknown {
       <thead class="small soft">
         <tr>
           <th scope="col">${text.test}</th>
-          ${ALGORITHMS.map((algorithm) => html`<th scope="col">${algorithmName(algorithm)}</th>`)}
+          ${ALGORITHM_IDS.map((algorithm) => html`<th scope="col">${algorithmName(algorithm)}</th>`)}
         </tr>
       </thead>
       <tbody>
@@ -101,7 +101,7 @@ export function testTable(table: TestTable): unknown {
                   ${test.voters > table.openTabs ? text.needsTabs(test.voters) : nothing}
                 </p>
               </th>
-              ${ALGORITHMS.map((algorithm) => cell(table, test, algorithm))}
+              ${ALGORITHM_IDS.map((algorithm) => cell(table, test, algorithm))}
             </tr>`,
         )}
       </tbody>

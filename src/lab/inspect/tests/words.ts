@@ -1,5 +1,5 @@
 import { PRESETS } from '../../../instruments/proxy/presets.ts';
-import * as algorithms from '../../model/texts/algorithms.ts';
+import { ALGORITHMS, hasLog } from '../../model/algorithms.ts';
 import { capitalized, sentence } from '../../model/texts/format.ts';
 import { countOf, endOf } from '../../consistency/report.ts';
 import type { TestView } from '../../model/view.ts';
@@ -22,9 +22,7 @@ export function shownVerdict(test: TestView | null): ShownVerdict {
   const error = sentence((report.error ?? '').replace(/^./, (first) => first.toUpperCase()));
   const count = countOf(report);
   const traces =
-    test.algorithm === 'raft' && report.traceEvents !== undefined
-      ? [text.invariants(report.traceEvents)]
-      : [];
+    hasLog(test.algorithm) && report.traceEvents !== undefined ? [text.invariants(report.traceEvents)] : [];
   switch (kind) {
     case 'cancelled':
       return { kind, sentences: [subject] };
@@ -50,7 +48,7 @@ export function titleOf(test: string): string {
 }
 
 export function algorithmName(algorithm: TestView['algorithm']): string {
-  return algorithm === 'abd' ? algorithms.abd : algorithms.raft;
+  return ALGORITHMS[algorithm].name;
 }
 
 export function faultName({ kind, member }: { kind: string; member: string | null }): string {

@@ -3,7 +3,7 @@ import { Id } from '../../../tab/index.ts';
 import { fragmentOf, parseFragment } from '../../../tab/index.ts';
 import { parseFaultRule } from '../../../shared/config/schema.ts';
 import type { FaultRule } from '../../../shared/config/fault-rule.ts';
-import type { LinkTraffic, NodeAction } from '../../model/api.ts';
+import type { Algorithm, LinkTraffic, NodeAction } from '../../model/api.ts';
 import type { BriefEntry, LogSummary, NodeDetail } from '../../node/contract.ts';
 import type { LiveRole } from '../../node/live-role.ts';
 import { MAX_CHANGES, MAX_KEY_LENGTH, SHOWN_ENTRIES } from '../../node/shorten.ts';
@@ -74,7 +74,7 @@ export const CALL_METHODS = [
   'node.campaign',
   'node.wipe',
 ] as const satisfies readonly (
-  | `${'raft' | 'abd'}.${string}`
+  | `${Algorithm}.${string}`
   | 'ping'
   | 'trace.page'
   | 'tests.agent'

@@ -1,4 +1,5 @@
 import * as v from 'valibot';
+import { ALGORITHM_IDS } from '../../model/algorithms.ts';
 import { Id } from '../../../tab/index.ts';
 import { MAX_MEMBERS } from '../../../core/raft/log-entry.ts';
 import type { ClassScene } from '../../model/classroom.ts';
@@ -44,7 +45,7 @@ const LessonSceneSchema = v.object({
 /** A call of the teacher's client. Its times are by the teacher's clock. */
 const CallSchema = v.object({
   at: v.nullable(Name),
-  algorithm: v.picklist(['raft', 'abd']),
+  algorithm: v.picklist(ALGORITHM_IDS),
   kind: v.picklist(['write', 'read', 'local-read']),
   key: Key,
   value: v.nullable(Name),

@@ -1,3 +1,4 @@
+import { hasLog } from '../../model/algorithms.ts';
 import { snapshotIndex } from '../../../core/raft/state.ts';
 import type { SimNode } from '../../../sim/nodes/node.ts';
 import type { SteeredCall } from '../../../sim/steered/calls.ts';
@@ -83,7 +84,7 @@ export class Grader {
 
 /** Excludes local reads, which may be stale, and ABD calls. */
 function isLinearizableCall({ kind, algorithm }: SteeredCall): boolean {
-  return kind !== 'local-read' && algorithm === 'raft';
+  return kind !== 'local-read' && hasLog(algorithm);
 }
 
 /** The last index in a node's log. For a crashed node, only the entries on disk count. */

@@ -16,8 +16,8 @@ export const hints = {
   reload: 'It recovers its data, even without the server.',
 } as const;
 
-/** Replacement hints for ABD, which has neither a log nor a leader. */
-export const abdHints = {
+/** Replacement hints for an algorithm that has neither a log nor a leader. */
+export const leaderlessHints = {
   write: 'Press Put and watch the value reach each replica.',
   fault: 'Click any member and choose Crash.',
 } as const;

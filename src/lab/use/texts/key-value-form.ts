@@ -17,5 +17,7 @@ export const compareAndSet = 'Compare and swap';
 export const putEphemeral = 'Put ephemeral';
 export const aboutEphemeral = 'An ephemeral key is deleted when this tab closes or reloads.';
 
-export const raftHint = 'Any tab accepts requests. The leader commits a write once a majority has stored it.';
-export const abdHint = 'ABD registers need no leader. Their keys are separate from Raft’s.';
+export const hints = {
+  raft: 'Any tab accepts requests. The leader commits a write once a majority has stored it.',
+  abd: 'ABD registers need no leader. Their keys are separate from Raft’s.',
+};

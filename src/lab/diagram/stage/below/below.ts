@@ -1,4 +1,5 @@
 import { html, nothing } from 'lit';
+import { hasLog } from '../../../model/algorithms.ts';
 import { FLIGHT_KINDS, type Flight } from '../../../playback/flights.ts';
 import { openerOf } from '../common/choice.ts';
 import './message-panel.ts';
@@ -30,7 +31,7 @@ function messagesButton({ choice, figures, isHeld }: StageScene): unknown {
 
 function legend({ algorithm }: StageScene): unknown {
   return html`<div class="legend soft">
-    ${algorithm === 'raft' ? logLegend() : nothing}
+    ${hasLog(algorithm) ? logLegend() : nothing}
     ${FLIGHT_KINDS[algorithm].map((kind) => html`<span class="flight-${kind}">${flights[kind]}</span>`)}
   </div>`;
 }

@@ -1,6 +1,6 @@
 import { html, nothing } from 'lit';
+import { ALGORITHM_IDS, ALGORITHMS } from '../../../model/algorithms.ts';
 import type { Algorithm } from '../../../model/api.ts';
-import * as names from '../../../model/texts/algorithms.ts';
 import type { StageScene } from '../common/scene.ts';
 import * as text from '../../texts/stage/algorithm-switch.ts';
 
@@ -12,16 +12,16 @@ export function algorithmSwitch({ host, choice, picture, algorithm }: StageScene
     if (host.sentence !== '') choice.showAlgorithm(detail);
     else host.dispatchEvent(new CustomEvent('tabraft-algorithm', { detail, bubbles: true, composed: true }));
   };
-  const button = (one: Algorithm, name: string): unknown =>
+  const button = (one: Algorithm): unknown =>
     html`<button
       aria-pressed=${one === algorithm ? 'true' : 'false'}
       title=${text.about[one]}
       @click=${() => choose(one)}
     >
-      ${name}
+      ${ALGORITHMS[one].name}
     </button>`;
   return html`<div class="algorithms" role="group" aria-label=${text.name}>
-    ${button('raft', names.raft)}${button('abd', names.abd)}
+    ${ALGORITHM_IDS.map(button)}
   </div>`;
 }
 

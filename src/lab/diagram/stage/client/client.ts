@@ -1,5 +1,6 @@
 import { html, nothing, svg } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
+import { ALGORITHMS, hasLog } from '../../../model/algorithms.ts';
 import { icon } from '../../../common/look/icons.ts';
 import { fitLabel, shortKey, shortValue, writeLabel } from '../../../common/entry-label.ts';
 import type { ClientCall } from '../../../model/view.ts';
@@ -53,6 +54,7 @@ function lineOf(call: ClientCall, room: number, usesBoth: boolean): unknown {
   const { kind, key, value, answer } = call;
   const what = kind === 'write' ? fitLabel(writeLabel(key, value), room) : shortKey(key);
   const asked = text.asked(call, what);
+  const isLabelled = !hasLog(call.algorithm) || (usesBoth && kind !== 'write');
   const isValue = kind !== 'write' && answer?.outcome === 'ok';
   const told =
     answer === null
@@ -63,7 +65,7 @@ function lineOf(call: ClientCall, room: number, usesBoth: boolean): unknown {
           : shortValue(value)
         : answer.outcome;
   return html`<li>
-    <span>${usesBoth && call.algorithm === 'raft' && kind !== 'write' ? text.withRaft(asked) : asked}</span>
+    <span>${isLabelled ? text.withAlgorithm(ALGORITHMS[call.algorithm].name, asked) : asked}</span>
     <b class=${answer === null ? 'soft' : isValue ? '' : TONES[answer.outcome]}>${text.told(told)}</b>
   </li>`;
 }

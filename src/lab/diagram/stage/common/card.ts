@@ -19,8 +19,8 @@ export interface CardFacts {
 }
 
 interface CardLook {
-  /** True if the stage shows ABD, in which members have no roles. */
-  readonly isAbd: boolean;
+  /** False if the stage shows an algorithm without a leader, in which members have no roles. */
+  readonly hasRoles: boolean;
   readonly isSelf: boolean;
   readonly isChosen: boolean;
   readonly facts: CardFacts | undefined;
@@ -28,13 +28,13 @@ interface CardLook {
   readonly onChoose: (() => void) | null;
 }
 
-export function cardOf(figure: Figure, { isAbd, isSelf, isChosen, facts, onChoose }: CardLook): unknown {
+export function cardOf(figure: Figure, { hasRoles, isSelf, isChosen, facts, onChoose }: CardLook): unknown {
   const { name, place, state, role, isMarked } = figure;
-  const sign = iconFor(figure, isAbd);
+  const sign = iconFor(figure, hasRoles);
   const looks = [
     place.card,
     isAway(state) ? 'away' : state,
-    role === 'leader' && !isAbd ? 'leads' : '',
+    role === 'leader' && hasRoles ? 'leads' : '',
     isMarked ? 'marked' : '',
     facts?.isNamed === true ? 'named' : '',
   ];
@@ -47,11 +47,11 @@ export function cardOf(figure: Figure, { isAbd, isSelf, isChosen, facts, onChoos
     @click=${onChoose ?? nothing}
   >
     <span class="hidden-text"
-      >${name}: ${wordFor(figure, isAbd)} ${facts?.spoken} ${isSelf ? thisTab : ''}</span
+      >${name}: ${wordFor(figure, hasRoles)} ${facts?.spoken} ${isSelf ? thisTab : ''}</span
     >
     <span class="face" aria-hidden="true">
       <span class="badge">${name.slice(0, 2)}</span>
-      ${keyed(sign, html`<b class="role">${sign && icon(sign)}<span>${shortWordFor(figure, isAbd)}</span></b>`)}
+      ${keyed(sign, html`<b class="role">${sign && icon(sign)}<span>${shortWordFor(figure, hasRoles)}</span></b>`)}
       ${facts?.body} ${isSelf ? html`<span class="self">${thisTab}</span>` : nothing}
     </span>
   </button>`;
@@ -63,24 +63,24 @@ export function boxOf(place: Place): string {
 }
 
 /** Returns null for ordinary roles, such as follower, which have no icon. */
-function iconFor({ role, state, live }: Figure, isAbd: boolean): IconName | null {
+function iconFor({ role, state, live }: Figure, hasRoles: boolean): IconName | null {
   // A paused leader keeps the leader icon, because it still considers itself the leader.
-  if (state === 'paused') return role === 'leader' && !isAbd ? role : 'paused';
-  if (isAbd || (role !== 'leader' && role !== 'candidate')) return null;
+  if (state === 'paused') return role === 'leader' && hasRoles ? role : 'paused';
+  if (!hasRoles || (role !== 'leader' && role !== 'candidate')) return null;
   return isInPreVote(live) ? 'unknown' : role;
 }
 
-export function wordFor({ role, state, live, isUnobserved }: Figure, isAbd: boolean): string {
+export function wordFor({ role, state, live, isUnobserved }: Figure, hasRoles: boolean): string {
   if (isUnobserved === true) return text.unobserved;
   if (state === 'gone') return text.notHeard;
   if (state === 'asleep') return text.asleep;
-  if (state === 'paused') return isAbd || isInPreVote(live) ? text.isPaused : text.paused(role);
-  if (isAbd && state === 'running') return role === 'learner' ? text.noReplica : text.replica;
+  if (state === 'paused') return !hasRoles || isInPreVote(live) ? text.isPaused : text.paused(role);
+  if (!hasRoles && state === 'running') return role === 'learner' ? text.noReplica : text.replica;
   return isInPreVote(live) ? preVote : roles[role];
 }
 
 /** A short status label that fits on a card. */
-export function shortWordFor(figure: Figure, isAbd: boolean): string {
+export function shortWordFor(figure: Figure, hasRoles: boolean): string {
   if (figure.state === 'stopped') return text.crashed;
-  return figure.state === 'paused' ? text.isPaused : wordFor(figure, isAbd);
+  return figure.state === 'paused' ? text.isPaused : wordFor(figure, hasRoles);
 }

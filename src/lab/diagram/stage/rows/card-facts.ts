@@ -1,5 +1,6 @@
 import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
+import { hasLeader, hasLog } from '../../../model/algorithms.ts';
 import { endOf, keyRoomBeside, shortKey, shortValue } from '../../../common/entry-label.ts';
 import type { NodeDetail } from '../../../node/contract.ts';
 import { isAway, type LiveNode } from '../../../model/view.ts';
@@ -9,7 +10,7 @@ import { isLarge } from '../../layout/places.ts';
 import { copyClaimOf, type CopyClaim } from '../../findings/claims.ts';
 import { boxAt } from '../../findings/columns.ts';
 import { spokenLog } from './logs.ts';
-import { newestRegister, spokenRegisters, tagOnCard } from './registers.ts';
+import { STORES } from './stores.ts';
 import type { RowScene, StageScene } from '../common/scene.ts';
 import { vote } from '../../texts/ring/node.ts';
 import * as reports from '../../texts/ring/reports.ts';
@@ -27,12 +28,11 @@ const CHARACTERS = { full: 14, snug: 12 };
 export function factsOf(scene: StageScene, figure: Figure): CardFacts {
   const { live, place, name } = figure;
   const isNamed = scene.named.members.includes(name);
-  const isAbd = scene.algorithm === 'abd';
+  const store = hasLog(scene.algorithm) ? null : STORES[scene.algorithm];
   const ofLog = copyClaimOf(figure, scene.picture.live);
-  const claim =
-    isAbd && live !== null ? { ...ofLog, copy: newestRegister(scene, live), isConfirmed: true } : ofLog;
-  const source = sourceOf(figure, claim, isAbd);
-  const term = live && (isAbd ? tagOnCard(scene, live) : termOf(scene, figure, live));
+  const claim = store && live ? { ...ofLog, copy: store.copy(scene, live), isConfirmed: true } : ofLog;
+  const source = sourceOf(figure, claim, live && (store?.restored ?? restoredEntries)(live));
+  const term = live && (store ? store.label(scene, live) : termOf(scene, figure, live));
   const body = isLarge(place)
     ? html`${term ?? html`<span></span>`} ${valueOf(scene, figure, claim)}
       ${source && html`<span class="source ${source.tone}">${source.said}</span>`}`
@@ -43,7 +43,7 @@ export function factsOf(scene: StageScene, figure: Figure): CardFacts {
   if (isMistaken) sentences.push(reports.makesMistake);
   const label = isMistaken ? html`<b class="mistake">${reports.mistake}</b>` : nothing;
   return {
-    body: html`${body}${label}${isAbd || live === null || place.card === 'dot' ? nothing : timerOf(live)}`,
+    body: html`${body}${label}${!hasLeader(scene.algorithm) || live === null || place.card === 'dot' ? nothing : timerOf(live)}`,
     spoken: isSpoken ? sentences.join(' ') : '',
     isNamed,
   };
@@ -51,16 +51,18 @@ export function factsOf(scene: StageScene, figure: Figure): CardFacts {
 
 /** A note on where a card's value comes from. Null in the usual case, where it comes from the running node. */
 function sourceOf(
-  { live, state }: Figure,
+  { state }: Figure,
   { knowledge, isConfirmed }: CopyClaim,
-  isAbd: boolean,
+  restored: string | null,
 ): { said: string; tone: 'soft' | 'doubt' | 'good' } | null {
   if (knowledge === 'unknown') return isAway(state) ? { said: text.unseenDisk, tone: 'soft' } : null;
   if (knowledge === 'last-seen') return { said: text.lastSeen, tone: 'soft' };
   if (!isConfirmed) return { said: text.unconfirmed, tone: 'doubt' };
-  const { entries = 0, registers = 0 } = live?.detail.restored ?? {};
-  if ((isAbd ? registers : entries) === 0) return null;
-  return { said: isAbd ? text.registersRead(registers) : text.entriesRead(entries), tone: 'good' };
+  return restored === null ? null : { said: restored, tone: 'good' };
+}
+
+function restoredEntries({ detail: { restored } }: LiveNode): string | null {
+  return restored?.entries ? text.entriesRead(restored.entries) : null;
 }
 
 /** The term, with a candidate's vote count, or with the member's vote if votes are shown. */
@@ -95,7 +97,7 @@ function valueOf(scene: StageScene, { live, place }: Figure, { copy, knowledge }
 
 /** Whether the page knows all entries that the member has applied or read from its disk, and none of them is a write. */
 function hasNoData({ algorithm, labelOf }: StageScene, { log, restored }: NodeDetail): boolean {
-  if (algorithm === 'abd') return false;
+  if (!hasLog(algorithm)) return false;
   for (let index = Math.max(log.appliedIndex, restored?.entries ?? 0); index > 0; index -= 1)
     if (boxAt(log, index, labelOf).label.kind !== 'internal') return false;
   return true;
@@ -108,7 +110,7 @@ function timerOf({ detail: { timer } }: LiveNode): unknown {
 
 /** The screen reader equivalent of a member's card and row. */
 function spoken(scene: StageScene, figure: Figure, live: LiveNode, { copy }: CopyClaim): string {
-  if (scene.algorithm === 'abd') return spokenRegisters(live);
+  if (!hasLog(scene.algorithm)) return STORES[scene.algorithm].spoken(live);
   const { votedFor, campaign, voters, log } = live.detail;
   return [
     `${vote(live.term, votedFor)}.`,

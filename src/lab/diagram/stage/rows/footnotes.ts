@@ -1,5 +1,6 @@
 import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
+import { hasLog } from '../../../model/algorithms.ts';
 import { LESSON_MARK } from '../../../common/entry-label.ts';
 import { scriptOf } from '../../../../shared/base/script-keys.ts';
 import { extensionIn } from '../../findings/extensions.ts';
@@ -37,7 +38,7 @@ function remarkView([label, fact, reason]: Remark): unknown {
 }
 
 function aboutPaper({ algorithm, figures, links, moment, host, calls, picture }: StageScene): Remark | null {
-  if (algorithm === 'abd' || picture.live.isRecorded === true) return null;
+  if (!hasLog(algorithm) || picture.live.isRecorded === true) return null;
   const cluster = { figures, links, rules: moment.rules, algorithm, seats: host.seats };
   const isUnheard = summaryOf(cluster).lead.kind === 'stranded' && !isLeaderHeard(cluster);
   // Exclude stories and challenges (`plain`): their timers never expire on their own, so the leader won't step down.

@@ -11,9 +11,12 @@ import * as notes from '../../texts/stage/footnotes.ts';
 /** The width of a register's column, in em. */
 const REGISTER_WIDTH = 10.5;
 const PHASES_WIDTH = { narrow: 10.5, wide: 19 };
+/** The minimum width, in em, at which rows describe ABD's phases in full. */
+const WIDE = 38;
 
 /** Each replica's registers with their tags, and both phases of its newest operation. */
-export function registerCells(scene: StageScene, room: number, isWide: boolean): Cells {
+export function registerCells(scene: StageScene, room: number): Cells {
+  const isWide = scene.host.room.width >= WIDE;
   const fitting = Math.max(1, Math.floor((room - PHASES_WIDTH[isWide ? 'wide' : 'narrow']) / REGISTER_WIDTH));
   // The columns are sorted, so that they stay in place.
   const keys = newestKeys(scene).slice(0, fitting).sort();

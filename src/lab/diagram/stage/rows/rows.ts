@@ -1,4 +1,5 @@
 import { html, nothing } from 'lit';
+import { hasLeader, hasLog } from '../../../model/algorithms.ts';
 import { icon } from '../../../common/look/icons.ts';
 import { hueOf } from '../../../common/names.ts';
 import { isAway } from '../../../model/view.ts';
@@ -8,7 +9,7 @@ import { isLarge } from '../../layout/places.ts';
 import { termOf } from './card-facts.ts';
 import { footnotes } from './footnotes.ts';
 import { logCells } from './logs.ts';
-import { registerCells } from './registers.ts';
+import { STORES } from './stores.ts';
 import type { Cells, RowScene, StageScene } from '../common/scene.ts';
 import * as reports from '../../texts/ring/reports.ts';
 import { voters } from '../../texts/stage/card.ts';
@@ -18,8 +19,6 @@ import * as text from '../../texts/stage/logs.ts';
 const HEAD_WIDTH = { letter: 2.3, term: 7, vote: 9.8, voters: 12.4 };
 /** The padding and the border of the rows' frame, in em. */
 const FRAME_WIDTH = 1.8;
-/** The minimum width, in em, at which rows describe ABD's phases in full. */
-const WIDE = 38;
 
 const UNKNOWN_ROW = html`<div class="track">
   <span class="unseen" style="--left: 0">${text.unknown}</span>
@@ -42,11 +41,14 @@ export function rows(scene: StageScene): unknown {
     ...figures.filter((figure) => choice.showsAllRows || isShown(figure)),
     ...ownObserver(scene),
   ];
-  const isAbd = algorithm === 'abd';
-  const { table, cells } = tableOf(scene, shown, host.room.width - FRAME_WIDTH, (room) =>
-    isAbd ? registerCells(scene, room, host.room.width >= WIDE) : logCells(scene, shown, room),
+  const store = hasLog(algorithm) ? null : STORES[algorithm];
+  const { table, cells } = tableOf(
+    scene,
+    shown,
+    host.room.width - FRAME_WIDTH,
+    (room) => store?.cells(scene, room) ?? logCells(scene, shown, room),
   );
-  return html`<p class="note"><b>${isAbd ? text.registers : text.logs}</b> ${cells.note}</p>
+  return html`<p class="note"><b>${store?.title ?? text.logs}</b> ${cells.note}</p>
     ${table}
     ${
       figures.some(({ place }) => place.card === 'dot')
@@ -87,7 +89,7 @@ export function tableOf(
 function headFor({ shows, algorithm }: RowScene, shown: readonly Figure[]): Head {
   if (shows.voters && shown.some(({ live }) => live?.detail.voters !== undefined)) return 'voters';
   const isOnCard = ({ place }: Figure): boolean =>
-    isLarge(place) || (algorithm === 'abd' && place.card === 'compact');
+    isLarge(place) || (!hasLeader(algorithm) && place.card === 'compact');
   if (shown.every(isOnCard)) return 'letter';
   return shows.votes || shown.some(({ live }) => live?.detail.campaign !== undefined) ? 'vote' : 'term';
 }
@@ -113,15 +115,15 @@ function ownObserver({ picture, moment }: StageScene): Figure[] {
 
 function headOf(scene: RowScene, figure: Figure, head: Head): unknown {
   const { name, isMarked, live, place } = figure;
-  const isAbd = scene.algorithm === 'abd';
+  const hasRoles = hasLeader(scene.algorithm);
   const hasFacts = head === 'term' || head === 'vote';
-  const hasRole = hasFacts && (place.card === 'letter' || place.card === 'dot');
+  const showsWord = hasFacts && (place.card === 'letter' || place.card === 'dot');
   const known = live?.detail.voters;
   return html`<span class="head">
     <span class="badge ${isMarked ? 'marked' : ''}" style="--hue: ${hueOf(name)}">${name.slice(0, 2)}</span>
     <span class="facts">
-      ${hasRole ? html`<b>${shortWordFor(figure, isAbd)}</b>` : nothing}
-      ${hasFacts && live !== null && !isAbd ? termOf(scene, figure, live) : nothing}
+      ${showsWord ? html`<b>${shortWordFor(figure, hasRoles)}</b>` : nothing}
+      ${hasFacts && live !== null && hasRoles ? termOf(scene, figure, live) : nothing}
       ${head === 'voters' && known !== undefined ? html`<span class="term">${voters(known)}</span>` : nothing}
     </span>
   </span>`;

@@ -1,3 +1,4 @@
+import { hasLeader } from '../../../model/algorithms.ts';
 import { timeOf, type TimelineSpan } from '../../../model/view.ts';
 import { electionIn } from '../../../playback/elections.ts';
 import { momentAt } from '../../../playback/moment-at.ts';
@@ -10,7 +11,7 @@ const OFFERED_MS = 60_000;
 export function recentElection({ host, algorithm }: StageScene): TimelineSpan | null {
   const { view, moments, sentence } = host;
   // A simulation is slow enough to follow, and a lesson has its own replay.
-  if (view?.live.isObserved !== true || moments === null || sentence !== '' || algorithm === 'abd')
+  if (view?.live.isObserved !== true || moments === null || sentence !== '' || !hasLeader(algorithm))
     return null;
   const { events } = view.live;
   const span = electionIn(events, { from: timeOf(view) - OFFERED_MS, to: Infinity });

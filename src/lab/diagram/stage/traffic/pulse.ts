@@ -1,4 +1,5 @@
 import type { ReactiveController } from 'lit';
+import { hasLeader } from '../../../model/algorithms.ts';
 import type { TraceEvent } from '../../../../instruments/trace/events/event.ts';
 import { isCalm } from '../../../common/look/reduced-motion.ts';
 import { edgeOf } from '../../layout/places.ts';
@@ -44,7 +45,7 @@ export class Pulse implements ReactiveController {
     if (places !== this.#places) this.layer.replaceChildren();
     this.#places = places;
     if (performance.now() < this.#pulsedAt + PERIOD_MS) return;
-    const isOff = scene.shows.heartbeats || scene.isPast || scene.algorithm === 'abd';
+    const isOff = scene.shows.heartbeats || scene.isPast || !hasLeader(scene.algorithm);
     if (isOff || isCalm() || document.hidden) return;
     const heartbeats = recentHeartbeats(scene, this.slowMotion.isUnderLoad);
     const newest = heartbeats.at(-1);

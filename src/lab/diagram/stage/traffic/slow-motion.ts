@@ -1,3 +1,4 @@
+import { hasLog } from '../../../model/algorithms.ts';
 import { labelsOf, writeLabel } from '../../../common/entry-label.ts';
 import { cellAt } from '../../../model/cells.ts';
 import type { Moment } from '../../../playback/moments.ts';
@@ -109,7 +110,7 @@ export class SlowMotion {
 }
 
 function isLogged({ kind, algorithm }: ClientCall): boolean {
-  return kind === 'write' && algorithm === 'raft';
+  return kind === 'write' && hasLog(algorithm);
 }
 
 /** Finds this page's call that wrote the entry with this label. */

@@ -9,8 +9,8 @@ export const absent = 'nothing';
 const VERBS = { write: 'write', read: 'read', 'local-read': 'local read' };
 
 /** Describes a client's call. `what` is the write, such as `x=1`, or the key being read. */
-export function asked({ kind, algorithm, at }: ClientCall, what: string): string {
-  return `${algorithm === 'abd' ? 'ABD ' : ''}${VERBS[kind]} ${what}${at === null ? '' : ` at ${at}`}`;
+export function asked({ kind, at }: ClientCall, what: string): string {
+  return `${VERBS[kind]} ${what}${at === null ? '' : ` at ${at}`}`;
 }
 
 export function told(answer: string): string {
@@ -18,6 +18,6 @@ export function told(answer: string): string {
 }
 
 /** Adds the algorithm to a call description returned by `asked()`. */
-export function withRaft(call: string): string {
-  return `Raft ${call}`;
+export function withAlgorithm(name: string, call: string): string {
+  return `${name} ${call}`;
 }
