@@ -75,21 +75,3 @@ describe('npm run sim', () => {
     expect([status, err.includes('See npm run sim -- --help')]).toEqual([2, true]);
   });
 });
-
-describe('npm run bench', () => {
-  it('the benchmark "core" measures three rates', LIMIT, async () => {
-    const { status, out } = await runCommand('bench', ['core', '--quick', '--runs', '1', '--json']);
-    expect(status).toBe(0);
-    const { rows } = JSON.parse(out) as { rows: { unit: string; value: number }[] };
-    expect(rows.map(({ unit }) => unit)).toEqual(['entries/s', 'entries/s', 'entries/s']);
-    for (const { value } of rows) expect(value).toBeGreaterThan(0);
-  });
-
-  it.each([[['speed']], [['core', '--runs', 'many']], [['--fast']]])(
-    'the command rejects %j with status 2',
-    LIMIT,
-    async (args) => {
-      expect((await runCommand('bench', args)).status).toBe(2);
-    },
-  );
-});

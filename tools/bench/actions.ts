@@ -1,9 +1,9 @@
 import type { Page } from 'playwright';
 import type { AppTabs } from './app-tabs.ts';
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
+import { FAR } from './distance.ts';
 import type { Load } from './load/load.ts';
 import { fill, load, warmUp } from './loads.ts';
-import { FAR, roundTripRow, trafficOf } from './network.ts';
 import type { LoadResult } from './samples.ts';
 
 const SERIES = 5;
@@ -20,7 +20,8 @@ const DEPTHS = [
 export const actions: Benchmark = {
   name: 'actions',
   about: `actions and updates that add 1 to one key, over a round trip of ${FAR.roundTripMs} ms and on one machine`,
-  note: `The rows in milliseconds use the tabs of \`network\`, so a ratio counts round trips. The twelve concurrent actions are ${BURST} from
+  note: `The rows in milliseconds use three browser contexts, which keep IndexedDB in memory. Chromium delays their WebRTC packets. The baseline
+is the round trip that \`getStats()\` reports, so a ratio counts round trips. The twelve concurrent actions are ${BURST} from
 each tab, timed from the first call until the last result. The rates are measured with hidden tabs in one browser. Their baseline is \`put\`
 through the same tab, with the same number in flight. The benchmark fails if the key does not count each call once.`,
   run: async (context) => [...(await farRows(context)), ...(await rateRows(context))],
@@ -66,6 +67,7 @@ async function farRows(context: BenchContext): Promise<Row[]> {
   const series = fill(context.isQuick ? SERIES_IF_QUICK : SERIES, 1);
   const p50 = (page: Page, by: 'action' | 'update') => async () =>
     (await counter.increment(page, by, series)).p50;
+  const roundTrips = () => tabs.follower.evaluate(() => window.app.roundTrips());
   const figures = [
     ['a follower’s action: p50', p50(tabs.follower, 'action'), 2.2],
     ['the leader’s action: p50', p50(tabs.leader, 'action'), null],
@@ -75,10 +77,10 @@ async function farRows(context: BenchContext): Promise<Row[]> {
   const rows: Row[] = [];
   for (const [figure, measure, limit] of figures) {
     context.tell(figure);
-    const { baselines, values } = await interleave(context, () => trafficOf(tabs.follower), measure);
-    const roundTrips = baselines.flatMap(({ roundTripsMs }) => roundTripsMs);
+    const { baselines, values } = await interleave(context, roundTrips, measure);
+    const baseline = { what: 'a round trip', values: baselines.flat() };
     const target = limit === null ? undefined : ({ bound: 'at most', limit } as const);
-    rows.push(roundTripRow('actions', figure, values, roundTrips, target));
+    rows.push(rowOf('actions', { figure, unit: 'ms', values, baseline, ...(target && { target }) }));
   }
   await counter.check();
   return rows;

@@ -11,7 +11,7 @@ import type { Testbed } from './testbed.ts';
 /** A figure is clearly worse if its median is worse by more than this factor, and the two ranges do not overlap. */
 export const REGRESSION_FACTOR = 1.25;
 /** More of these is better. Less of every other unit is better. */
-const RATES = ['writes/s', 'actions/s', 'frames/s', 'entries/s', 'virtual s/s'];
+const RATES = ['writes/s', 'actions/s', 'virtual s/s'];
 
 /**
  * Measures a benchmark in this checkout and in a commit. The commit's figure is each row's baseline. A regression must

@@ -1,5 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import type { CDPSession, Page } from 'playwright';
+import type { Page } from 'playwright';
 import { emulateLink, type Link } from './distance.ts';
 import type { Load } from './load/load.ts';
 import { forceTurn } from './force-turn.ts';
@@ -11,22 +11,13 @@ const POLL_MS = 50;
 const FORM_TIMEOUT_MS = 60_000;
 
 export interface AppOptions {
-  /** Absent: only the three voters. */
-  readonly tabs?: number;
   readonly link?: Link;
   /** The tabs find no direct path. */
   readonly isRelayed?: boolean;
-  /** Tabs of one browser use the signaling server too, as tabs that are apart do. */
-  readonly hasSignaling?: boolean;
-  readonly formTimeoutMs?: number | undefined;
 }
-
-/** The tabs have not become three voters with a leader in time. */
-export class NotFormedError extends Error {}
 
 /** Tabs of an app that has only the library and draws nothing. Tabs that are apart meet at the signaling server. */
 export class AppTabs extends Tabs {
-  readonly #sessions: CDPSession[] = [];
   #roles: { readonly leader: Page; readonly follower: Page } | null = null;
 
   /** Opens the pages, but no cluster. */
@@ -34,7 +25,8 @@ export class AppTabs extends Tabs {
     await this.addEmptyTabs(count);
     for (const page of this.pages) await page.goto(this.url);
     // Chromium emulates a network only for connections that start after the emulation.
-    if (link !== undefined) await this.emulate(link);
+    if (link !== undefined)
+      for (const page of this.pages) await emulateLink(await page.context().newCDPSession(page), link);
     if (isRelayed) for (const page of this.pages) await page.evaluate(forceTurn);
   }
 
@@ -42,11 +34,8 @@ export class AppTabs extends Tabs {
   async open(options: AppOptions = {}): Promise<this> {
     const timer = new AbortController();
     return this.prepare(async () => {
-      await this.load(options.tabs ?? VOTERS, options);
-      await Promise.race([
-        this.#form(options),
-        failAfter(options.formTimeoutMs ?? FORM_TIMEOUT_MS, timer.signal),
-      ]);
+      await this.load(VOTERS, options);
+      await Promise.race([this.#form(), failAfter(FORM_TIMEOUT_MS, timer.signal)]);
     }).finally(() => timer.abort());
   }
 
@@ -64,21 +53,13 @@ export class AppTabs extends Tabs {
     return this[through].evaluate((what) => window.app.putLoad(what), load);
   }
 
-  /** Sets the network of tabs that were opened with a link. */
-  async emulate(link: Link): Promise<void> {
-    for (const [at, page] of this.pages.entries()) {
-      const session = (this.#sessions[at] ??= await page.context().newCDPSession(page));
-      await emulateLink(session, link);
-    }
-  }
-
   /** Polls until the cluster has formed. It rejects when the tabs are closed. */
-  async #form({ hasSignaling = false }: AppOptions): Promise<void> {
+  async #form(): Promise<void> {
     // All clusters share one origin, so each needs its own app name.
     const app = crypto.randomUUID();
     let invitation = '';
     for (const page of this.pages) {
-      const given = [app, invitation, this.areApart || hasSignaling] as const;
+      const given = [app, invitation, this.areApart] as const;
       invitation = await page.evaluate((all) => window.app.open(...all), given);
     }
     const size = [this.pages.length, VOTERS] as const;
@@ -101,5 +82,5 @@ export class AppTabs extends Tabs {
 
 async function failAfter(timeoutMs: number, signal: AbortSignal): Promise<never> {
   await pause(timeoutMs, null, { signal });
-  throw new NotFormedError(`The tabs have not formed a cluster within ${timeoutMs / 1000} s.`);
+  throw new Error(`The tabs have not formed a cluster within ${timeoutMs / 1000} s.`);
 }

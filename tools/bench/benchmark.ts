@@ -1,4 +1,3 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Testbed } from './testbed.ts';
 import { spreadOf, type Spread } from './statistics.ts';
 
@@ -33,21 +32,11 @@ export interface BenchContext {
   readonly runs: number;
   /** How long each measurement of a load lasts. */
   readonly durationMs: number;
-  /** Selects the large states whose name contains this text. Absent: all. */
-  readonly state?: string | undefined;
   readonly testbed: Testbed;
   /** Reports progress in one line. */
   readonly tell: (text: string) => void;
   /** Throws after the user has interrupted the run. */
   readonly checkInterrupt: () => void;
-}
-
-/** Waits, but no longer than a second after the user has interrupted the run. */
-export async function wait({ checkInterrupt }: BenchContext, ms: number): Promise<void> {
-  for (let left = ms; left > 0; left -= 1000) {
-    checkInterrupt();
-    await pause(Math.min(left, 1000));
-  }
 }
 
 export interface Baseline extends Spread {

@@ -5,7 +5,7 @@ import { ROOT } from '../../scripts/setup/setup.mjs';
 import tabraft from '../../src/library/bindings/vite.ts';
 
 const HERE = join(ROOT, 'tools/bench');
-const ENTRIES = ['src/library/index.ts', 'src/library/guest.ts', 'src/library/actions/index.ts'];
+const ENTRIES = ['src/library/index.ts', 'src/library/actions/index.ts'];
 
 /** Builds the page from the sources in `root`, because dist/ may be older. */
 export async function buildProduct(root: string, outDir: string): Promise<void> {
@@ -13,17 +13,15 @@ export async function buildProduct(root: string, outDir: string): Promise<void> 
 }
 
 /**
- * `baseline`: tabs without Raft. `app`: tabs of an app that has nothing but the library. `newcomer`: an app that only joins and writes.
- * `kept`: an app for `tabraft keep`. `uplink`: an app that transfers megabytes.
+ * `baseline`: tabs without Raft. `app`: tabs of an app that has nothing but the library. `uplink`: an app that transfers megabytes.
  */
-export type BenchPage = 'baseline' | 'app' | 'kept' | 'newcomer' | 'newcomer without hints' | 'uplink';
+export type BenchPage = 'baseline' | 'app' | 'uplink';
 
 /** The page is always this checkout's. It gets the library from the sources in `root`. */
 export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {
   const alias = ENTRIES.map((path) => ({ find: `../../../${path}`, replacement: join(root, path) }));
   await build({
-    root: join(HERE, page.replace(' without hints', '')),
-    plugins: page === 'newcomer' ? [await pluginOf(root)] : [],
+    root: join(HERE, page),
     configFile: false,
     logLevel: 'error',
     resolve: { alias },

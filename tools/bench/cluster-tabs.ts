@@ -1,6 +1,5 @@
 import type { Page } from 'playwright';
 import type { RunningServer } from '../../signaling/http.ts';
-import type { Config } from '../../src/shared/config/schema.ts';
 import { statusOf, untilReady, type RealBrowser } from '../../src/cli/drive/browser.ts';
 import type { Load } from './load/load.ts';
 import type { LoadResult } from './samples.ts';
@@ -8,20 +7,16 @@ import { durationOf, Tabs, type Opening } from './tabs.ts';
 
 declare global {
   interface Window {
-    benchReady: Promise<Opening & { readonly appliedIndex: number }>;
+    benchReady: Promise<Opening>;
   }
 }
 
 const READY_TIMEOUT_MS = 60_000;
 /** A page that comes to the foreground needs this long to fetch the state of all nodes and render it. */
-export const SETTLE_MS = 1000;
+const SETTLE_MS = 1000;
 
 export interface ClusterOptions {
   readonly tabs: number;
-  /** Changes the values of config.json for this cluster. */
-  readonly amend?: (config: Config) => Config;
-  /** The query in the pages' URL. */
-  readonly query?: string;
 }
 
 /** Tabs of the lab on their own server. They have their own origin, and so share no storage with another cluster. */
@@ -31,27 +26,17 @@ export class ClusterTabs extends Tabs {
     browser: RealBrowser,
     private readonly server: RunningServer,
     private readonly loadScript: string,
-    query = '',
   ) {
-    super(browser, `http://localhost:${server.port}/${query}`);
+    super(browser, `http://localhost:${server.port}/`);
   }
 
   /** Opens tabs one after the other, until `count` have joined. */
   async growTo(count: number): Promise<void> {
-    while (this.pages.length < count) await this.openTab();
-  }
-
-  async openTab(): Promise<Page> {
-    const page = await this.addTab();
-    await untilReady(page, READY_TIMEOUT_MS);
-    return page;
-  }
-
-  /** Opens a tab, and does not wait until it has joined. */
-  async addTab(): Promise<Page> {
-    const page = await this.browser.openTab(this.url);
-    this.pages.push(page);
-    return page;
+    while (this.pages.length < count) {
+      const page = await this.browser.openTab(this.url);
+      this.pages.push(page);
+      await untilReady(page, READY_TIMEOUT_MS);
+    }
   }
 
   /** Opens all tabs at once. Returns the time from the first request until all are ready, in milliseconds. */
@@ -74,18 +59,8 @@ export class ClusterTabs extends Tabs {
   async run(page: Page, load: Load): Promise<LoadResult> {
     await page.bringToFront();
     await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
-    return this.runHidden(page, load);
-  }
-
-  /** Runs the load without moving the tab to the foreground. */
-  async runHidden(page: Page, load: Load): Promise<LoadResult> {
-    await this.equip(page);
-    return page.evaluate((what) => window.bench.putLoad(what), load);
-  }
-
-  /** Gives a page its `window.bench`. The page loses it when it reloads. */
-  async equip(page: Page): Promise<void> {
     await page.evaluate(this.loadScript);
+    return page.evaluate((what) => window.bench.putLoad(what), load);
   }
 
   override async close(): Promise<void> {
@@ -95,7 +70,7 @@ export class ClusterTabs extends Tabs {
 }
 
 /** Gives a page `window.benchReady` from its next load on. The page records the times, because Node would see them late. */
-export async function watchReady(page: Page): Promise<void> {
+async function watchReady(page: Page): Promise<void> {
   await page.addInitScript(noteReady, READY_TIMEOUT_MS);
 }
 
@@ -105,9 +80,9 @@ function noteReady(timeoutMs: number): void {
       configurable: true,
       set(api: Window['tabraft']) {
         Object.defineProperty(window, 'tabraft', { value: api });
-        api.ready(timeoutMs).then(({ appliedIndex }) => {
+        api.ready(timeoutMs).then(() => {
           const { timeOrigin: begun } = performance;
-          resolve({ begun, ready: begun + performance.now(), appliedIndex });
+          resolve({ begun, ready: begun + performance.now() });
         }, reject);
       },
     });

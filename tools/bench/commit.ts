@@ -1,65 +1,16 @@
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
-import { latencyRows, sum } from './latency.ts';
-import { load, PAGE_REPLICATION, pageReplication, replication, roundTrip, WRITE_BYTES } from './loads.ts';
-import { inForegroundLab, inLibrary, named, type Stage } from './stage.ts';
-
-const SEQUENCE = 100;
-const ONE_WRITE = { figure: 'p50', inFlight: 1, bytes: WRITE_BYTES, of: 'p50' } as const;
+import { latencyRows } from './latency.ts';
+import { load, PAGE_REPLICATION, pageReplication, replication, WRITE_BYTES } from './loads.ts';
+import { inForegroundLab, inLibrary, type Stage } from './stage.ts';
 
 export const commit: Benchmark = {
   name: 'commit',
   about: 'one write at a time through the leader: 100 bytes, three tabs, strict durability',
-  pairedLoads: [{ ...ONE_WRITE, through: 'leader' }],
+  pairedLoads: [{ figure: 'p50', inFlight: 1, bytes: WRITE_BYTES, of: 'p50', through: 'leader' }],
   run: async (context) => [
     ...(await inLibrary(context, 'leader', (stage) => libraryRows(context, stage))),
     await inForegroundLab(context, (stage) => labRow(context, stage)),
   ],
-};
-
-export const commitFollower: Benchmark = {
-  name: 'commit-follower',
-  about: 'one write at a time through a follower',
-  pairedLoads: [{ ...ONE_WRITE, through: 'follower' }],
-  run: (context) =>
-    inLibrary(context, 'follower', async (stage) => {
-      const { baselines, values } = await interleave(
-        context,
-        async () =>
-          sum(await stage.baseline(pageReplication(context)), await stage.baseline(roundTrip(context))),
-        () => stage.cluster(load(context, 'put')),
-      );
-      return latencyRows('commit-follower', {
-        what: stage.name,
-        values,
-        baseline: `${PAGE_REPLICATION} + a round trip`,
-        baselines,
-      });
-    }),
-};
-
-export const serial: Benchmark = {
-  name: 'serial-100',
-  about: `${SEQUENCE} sequential writes through the leader`,
-  run: (context) =>
-    inLibrary(context, 'leader', async (stage) => {
-      const { baselines, values } = await interleave(
-        context,
-        () => stage.baseline(pageReplication({ durationMs: context.durationMs / 3 })),
-        () => stage.cluster({ ...load(context, 'put'), durationMs: null, count: SEQUENCE }),
-      );
-      return [
-        rowOf('serial-100', {
-          figure: named(stage, `${SEQUENCE} writes`),
-          unit: 's',
-          values: values.map(({ perSecond }) => SEQUENCE / perSecond),
-          baseline: {
-            what: PAGE_REPLICATION,
-            values: baselines.map(({ perSecond }) => SEQUENCE / perSecond),
-          },
-          target: { bound: 'at most', limit: 0.6, of: 'value' },
-        }),
-      ];
-    }),
 };
 
 async function libraryRows(context: BenchContext, stage: Stage): Promise<Row[]> {

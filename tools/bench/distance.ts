@@ -8,6 +8,9 @@ export interface Link {
   readonly lossPercent: number;
 }
 
+/** The network between people who are far apart. */
+export const FAR: Link = { roundTripMs: 200, lossPercent: 0 };
+
 /** The line of a person who opens an app. */
 export const HOME_LINE = { roundTripMs: 150, lossPercent: 0, mbitPerSecond: 10 } as const;
 

@@ -11,7 +11,7 @@ export interface Commit {
   readonly hash: string;
 }
 
-/** The previous release, which is the baseline of idle rooms and keepers. */
+/** The previous release, which is the oldest commit that can be a baseline. */
 export const RELEASE = { name: 'release 1.0.0', commit: '2df6dd4e' };
 
 export const SERVER_ENTRY = 'signaling/http.ts';

@@ -1,5 +1,4 @@
-import { HOME_LINE } from './distance.ts';
-import { FAR } from './network.ts';
+import { FAR, HOME_LINE } from './distance.ts';
 
 /** A row of the performance page, and the saved figure that it shows. */
 export type Headline = readonly [label: string, benchmark: string, figure: string];

@@ -26,9 +26,3 @@ export function latencyRows(
     });
   });
 }
-
-/** Adds up steps that run one after the other. */
-export function sum(...parts: readonly Percentiles[]): Percentiles {
-  const total = (percentile: 'p50' | 'p99'): number => parts.reduce((ms, part) => ms + part[percentile], 0);
-  return { p50: total('p50'), p99: total('p99') };
-}

@@ -1,6 +1,4 @@
 import type { BenchContext } from './benchmark.ts';
-import type { ClusterTabs } from './cluster-tabs.ts';
-import type { BaselineTabs } from './baseline-tabs.ts';
 import type { BaselineLoad } from './baseline/contract.ts';
 import type { Load } from './load/load.ts';
 
@@ -56,15 +54,4 @@ export function roundTrip(
   from: 'worker' | 'page' = 'worker',
 ): BaselineLoad {
   return { kind: 'round-trip', inFlight, bytes: ROUND_TRIP_BYTES, durationMs, from };
-}
-
-/** Warms up the cluster and the baseline, because code is slow when it first runs. */
-export async function warm(
-  { durationMs }: Pick<BenchContext, 'durationMs'>,
-  cluster: ClusterTabs,
-  baseline: BaselineTabs,
-): Promise<void> {
-  await baseline.run(replication({ durationMs: durationMs / 2 }));
-  for (const page of cluster.pages)
-    await cluster.runHidden(page, load({ durationMs: durationMs / 2 }, 'put'));
 }

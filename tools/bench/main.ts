@@ -11,17 +11,8 @@ import { BENCHMARKS } from './catalog.ts';
 import { findCommit, type Commit } from './earlier.ts';
 import { HEADLINE_BENCHMARKS, HEADLINE_DEFAULTS } from './headlines.ts';
 import type { Testbed } from './testbed.ts';
-import {
-  comparisonOf,
-  machine,
-  savedResultsOf,
-  savedTargetsOf,
-  tableOf,
-  withFormerFields,
-  type Results,
-} from './report.ts';
+import { comparisonOf, machine, savedResultsOf, savedTargetsOf, tableOf, type Results } from './report.ts';
 import { readSaved, save, writePages } from './save.ts';
-import { statesOf } from './state.ts';
 
 const LONG = BENCHMARKS.filter(({ isLong }) => isLong);
 const PAIRED = BENCHMARKS.filter(({ pairedLoads }) => pairedLoads !== undefined);
@@ -42,7 +33,6 @@ By default, all benchmarks run except the long ones: ${namesOf(LONG)}.
 
   --all           include the long benchmarks, but skip those whose packages are not installed
   --headlines     run the benchmarks of the performance page, which takes about 15 minutes
-  --state TEXT    in write-pauses and state, measure only the states whose name contains TEXT, such as "100 MB"
   --quick         check that a benchmark works, with too few runs and too little data for meaningful figures
   --runs N        runs per figure (default: ${DEFAULTS.runs}; --headlines: ${HEADLINE_DEFAULTS.runs}; --quick: ${QUICK_DEFAULTS.runs})
   --duration TIME length of each run under load (default: ${DEFAULTS.duration}; --headlines: ${HEADLINE_DEFAULTS.duration}; --quick: ${QUICK_DEFAULTS.duration})
@@ -80,7 +70,6 @@ interface Options {
   readonly json: boolean;
   readonly before: Results | null;
   readonly commit: Commit | null;
-  readonly state: string | undefined;
   readonly isSaved: boolean;
 }
 
@@ -146,7 +135,6 @@ function readOptions(): Options | SavedOptions | null {
       compare: { type: 'string' },
       against: { type: 'string' },
       all: { type: 'boolean', default: false },
-      state: { type: 'string' },
       headlines: { type: 'boolean', default: false },
       results: { type: 'boolean', default: false },
       targets: { type: 'boolean', default: false },
@@ -165,7 +153,6 @@ function readOptions(): Options | SavedOptions | null {
   const names = values.headlines ? [...HEADLINE_BENCHMARKS, ...positionals] : positionals;
   if (values.all && names.length > 0)
     throw new UsageError('--all cannot be combined with --headlines or a NAME');
-  if (values.state !== undefined) checkState(values.state, values);
   const defaults = values.quick ? QUICK_DEFAULTS : values.headlines ? HEADLINE_DEFAULTS : DEFAULTS;
   return {
     chosen: values.all ? installedBenchmarks() : choose(names, isAgainst),
@@ -175,7 +162,6 @@ function readOptions(): Options | SavedOptions | null {
     json: values.json,
     before: values.compare === undefined ? null : readResults(values.compare),
     commit: values.against === undefined ? null : findCommit(values.against),
-    state: values.state,
     isSaved: values.save,
   };
 }
@@ -199,13 +185,6 @@ function installedBenchmarks(): Benchmark[] {
     if (missing !== null) tell(`${name}: skipped. ${missing}`);
     return missing === null;
   });
-}
-
-function checkState(text: string, options: { readonly quick: boolean; readonly save: boolean }): void {
-  if (options.save) throw new UsageError('--state cannot be combined with --save, which keeps whole tables');
-  if (statesOf(options.quick, text).length > 0) return;
-  const names = statesOf(options.quick).map(({ what }) => `"${what}"`);
-  throw new UsageError(`--state: "${text}" is in none of ${names.join(', ')}`);
 }
 
 function namesOf(benchmarks: readonly Benchmark[]): string {
@@ -239,7 +218,7 @@ function readResults(file: string): Results {
 /** Runs the chosen benchmarks. If one fails, the others still run. */
 async function runAll(
   testbed: Testbed,
-  { chosen, isQuick, runs, durationMs, state, commit, isSaved }: Options,
+  { chosen, isQuick, runs, durationMs, commit, isSaved }: Options,
 ): Promise<{ rows: Row[]; hasFailed: boolean }> {
   const rows: Row[] = [];
   let hasFailed = false;
@@ -249,7 +228,6 @@ async function runAll(
       isQuick,
       runs,
       durationMs,
-      state,
       testbed,
       tell: (text) => tell(`${name}: ${text}`),
       checkInterrupt: () => {
@@ -289,7 +267,7 @@ function resultsOf(rows: readonly Row[], isQuick: boolean): Results {
 function report(rows: readonly Row[], { isQuick, json, before, commit }: Options): void {
   const results = resultsOf(rows, isQuick);
   const table = commit === null ? tableOf(rows, before) : comparisonOf(rows, commit.name);
-  if (json) console.log(JSON.stringify({ ...results, rows: results.rows.map(withFormerFields) }, null, 2));
+  if (json) console.log(JSON.stringify(results, null, 2));
   else console.log([results.machine, '', ...table].join('\n'));
 }
 

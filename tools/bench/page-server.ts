@@ -9,9 +9,9 @@ export interface PageServer {
   close(): Promise<void>;
 }
 
-/** Serves a page whose clock is exact. With `mayChange`, it reads the files anew for each request. */
-export async function servePage(directory: string, { mayChange = false } = {}): Promise<PageServer> {
-  const files = sirv(directory, { dev: mayChange, etag: mayChange });
+/** Serves a page whose clock is exact. */
+export async function servePage(directory: string): Promise<PageServer> {
+  const files = sirv(directory);
   return serve((request, response) => {
     // The clocks of isolated pages have a resolution of 5 µs, those of others 100 µs.
     response.setHeader('Cross-Origin-Opener-Policy', 'same-origin');

@@ -42,20 +42,9 @@ export async function renderersUnder(root: number): Promise<ProcessUse[]> {
   return (await reportedUnder(root)).filter(({ isRenderer }) => isRenderer);
 }
 
-/** Returns the CPU time of a browser so far. */
-export async function cpuMsUnder(root: number): Promise<number> {
-  return (await reportedUnder(root)).reduce((sum, { cpuMs }) => sum + cpuMs, 0);
-}
-
 /** Returns the anonymous memory of a browser's tabs. */
 export async function tabBytesUnder(root: number): Promise<number> {
   return (await renderersUnder(root)).reduce((sum, { anonymousBytes }) => sum + anonymousBytes, 0);
-}
-
-/** The resident memory of a process. Each shared page is divided among its users, so the figures can be added. */
-export async function proportionalBytesOf(pid: number): Promise<number> {
-  const text = await readFile(`/proc/${pid}/smaps_rollup`, 'utf8').catch(() => ''); // it has ended
-  return 1024 * Number(/^Pss:\s+(\d+)/m.exec(text)?.[1] ?? 0);
 }
 
 async function describe(name: string): Promise<ProcessUse | null> {

@@ -10,7 +10,7 @@ import { WRITE_BYTES } from './loads.ts';
 import { spreadOf } from './statistics.ts';
 
 const NAME = 'relayed';
-/** The round trip between a person and the server. A relayed path then has the round trip of `network`. */
+/** The round trip between a person and the server. A relayed path has twice that. */
 const ROUND_TRIP_MS = 100;
 
 /** Each run for traffic spans a whole attempt at WebRTC and the pause after it. */

@@ -5,14 +5,14 @@ import type { Spread } from './statistics.ts';
 export interface MeasuredRow extends Row {
   /** The day of the measurement. */
   readonly measured: string;
-  /** The release that the measured code was written for. Older files lack it. */
-  readonly release?: string;
+  /** The release that the measured code was written for. */
+  readonly release: string;
 }
 
 /** The format that `--json` prints and `--compare` reads. */
 export interface Results {
   readonly machine: string;
-  /** When the run started, in ISO format. Older files lack it. */
+  /** When the run started, in ISO format. */
   readonly startedAt?: string | undefined;
   readonly isQuick: boolean;
   readonly rows: readonly MeasuredRow[];
@@ -21,11 +21,6 @@ export interface Results {
 /** A row keeps its machine and the start of its run, because the saved results combine several runs. */
 export type SavedRow = MeasuredRow & Pick<Results, 'machine' | 'startedAt'>;
 
-/** Programs that read `--json` may use the former names of two fields. */
-export function withFormerFields(row: Row): object {
-  return { ...row, floor: row.baseline, aim: row.target };
-}
-
 /** Describes the kind of machine, without anything that identifies it. */
 export function machine(): string {
   return `${cpus().length} cores, ${cpus()[0]?.model ?? 'an unknown CPU'}, ${systemType()}, Node ${process.version}`;
@@ -33,24 +28,13 @@ export function machine(): string {
 
 const HEADINGS = ['', 'median', 'min', 'max', 'runs', 'baseline', 'ratio', 'target', ''];
 
-/** Older files have other names for some figures. Each pattern matches `benchmark: figure`. */
-const RENAMED: readonly (readonly [former: RegExp, current: string])[] = [
-  [/processor time/, 'CPU time'],
-  [/^idle: one in front/, 'idle: one in the foreground'],
-  [/^commit: p50$/, 'commit: lab in the foreground: p50'],
-  [/^throughput: 256 in flight$/, 'throughput: lab in the foreground, 256 in flight'],
-  [/^state(: .* while it is written)$/, 'write-pauses$1'],
-  [/each its own proposal$/, 'one request a turn'],
-  [/64 to a proposal$/, '64 requests a turn'],
-];
-
 /** `before`: earlier results. Their ratios get a separate column. */
 export function tableOf(rows: readonly Row[], before: Results | null): string[] {
   const headings = before === null ? HEADINGS : [...HEADINGS, 'vs. earlier'];
   return aligned([headings, ...rows.map((row) => cellsOf(row, before))]);
 }
 
-export function originOf({ release = 'unknown', measured, machine }: SavedRow): string {
+export function originOf({ release, measured, machine }: SavedRow): string {
   return `Release ${release}, measured on ${measured} (${machine}).`;
 }
 
@@ -75,7 +59,7 @@ export function savedTargetsOf(saved: readonly SavedRow[]): string[] {
     `${short(row.value)} ${row.unit}`,
     times(row.ratio),
     row.target ?? '',
-    row.release ?? '',
+    row.release,
     row.met ? 'met' : 'not met',
   ]);
   const table = aligned([['', 'median', 'ratio', 'target', 'release', ''], ...lines]);
@@ -135,15 +119,9 @@ function cellsOf(row: Row, before: Results | null): string[] {
   return [...cells, earlier === undefined ? 'new' : times(value / earlier.value)];
 }
 
-/** Finds the same figure in earlier results, also under a former name. */
+/** Finds the same figure in earlier results. */
 export function findSame(earlier: readonly Row[], row: Row): Row | undefined {
-  const wanted = `${row.benchmark}: ${row.figure}`;
-  return earlier.find(({ benchmark, figure }) => {
-    const name = `${benchmark}: ${figure}`;
-    return [name, RENAMED.reduce((text, [former, current]) => text.replace(former, current), name)].includes(
-      wanted,
-    );
-  });
+  return earlier.find(({ benchmark, figure }) => benchmark === row.benchmark && figure === row.figure);
 }
 
 /** Formats a ratio. A baseline of zero has none: the ratio is then infinite, or null in JSON. */

@@ -1,6 +1,4 @@
-import type { Page } from 'playwright';
 import type { BenchContext } from './benchmark.ts';
-import type { ClusterTabs } from './cluster-tabs.ts';
 import type { BaselineTabs } from './baseline-tabs.ts';
 import type { BaselineLoad } from './baseline/contract.ts';
 import type { Testbed } from './testbed.ts';
@@ -20,16 +18,6 @@ export interface Stage {
 }
 
 export type Through = 'leader' | 'follower';
-
-/** A hidden page of the lab. */
-export function hiddenLab(
-  { testbed }: BenchContext,
-  cluster: ClusterTabs,
-  baseline: BaselineTabs,
-  page: Page,
-): Stage {
-  return hidden('hidden', testbed, baseline, (what) => cluster.runHidden(page, what));
-}
 
 /** Measures through the library, in three hidden tabs that draw nothing. */
 export async function inLibrary<T>(

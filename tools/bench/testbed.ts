@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -9,8 +9,6 @@ import { findOrInstallBrowser } from '../../scripts/browser.mjs';
 import { ROOT } from '../../scripts/setup/setup.mjs';
 import type * as Files from '../../signaling/site/app-files.ts';
 import type * as Server from '../../signaling/http.ts';
-import type { Config } from '../../src/shared/config/schema.ts';
-import { decodeText } from '../../src/shared/text/decode.ts';
 import { RealBrowser } from '../../src/cli/drive/browser.ts';
 import { AppTabs, type AppOptions } from './app-tabs.ts';
 import { buildLoad, buildPage, buildProduct, type BenchPage } from './build.ts';
@@ -38,20 +36,12 @@ export class Testbed {
   readonly #children = new AbortController();
   #closing: Promise<void> | null = null;
   readonly #earlier = new Map<string, Testbed>();
-  readonly #furtherBrowsers: Promise<RealBrowser>[] = [];
-  #profiles = 0;
-  #configs = 0;
 
   /** `root`: the directory with the sources to measure. */
   constructor(
     private readonly tell: (text: string) => void,
     readonly root: string = ROOT,
   ) {}
-
-  /** Aborts when the testbed closes. */
-  get signal(): AbortSignal {
-    return this.#children.signal;
-  }
 
   /** Returns a testbed for the sources of an earlier commit. It closes with this one. */
   async earlier(commit: Commit): Promise<Testbed> {
@@ -67,15 +57,15 @@ export class Testbed {
   }
 
   /** Opens a cluster of `tabs` settled members of the lab. With 0 tabs, it starts only the server. */
-  async openCluster({ tabs, amend = (config) => config, query }: ClusterOptions): Promise<ClusterTabs> {
+  async openCluster({ tabs }: ClusterOptions): Promise<ClusterTabs> {
     this.#checkOpen();
     const distDir = await (this.#productDir ??= this.#buildProduct());
     const loadScript = await this.loadScript();
     const browser = await this.browser();
-    const configFile = await this.#writeConfig(amend);
+    const configFile = join(this.root, 'config.json');
     const { startServer } = await this.#server();
     const server = await startServer({ port: 0, host: null, distDir, configFile });
-    const cluster = new ClusterTabs(browser, server, loadScript, query);
+    const cluster = new ClusterTabs(browser, server, loadScript);
     return cluster.prepare(() => cluster.growTo(tabs));
   }
 
@@ -117,25 +107,11 @@ export class Testbed {
 
   async browser(): Promise<RealBrowser> {
     this.#checkOpen();
-    return (this.#browser ??= this.#launch('profile'));
-  }
-
-  /** Starts a further browser with a new profile, so that its CPU time can be told apart. */
-  async openBrowser(): Promise<RealBrowser> {
-    this.#checkOpen();
-    this.#profiles += 1;
-    const browser = this.#launch(`profile-${this.#profiles}`);
-    this.#furtherBrowsers.push(browser);
-    return browser;
-  }
-
-  async #endFurtherBrowsers(): Promise<void> {
-    for (const browser of await Promise.allSettled(this.#furtherBrowsers.splice(0)))
-      if (browser.status === 'fulfilled') await browser.value.kill();
+    return (this.#browser ??= this.#launch());
   }
 
   /**
-   * Ends all browsers. The next use starts another one. Call it before measuring memory, because the process of a closed
+   * Ends the browser. The next use starts another one. Call it before measuring memory, because the process of a closed
    * tab may live on for a while.
    */
   async endBrowser(): Promise<void> {
@@ -144,7 +120,6 @@ export class Testbed {
     this.#emptyPage = null;
     this.#bareAnimation = null;
     await browser?.kill();
-    await this.#endFurtherBrowsers();
   }
 
   /** Shows an empty page in the foreground, which hides all other tabs. */
@@ -180,7 +155,6 @@ export class Testbed {
   async #close(): Promise<void> {
     this.#children.abort();
     for (const earlier of this.#earlier.values()) await earlier.close();
-    await this.#endFurtherBrowsers();
     const [browser, ...servers] = await Promise.allSettled([this.#browser, ...this.#pageServers.values()]);
     if (browser.status === 'fulfilled') await browser.value?.kill();
     for (const server of servers) if (server.status === 'fulfilled') await server.value.close();
@@ -200,8 +174,8 @@ export class Testbed {
     return (await import(url)) as typeof Server;
   }
 
-  async #launch(profile: string): Promise<RealBrowser> {
-    return RealBrowser.launch(findOrInstallBrowser(), join(await this.#directory, profile), {
+  async #launch(): Promise<RealBrowser> {
+    return RealBrowser.launch(findOrInstallBrowser(), join(await this.#directory, 'profile'), {
       hasMotion: true,
     });
   }
@@ -216,7 +190,7 @@ export class Testbed {
   async #serve(page: Site): Promise<PageServer> {
     const outDir = join(await this.#directory, page);
     await (page === 'peers' ? buildComparedApps(this.root, outDir) : buildPage(this.root, page, outDir));
-    if (page !== 'peers' && !page.startsWith('newcomer')) return servePage(outDir);
+    if (page !== 'peers') return servePage(outDir);
     const { AppFiles } = await this.#appFiles();
     return serveDeployed(new AppFiles(outDir));
   }
@@ -224,13 +198,5 @@ export class Testbed {
   async #appFiles(): Promise<typeof Files> {
     if (this.root === ROOT) return import('../../signaling/site/app-files.ts');
     return (await import(pathToFileURL(join(this.root, 'signaling/site/app-files.ts')).href)) as typeof Files;
-  }
-
-  async #writeConfig(amend: (config: Config) => Config): Promise<string> {
-    const config = JSON.parse(decodeText(await readFile(join(this.root, 'config.json')))) as Config;
-    this.#configs += 1;
-    const file = join(await this.#directory, `config-${this.#configs}.json`);
-    await writeFile(file, JSON.stringify(amend(config)));
-    return file;
   }
 }

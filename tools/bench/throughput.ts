@@ -1,5 +1,4 @@
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
-import type { Load } from './load/load.ts';
 import { load, PAGE_REPLICATION, pageReplication, warmUp, WRITE_BYTES } from './loads.ts';
 import { inForegroundLab, inLibrary, named, type Stage } from './stage.ts';
 
@@ -16,10 +15,6 @@ const DEPTHS: readonly Depth[] = [
 ];
 /** The load through a follower, and through the lab. */
 const USUAL_DEPTH: Depth = { inFlight: 256, bytes: WRITE_BYTES };
-
-/** The largest transaction that the default limits allow. */
-const PUTS_PER_CALL = 128;
-const BULK_IN_FLIGHT = [256, 2048];
 
 const THROUGH_FOLLOWER = `${nameOf(USUAL_DEPTH)} through a follower`;
 
@@ -42,19 +37,6 @@ export const throughput: Benchmark = {
     const [rate] = await inForegroundLab(context, (stage) => throughputRows(context, stage, USUAL_DEPTH));
     return [...rows, rate];
   },
-};
-
-export const bulk: Benchmark = {
-  name: 'bulk',
-  about:
-    'writes per second in transactions of 128 puts and as single puts, with 256 and 2,048 writes in flight',
-  run: (context) =>
-    inLibrary(context, 'leader', async (stage) => {
-      await stage.cluster(bulkLoad(context, USUAL_DEPTH.inFlight));
-      const rows: Row[] = [];
-      for (const inFlight of BULK_IN_FLIGHT) rows.push(...(await bulkRows(context, stage, inFlight)));
-      return rows;
-    }),
 };
 
 function nameOf({ inFlight, bytes }: Depth): string {
@@ -105,29 +87,4 @@ async function followerRow(context: BenchContext, stage: Stage): Promise<Row> {
     baseline: { what: 'through the leader', values: baselines },
     target: { bound: 'at least', limit: 0.8 },
   });
-}
-
-function bulkLoad(context: BenchContext, inFlight: number): Load {
-  return { ...load(context, 'put', inFlight), putsPerCall: PUTS_PER_CALL };
-}
-
-async function bulkRows(context: BenchContext, stage: Stage, inFlight: number): Promise<Row[]> {
-  const what = named(stage, nameOf({ inFlight, bytes: WRITE_BYTES }));
-  context.tell(what);
-  const { baselines, values } = await interleave(
-    context,
-    async () => (await stage.baseline(pageReplication(context, inFlight))).perSecond,
-    async () => ({
-      transactions: await stage.cluster(bulkLoad(context, inFlight)),
-      'single puts': await stage.cluster(load(context, 'put', inFlight)),
-    }),
-  );
-  return (['transactions', 'single puts'] as const).map((kind) =>
-    rowOf('bulk', {
-      figure: `${what}: ${kind}`,
-      unit: 'writes/s',
-      values: values.map((results) => results[kind].perSecond),
-      baseline: { what: PAGE_REPLICATION, values: baselines },
-    }),
-  );
 }

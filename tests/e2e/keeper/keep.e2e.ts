@@ -1,7 +1,7 @@
 import { readdir, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
-import { KeeperProcess } from '../../../tools/bench/keeper-process.ts';
+import { KeeperProcess } from '../support/keeper-process.ts';
 import type { ProcessUse } from '../../../tools/bench/processes.ts';
 import { installPackage } from '../../../scripts/testing/install-package.mjs';
 import { killTreeOf } from '../../../src/cli/drive/process-tree.ts';

@@ -3,7 +3,7 @@ import type { IncomingMessage, RequestListener } from 'node:http';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { Page } from '@playwright/test';
-import { KeeperProcess } from '../../../tools/bench/keeper-process.ts';
+import { KeeperProcess } from '../support/keeper-process.ts';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
 import { installPackage } from '../../../scripts/testing/install-package.mjs';
 import { runNode } from '../support/command.ts';

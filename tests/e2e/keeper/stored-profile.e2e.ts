@@ -1,7 +1,7 @@
 import { mkdir, readdir, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { chromium } from '@playwright/test';
-import { KeeperProcess } from '../../../tools/bench/keeper-process.ts';
+import { KeeperProcess } from '../support/keeper-process.ts';
 import { AppTab, test } from '../support/app-site.ts';
 import { runNode } from '../support/command.ts';
 import { expect, ROOT } from '../support/fixtures.ts';

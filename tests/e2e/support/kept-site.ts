@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BrowserContext, Page } from '@playwright/test';
-import { KeeperProcess } from '../../../tools/bench/keeper-process.ts';
+import { KeeperProcess } from './keeper-process.ts';
 import { installPackage } from '../../../scripts/testing/install-package.mjs';
 import { ROOT } from './fixtures.ts';
 import { PotluckSite } from './potluck-site.ts';

@@ -9,8 +9,8 @@ import { runCommand } from '../support/command.ts';
 import { ROOT } from '../support/fixtures.ts';
 
 // How fast anything is, is not for tests to say: only that it is measured.
-test('npm run bench measures commits, watches and locks in real tabs, and compares them with a baseline', async () => {
-  const names = ['commit', 'watch', 'lock'];
+test('npm run bench measures commits and locks in real tabs, and compares them with a baseline', async () => {
+  const names = ['commit', 'lock'];
   const { status, out, err } = await runCommand('bench', ['--quick', '--json', '--runs', '1', ...names]);
   expect(err).toContain('commit: starting');
   expect(status).toBe(0);
@@ -22,10 +22,6 @@ test('npm run bench measures commits, watches and locks in real tabs, and compar
     'commit: bare replication inside the worker: p50',
     'commit: bare strict write: p50',
     'commit: lab in the foreground: p50',
-    'watch: one write after the other: p50',
-    'watch: one write after the other: p99',
-    'watch: quiet cluster: p50',
-    'watch: quiet cluster: p99',
     'lock: from the leader: p50',
     'lock: from the leader: p99',
     'lock: from the follower: p50',
@@ -42,14 +38,13 @@ test('npm run bench measures commits, watches and locks in real tabs, and compar
   expect(p50).toMatchObject({
     baseline: { what: 'bare replication from the page', runs: 2 },
   });
-  expect(p50).toMatchObject({ floor: p50?.baseline });
   expect(p50?.ratio).toBeCloseTo((p50?.value ?? 0) / (p50?.baseline?.value ?? 1));
 });
 
 test('npm run bench leaves nothing behind when it is interrupted', async () => {
   const temporary = await mkdtemp(join(tmpdir(), 'tabraft-interrupted-'));
   try {
-    const child = spawn(process.execPath, ['--import', 'tsx', 'tools/bench/main.ts', '--quick', 'members'], {
+    const child = spawn(process.execPath, ['--import', 'tsx', 'tools/bench/main.ts', '--quick', 'form'], {
       cwd: ROOT,
       stdio: ['ignore', 'pipe', 'pipe'],
       env: { ...process.env, TMPDIR: temporary },

@@ -1,27 +1,14 @@
 import { createCluster, openCluster, type Cluster } from '../../../src/library/index.ts';
 import { runLoad, type Load } from '../load/load.ts';
-import { valueOf } from '../load/values.ts';
+import { noise } from '../load/values.ts';
 import type { LoadResult } from '../samples.ts';
-import { runBulkLoad } from './bulk.ts';
 import { clockOfOther, tellTime } from './clock.ts';
 import type { Counter } from './counter.ts';
-import { openCursors, type Cursors } from './cursors.ts';
 import { timeEchoes } from './echo.ts';
-import { ElectionCounter } from './elections.ts';
-import type { Guests, Link } from './guests.ts';
-import type { Quiz } from './quiz.ts';
-import type { Resting } from './resting.ts';
-import { observeConnections, type Traffic } from './traffic.ts';
+import { observeRoundTrips } from './round-trips.ts';
 
 /** The time at which each of several things happened, in milliseconds. All tabs of a cluster have the same clock. */
-export type Times = readonly number[];
-
-export interface WriteOptions {
-  readonly bytes: number;
-  readonly durationMs: number;
-  /** The least pause before each write. 0: none. */
-  readonly pauseMs: number;
-}
+type Times = readonly number[];
 
 export interface SeriesOptions {
   readonly bytes: number;
@@ -48,40 +35,27 @@ declare global {
     app: typeof api;
     /** Exists after `app.openCounter()`. */
     counter: Counter;
-    /** Exists after `app.openCursors()`. */
-    cursors: Cursors;
-    /** Exists after `app.openGuests()`. */
-    guests: Guests;
-    /** Exists after `app.openQuiz()`. */
-    quiz: Quiz;
-    /** Exists after `app.openResting()`. */
-    resting: Resting;
   }
 }
 
 const KEY = 'bench/value';
-/** The value that ends a watch. */
-const LAST = 'last';
 const LOCK = 'bench';
 const SERIES_TIMEOUT_MS = 10_000;
 
 let cluster: Cluster | null = null;
-let appName = '';
 let now = (): number => performance.now();
 let longestPause = Promise.resolve(0);
 let backup = { file: new Blob(), lastKey: '' };
-let told: Promise<Times> = Promise.resolve([]);
-let traffic = (): Promise<Traffic> => Promise.reject(new Error('This tab does not count its traffic.'));
-const elections = new ElectionCounter();
+let roundTrips = (): Promise<number[]> =>
+  Promise.reject(new Error('This tab does not observe its connections.'));
 
 /** The functions that the benchmarks call in a tab of the app. */
 const api = {
   /** Resolves with the cluster's invitation. Without one, this tab founds the cluster. Tabs that are apart share no clock. */
   async open(app: string, invitation: string, isApart: boolean): Promise<string> {
-    appName = app;
     if (isApart) {
-      traffic = observeConnections();
-      cluster = await openCluster({ app, invitation, signaling: '/signaling', logger: elections.logger });
+      roundTrips = observeRoundTrips();
+      cluster = await openCluster({ app, invitation, signaling: '/signaling' });
       return cluster.invitation;
     }
     cluster = await openCluster({ app, invitation });
@@ -117,7 +91,7 @@ const api = {
   longestPause: () => longestPause,
 
   makeBackup(megabytes: number): void {
-    const value = valueOf('noise', 1000);
+    const value = noise(1000);
     const keys = 1000 * megabytes;
     const linesOf = (records: object[]): Blob =>
       new Blob(records.map((record) => `${JSON.stringify(record)}\n`));
@@ -157,8 +131,7 @@ const api = {
   /** Runs a load of writes or reads. Rejects if one fails. */
   async putLoad(load: Load): Promise<LoadResult> {
     const open = theCluster();
-    if (load.putsPerCall !== undefined) return runBulkLoad(open, load, load.putsPerCall);
-    const value = valueOf(load.content ?? 'noise', load.bytes);
+    const value = noise(load.bytes);
     return runLoad(load, load.operation === 'get' ? (key) => open.get(key) : (key) => open.put(key, value));
   },
 
@@ -170,31 +143,10 @@ const api = {
   /** Runs a load of increments. Rejects if one fails. */
   incrementLoad: (by: 'action' | 'update', load: Load) => runLoad(load, window.counter[by]),
 
-  async openCursors(): Promise<void> {
-    window.cursors = await openCursors(theCluster());
-  },
-
-  async openGuests(): Promise<void> {
-    window.guests = (await import('./guests.ts')).createGuests(theCluster);
-  },
-
-  async openQuiz(): Promise<void> {
-    window.quiz = (await import('./quiz.ts')).createQuiz(theCluster);
-  },
-
-  async openResting(): Promise<void> {
-    window.resting = (await import('./resting.ts')).openResting(theCluster());
-  },
-
-  watchAsGuest: async (link: Link) => (await import('./resting.ts')).watchAsGuest(link),
-
-  /** What a new member needs to join the cluster of `open`. */
-  link: (): Link => ({ app: appName, invitation: theCluster().invitation }),
-
   /** Writes one value after the other, and continues after a failure. */
   async writeSeries({ bytes, count, durationMs, pauseMs }: SeriesOptions): Promise<Series> {
     const open = theCluster();
-    const value = valueOf('noise', bytes);
+    const value = noise(bytes);
     const latenciesMs: number[] = [];
     let failures = 0;
     const end = now() + durationMs;
@@ -207,43 +159,8 @@ const api = {
     return { latenciesMs, failures };
   },
 
-  /** Only a tab that is apart counts its traffic and its elections. */
-  traffic: () => traffic(),
-
-  elections: () => elections.counts,
-
-  /** Writes values, and then the one that ends a watch. Resolves with the time at which each write began. */
-  async write({ bytes, durationMs, pauseMs }: WriteOptions): Promise<Times> {
-    const value = valueOf('noise', bytes);
-    const called: number[] = [];
-    const end = now() + durationMs;
-    while (now() < end) {
-      // The pauses differ, so that the writes come at any point between two ticks of the leader.
-      if (pauseMs > 0) await new Promise((resolve) => setTimeout(resolve, pauseMs * (1 + Math.random())));
-      called.push(now());
-      await theCluster().put(KEY, value);
-    }
-    await theCluster().put(KEY, LAST);
-    return called;
-  },
-
-  /** Watches the key of `write`. Resolves once the watch has begun. */
-  async watch(): Promise<void> {
-    const changes = theCluster().watch({ key: KEY });
-    await changes.next(); // the value until now
-    const read = async (): Promise<Times> => {
-      const times: number[] = [];
-      for await (const { value } of changes) {
-        if (value === LAST) break;
-        times.push(now());
-      }
-      return times;
-    };
-    told = read();
-  },
-
-  /** Resolves with the time of each reported change, once `write` has ended the watch. */
-  told: () => told,
+  /** Only a tab that is apart knows its round trips. */
+  roundTrips: () => roundTrips(),
 
   /** Gets a lock again and again. Two tabs that do so hand it to each other. */
   async takeTurns(turns: number): Promise<Turns> {

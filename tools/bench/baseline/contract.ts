@@ -15,8 +15,6 @@ export type BaselineLoad =
     }
   /** Strict writes in this tab alone, one after the other. */
   | { readonly kind: 'write'; readonly bytes: number; readonly durationMs: number }
-  /** Reads this many bytes from one store at once. */
-  | { readonly kind: 'read'; readonly bytes: number }
   /** Sends this many bytes one way, as fast as the channel allows. */
   | { readonly kind: 'transfer'; readonly bytes: number };
 

@@ -1,5 +1,4 @@
 import { expose } from 'comlink';
-import { valueOf } from '../load/values.ts';
 import { resultOf, type LoadResult } from '../samples.ts';
 import { closedLoop } from './closed-loop.ts';
 import type { BaselineLoad, BaselinePlace, PageRequest } from './contract.ts';
@@ -14,9 +13,6 @@ type Requests = Extract<BaselineLoad, { from: string }>;
 
 /** Handles the requests of the page. It calls `respond` for each completed one. */
 type Serve = (requests: readonly PageRequest[], respond: (number: number) => void) => void;
-
-/** The load `read` stores records of the size of a snapshot's chunks. */
-const RECORD_BYTES = 131_072;
 
 /** One tab of the baseline: its disk, its channels and, in tab 0, the load. */
 export class BaselineWorker {
@@ -64,8 +60,6 @@ export class BaselineWorker {
           return await this.#roundTrip(load);
         case 'write':
           return await this.#write(load);
-        case 'read':
-          return await this.#read(load);
         case 'transfer':
           return await this.#transfer(load);
       }
@@ -136,21 +130,6 @@ export class BaselineWorker {
       { inFlight: 1, durationMs },
       (onDone) => (slot) => this.disk.write(body, () => onDone(slot)),
     );
-  }
-
-  async #read({ bytes }: Load<'read'>): Promise<LoadResult> {
-    // The records are noise, like the cluster's values, because the browser would compress equal bytes.
-    const noise = new TextEncoder().encode(valueOf('noise', RECORD_BYTES));
-    for (let left = bytes; left > 0; left -= RECORD_BYTES) {
-      const record = noise.slice(0, left);
-      await new Promise<void>((resolve) => this.disk.write(record, resolve));
-    }
-    const begun = performance.now();
-    const records = await this.disk.read();
-    const elapsed = performance.now() - begun;
-    const read = records.reduce((sum, { length }) => sum + length, 0);
-    if (read !== bytes) throw new Error(`Expected ${bytes} bytes, but read ${read}.`);
-    return resultOf([elapsed], elapsed);
   }
 
   async #transfer({ bytes }: Load<'transfer'>): Promise<LoadResult> {

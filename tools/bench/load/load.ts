@@ -1,23 +1,16 @@
 import { resultOf, type LoadResult } from '../samples.ts';
-import type { Content } from './values.ts';
 
 /** The operations that a page runs on its node. */
 export interface Load {
-  readonly operation: 'put' | 'get' | 'abd-put' | 'abd-get';
+  readonly operation: 'put' | 'get';
   readonly inFlight: number;
   /** The size of each written value. */
   readonly bytes: number;
-  /** Absent: noise, which cannot be compressed. */
-  readonly content?: Content;
   /** The load ends after `durationMs` or after `count` operations, whichever comes first. Null: no limit. */
   readonly durationMs: number | null;
   readonly count: number | null;
   /** The number of keys. The operations use them in turn. */
   readonly keys: number;
-  /** Groups the writes into transactions of this size. Only the library's page can. Absent: each is a `put`. */
-  readonly putsPerCall?: number;
-  /** Retries an operation that fails. Absent: a failure ends the load. */
-  readonly isRepeated?: true;
 }
 
 /** Starts another operation when one ends, until the load ends. Rejects if an operation rejects. */

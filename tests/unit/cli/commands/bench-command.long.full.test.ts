@@ -6,7 +6,6 @@ import { version } from '../../../../package.json';
 import { against, inPairs } from '../../../../tools/bench/against.ts';
 import { interleave, rowOf, type Row } from '../../../../tools/bench/benchmark.ts';
 import { BENCHMARKS } from '../../../../tools/bench/catalog.ts';
-import { keys } from '../../../../tools/bench/keys.ts';
 import type { Testbed } from '../../../../tools/bench/testbed.ts';
 import { comparisonRow, Samples } from '../../../../tools/bench/peers/comparison.ts';
 import { findMissingPeers, PRODUCTS } from '../../../../tools/bench/peers/installation.ts';
@@ -15,7 +14,6 @@ import {
   savedResultsOf,
   savedTargetsOf,
   tableOf,
-  withFormerFields,
   type Results,
 } from '../../../../tools/bench/report.ts';
 import { readSaved, save } from '../../../../tools/bench/save.ts';
@@ -35,7 +33,7 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 describe('npm run bench', () => {
   it('--help prints the usage', LIMIT, async () => {
     const { status, out } = await bench('--help');
-    expect(out).toMatch(/^Usage: npm run bench[^]*commit {2}[^]*soak {2}[^]*--compare FILE[^]*Exit status:/);
+    expect(out).toMatch(/^Usage: npm run bench[^]*commit {2}[^]*size {2}[^]*--compare FILE[^]*Exit status:/);
     expect(status).toBe(0);
   });
 
@@ -48,7 +46,6 @@ describe('npm run bench', () => {
     [['--quick', '--save'], /--save cannot be combined with --quick/],
     [['--results', '--save'], /--results takes only benchmark names/],
     [['--headlines', '--all'], /--all cannot be combined with --headlines/],
-    [['--state', '3 MB', 'state'], /--state: "3 MB" is in none of "10,000 keys", /],
     [['--against', 'HEAD', '--save'], /--against cannot be combined with --save/],
     // The last two reasons are for a copy of the sources without git or its history.
     [
@@ -124,11 +121,6 @@ describe('benchmark figures', () => {
     });
   });
 
-  it('a figure keeps the former names of its baseline and its target', () => {
-    const row = rowOf('commit', { ...measured, baseline, target: { bound: 'at most', limit: 2 } });
-    expect(withFormerFields(row)).toEqual({ ...row, floor: row.baseline, aim: '≤ 2 ×' });
-  });
-
   it('the baseline is measured before and after each run', async () => {
     const order: string[] = [];
     const measure = async (what: string): Promise<number> => Promise.resolve(order.push(what));
@@ -156,12 +148,6 @@ describe('benchmark figures', () => {
     );
     expect(headings).toMatch(/this checkout +range +main +range +ratio +range$/);
     expect(line).toMatch(/^commit: p50 +4.5 ms +3 – 9 +3 ms +2 – 4 +1.50 × +1.25 – 2.00$/);
-  });
-
-  it('a renamed figure is matched by its former name in an older results file', () => {
-    const former = { ...rowOf('commit', { ...measured, values: [9] }), measured: '2026-11-25' };
-    const current = rowOf('commit', { ...measured, figure: 'lab in the foreground: p50' });
-    expect(tableOf([current], { machine: 'this', isQuick: false, rows: [former] })[1]).toMatch(/ 0.50 ×$/);
   });
 
   it('a figure that the earlier results lack is marked as new', () => {
@@ -200,25 +186,6 @@ describe('--against', () => {
     expect(rows.map((row) => row.isRegression === true)).toEqual([isRegression]);
     expect(comparisonOf(rows, 'main')[1]?.endsWith('regression')).toBe(isRegression);
   });
-});
-
-it('the state machine is measured with and without range queries, against a Map baseline', async () => {
-  const rows = await keys.run({
-    isQuick: true,
-    runs: 1,
-    durationMs: 0,
-    testbed: null as unknown as Testbed,
-    tell: () => undefined,
-    checkInterrupt: () => undefined,
-  });
-  expect(rows.map(({ figure, baseline }) => [figure, baseline?.what])).toEqual([
-    ['a new key among 10,000', 'a Map'],
-    ['a new value among 10,000', 'a Map'],
-    ['the first range among 10,000', undefined],
-    ['100 keys in order among 10,000', undefined],
-    ['a new key, after a range among 10,000', 'a Map'],
-  ]);
-  for (const { value } of rows) expect(value).toBeGreaterThan(0);
 });
 
 describe('the packages used for comparison', () => {
@@ -268,22 +235,22 @@ describe('saved results', () => {
   });
 
   it('saving keeps results that were not measured again, along with their machine details', async () => {
-    await save(directory, resultsOf('this', row('read', 1), row('members', 2)), BENCHMARKS);
+    await save(directory, resultsOf('this', row('read', 1), row('lock', 2)), BENCHMARKS);
     await save(directory, resultsOf('another', row('commit', 3), row('read', 4)), BENCHMARKS);
     const saved = await readSaved(directory);
     expect(saved.map(({ benchmark, value, machine }) => `${benchmark} ${value} ${machine}`)).toEqual([
       'commit 3 another',
       'read 4 another',
-      'members 2 this',
+      'lock 2 this',
     ]);
   });
 
   it('each results section shows its release, date and machine, or says that it has no results', async () => {
-    await save(directory, resultsOf('this', row('members', 3)), BENCHMARKS);
+    await save(directory, resultsOf('this', row('lock', 3)), BENCHMARKS);
     const text = savedResultsOf(await readSaved(directory), BENCHMARKS).join('\n');
     expect(text).toContain('Release 0.2.0, measured on 2026-11-25 (this).');
-    expect(text).toMatch(/^members: p50 +3 ms +3 +3 +1 +1 +\(bare\) +3.00 ×/m);
-    expect(text).toContain('No saved results. To measure them: npm run bench -- watch');
+    expect(text).toMatch(/^lock: p50 +3 ms +3 +3 +1 +1 +\(bare\) +3.00 ×/m);
+    expect(text).toContain('No saved results. To measure them: npm run bench -- form');
   });
 
   it('the page shows only headline figures with their baselines, and keeps its prose', async () => {

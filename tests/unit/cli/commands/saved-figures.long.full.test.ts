@@ -29,8 +29,7 @@ describe('the performance page', () => {
   });
 
   it('gives a cause for each benchmark that misses a target', async () => {
-    const [, headlineCauses = ''] = page.split('## Known costs');
-    const causes = headlineCauses + readFileSync(join(root, 'docs/internals/benchmarks.md'), 'utf8');
+    const [, causes = ''] = page.split('## Known costs');
     const missed = (await readSaved(root))
       .filter(({ met }) => met === false)
       .map(({ benchmark }) => benchmark);

@@ -5,7 +5,7 @@ import { PredictedItems } from '../../../../../src/library/data/views/predicted-
 import { inTabs } from '../../../../support/sim-tabs.ts';
 import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
 
-// `npm run bench -- views` measures the time. These tests count the work.
+// These tests count the work, because its time would depend on the machine.
 
 async function setUp() {
   const network = createTestNetwork({ seed: 1 });
