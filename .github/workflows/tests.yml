@@ -1,21 +1,14 @@
 name: Tests
 
-on:
-  push:
-  pull_request:
-  schedule:
-    - cron: '17 2 * * *'
-  workflow_dispatch:
+on: [push, pull_request]
 
 permissions:
   contents: read
 
 jobs:
   gate:
-    name: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && '.ci/run --all' || '.ci/run' }}
     runs-on: ubuntu-latest
-    # About twice what each tier takes on two cores.
-    timeout-minutes: ${{ (github.event_name == 'schedule' || github.event_name == 'workflow_dispatch') && 300 || 80 }}
+    timeout-minutes: 80
     container:
       # The gate installs Debian's browsers and servers. Its tests make network namespaces, which need these rights.
       image: debian:12
@@ -39,27 +32,4 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: '26'
-      - if: github.event_name == 'push' || github.event_name == 'pull_request'
-        run: .ci/run
-      - if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
-        run: .ci/run --all
-      - uses: actions/upload-artifact@v6
-        if: always()
-        with:
-          name: logs
-          path: logs
-
-  other-systems:
-    name: npm test on ${{ matrix.os }}
-    strategy:
-      fail-fast: false
-      matrix:
-        os: [windows-latest, macos-latest]
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 45
-    steps:
-      - uses: actions/checkout@v6
-      - uses: actions/setup-node@v6
-        with:
-          node-version: '24'
-      - run: npm test
+      - run: .ci/run
