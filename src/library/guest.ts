@@ -7,6 +7,20 @@ import type { Codec, Json, NoSchemas, Schemas } from './index.ts';
 /**
  * Opens a cluster with a link from `invite`. Resolves immediately; use `ready` to wait for a member. Throws a
  * `TypeError` for invalid options, and a `ClusterError` if the link is not a guest link.
+ *
+ * Open views without waiting for `ready`. The first 16 watches and reads are then sent with the guest's first message,
+ * which saves a round trip.
+ *
+ * A guest prefers a member in its own browser. When more members open, guests rebalance within about ten seconds. They
+ * avoid noticeably slower members, and leave one whose round trip to the room is 500 ms longer than another's.
+ *
+ * If its member stops responding and the others have a majority, a guest starts to dial another member about a second
+ * after its next call, or within four seconds if it only watches. That takes up to seven seconds in a fork or after
+ * slow responses, and each further member tab on the silent device can add two seconds. A member releases its guests
+ * when it closes, or about five seconds after it loses the majority (longer on a slow network).
+ *
+ * During a move, calls with the default timeout continue, presence disappears for about seven round trips, and channels
+ * lose values. A guest also pauses for two to four seconds if it or its member switches networks.
  */
 export function openGuest<S extends Schemas = NoSchemas>(
   options: GuestOptions<string, S> & { readonly codec?: undefined },

@@ -22,7 +22,11 @@ export function linkOf({ address, token }: GuestLink): string {
   return `#g=${address}${token}`;
 }
 
-/** Whether a URL or a fragment is a guest's link, even a damaged one. Such a link needs `openGuest`, not `openCluster`. */
+/**
+ * Whether a URL or a fragment is a guest's link, even a damaged one. Such a link needs `openGuest`, not `openCluster`.
+ *
+ * A URL with both `#c=` and `#g=` counts as a member link, so append guest links to a URL without a fragment.
+ */
 export function isGuestLink(text: string): boolean {
   return typeof text === 'string' && guestValueIn(text) !== undefined && !isMemberLink(text);
 }

@@ -9,7 +9,12 @@ const NAME = String.raw`[cg](?:=|${ESCAPE}3d|\\u003d|&#(?:61|x3d);)`;
 const SECRET = String.raw`(?:[\w-]|${ESCAPE}(?:2d|5f)){16,}`;
 const LINK = `(${BEFORE})(${NAME})${SECRET}`;
 
-/** Redacts the secret of every member link and guest link in a string, even if it is URL-encoded or JSON-escaped. */
+/**
+ * Redacts the secret of every member link and guest link in a string, even if it is URL-encoded or JSON-escaped.
+ *
+ * It replaces the 16 or more letters, digits, hyphens or underscores after `c=` or `g=` with `redacted`. JSON stays
+ * valid.
+ */
 export function redactLinks(text: string): string {
   if (typeof text !== 'string')
     throw new TypeError('redactLinks: expected a string, such as JSON.stringify(report)');

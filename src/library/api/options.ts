@@ -11,7 +11,10 @@ import { readIceServers, type AskForIceServers } from '../../tab/webrtc/ice-serv
 import { DAMAGED_LINK, parseFragment } from '../../tab/net/fragment.ts';
 
 export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
-  /** The app's name. Tabs of different apps never connect to each other, even with the same invitation. */
+  /**
+   * The app's name, of up to 100 characters. Tabs of different apps never connect to each other, even with the same
+   * invitation.
+   */
   readonly app: string;
   /**
    * The URL of a signaling server, such as `wss://example.org/signaling`. If omitted, the tab connects only to other
@@ -27,6 +30,8 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
   /**
    * The `roomId` of a cluster stored in this browser. An unknown id throws `bad-invitation` and creates nothing. A
    * member's link in `invitation` takes precedence, unless it came from `takeLink` and this tab has opened it before.
+   *
+   * `null` and an empty string are ignored.
    */
   readonly roomId?: string | null | undefined;
   /**
@@ -38,6 +43,8 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
    * STUN and TURN servers, for connections between networks. By default, the signaling server supplies them. If you
    * pass a function, it is called again before new connections, at most every 30 seconds, because TURN credentials may
    * expire.
+   *
+   * The function may be async. An empty list disables STUN and TURN.
    */
   readonly iceServers?: readonly RTCIceServer[] | AskForIceServers | undefined;
   /**
@@ -48,13 +55,44 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
   /** The location of the node's worker, if the bundler does not put it next to the library. */
   readonly worker?: WorkerSource | undefined;
   /**
-   * Where this tab's member stores its data: `indexeddb`, the default, or `opfs`, which commits single writes faster but
-   * guarantees less. A stored member stays where it was created. Browsers without OPFS use IndexedDB.
+   * Where this tab's member stores its data: `indexeddb`, the default, or `opfs`, which commits single writes faster
+   * but guarantees less. A stored member stays where it was created. Browsers without OPFS use IndexedDB.
+   *
+   * With OPFS, a power failure in a member's first 30 seconds can destroy its file. To change a room's storage, restore
+   * a backup with the other option.
+   *
+   * Once a site has used OPFS, none of its rooms opens while the browser refuses access to OPFS, because the library
+   * cannot rule out that the room has a replica there.
    */
   readonly storage?: 'indexeddb' | 'opfs' | undefined;
-  /** Converts values to strings and back. Absent: values are strings. */
+  /**
+   * Converts values to strings and back. Absent: values are strings.
+   *
+   * `json` preserves the order of properties. It throws `invalid` for values that JSON cannot represent, such as `NaN`,
+   * bigints, maps, typed arrays and Vue refs. `undefined` is omitted, or becomes `null` in an array.
+   *
+   * A class instance is stored as its `toJSON()` or its public fields. Without `toJSON`, it throws `invalid` if it has
+   * no public fields, has private members, or keeps state behind an accessor. State in a `WeakMap` that only methods
+   * use cannot be detected.
+   *
+   * A custom codec can return a fallback from `decode`, so that a bad value does not end a watch.
+   */
   readonly codec?: 'json' | 'bytes' | Codec<V> | undefined;
-  /** A Standard Schema for each key prefix, such as `{ 'seat/': z.string() }`. It validates and types writes and reads. */
+  /**
+   * A Standard Schema for each key prefix, such as `{ 'seat/': z.string() }`. It validates and types writes and reads.
+   *
+   * Schemas must be synchronous. The longest matching prefix applies, and other keys are not validated. The schema's
+   * output is stored and parsed again on every read, so transforms must be idempotent: `trim()` is, but `n * 100` is
+   * not. A write that would not read back as written throws `invalid`. JSON turns a `Date` into a string, so use
+   * `z.coerce.date()`.
+   *
+   * A stored value that fails its schema is `undecodable`, unless `catch()` or `fallback()` replaces it. An edit then
+   * stores the replacement. A recursive schema also rejects a value that overflows the stack, which can happen well
+   * within the nesting limit.
+   *
+   * `entry.key` has a type such as `KeyUnder<'seat/'>`, so `update(entry.key, …)` infers the right value type.
+   * `transact` accepts the value type of any prefix.
+   */
   readonly schemas?: S | undefined;
   /**
    * Determines which browsers must be online to write. The tab that creates a cluster chooses this for all tabs.
@@ -62,6 +100,13 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
    * - `fixed` (default): once three browsers are voters, any two of them can write, even after all tabs were closed.
    * - `dynamic`: the set of voters shrinks as tabs close, down to one. After all tabs have closed, writes resume only
    *   when the browser that last held the votes returns.
+   *
+   * Votes move in `dynamic` rooms, in `fixed` rooms with a spare browser, and on `leave`. A transfer takes two round
+   * trips and needs majorities of both the old and the new voters. If browsers close during it, more of them than usual
+   * may have to return. Those that were open at the time are always enough.
+   *
+   * A browser that has reconnected several times within two minutes waits up to 30 seconds for a vote, unless a voter
+   * must be replaced.
    */
   readonly quorum?: Quorum | undefined;
   /** The maximum number of voters: 3, the default, or 5. The tab that creates a cluster chooses this. */
@@ -69,11 +114,35 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
   /**
    * If true, this browser becomes a keeper (an always-on member) until it calls `leave`. While a room has keepers, only
    * keepers vote. A sole keeper can therefore write alone, and no other tab can write without it.
+   *
+   * The browser remains a keeper after it closes, or reopens the room without this option. To end that, call `leave` in
+   * its last open tab while another member is online. Its votes pass to other open keepers, or else to ordinary
+   * members.
+   *
+   * - The option has no effect while the room is full and the tab is an observer.
+   * - A keeper that has lost its storage stays `joining`, because its old identity held the only vote. With two other
+   *   keepers, it recovers automatically. Otherwise, open a tab that has the data and call `startAnew`. Only tabs with
+   *   this option are keepers in the new room.
+   * - If members wait for a keeper that is running, its profile was reverted to before the last `startAnew`. Give it a
+   *   waiting member's link.
    */
   readonly keeper?: boolean | undefined;
   /**
    * If true, a guest caches the entries of its views in this browser, and shows them immediately after a reload.
    * Members ignore this option, because they store a full replica.
+   *
+   * The cache is in `localStorage` and is not encrypted. It holds `status.invitation` and the committed entries of live
+   * views, including action views. It belongs to one invitation and one guest, and tabs share it. A view of the same
+   * key or prefix starts with these entries, and is `stale` and not `loaded` until a member sends data that is
+   * confirmed or at least as recent. Predictions do not run on cached data.
+   *
+   * - A site caches its last four invitations, with up to 262,144 characters of JSON each. An entry has about 70
+   *   characters of overhead. Views are cached whole, and those that changed or loaded most recently have priority.
+   * - The cache is written 250 ms after a change, and when the guest or the page closes.
+   * - `forget` erases it. So does a guest that learns that it was revoked or removed, even in a page without this
+   *   option, and views that still show cached data become empty. After the invitation has expired by the device's
+   *   clock, the cache is erased at its next use, but open views keep their entries until a member responds.
+   * - A corrupt cache is ignored. If storage is full or blocked, the guest logs one warning and continues without it.
    */
   readonly cache?: boolean | undefined;
   /**
@@ -87,11 +156,37 @@ export interface CreateOptions<V = string, S extends Schemas = NoSchemas> extend
   ClusterOptions<V, S>,
   'invitation' | 'roomId' | 'create'
 > {
-  /** The result of `export`, or a file that holds it. The new cluster starts with its keys. */
+  /**
+   * The result of `export`, or a file that holds it. The new cluster starts with its keys.
+   *
+   * Restored keys have revision 1, and new writes get revisions far above the backup's. Members need the new link, and
+   * get new ids. The room inherits the timers and the highest actions `version`. Its clock comes from the restoring
+   * device, so use one with the correct date and the latest code.
+   *
+   * The file can be UTF-8, or UTF-16 with a byte-order mark. It can have any line endings, or be a single JSON array.
+   * If it is truncated, corrupt, from another app or in a newer format, the call throws `bad-backup` and stores
+   * nothing.
+   *
+   * If the backup has invitations, guests keep their links, ids and own keys:
+   *
+   * - Invitations and guest removals revert to the time of the backup, except for revocations that this browser saw.
+   * - An open guest moves to the restored room, and shows its older data. Actions that it had sent without a response
+   *   throw `session-expired` with the outcome `unknown`. Unsent actions run normally.
+   * - An original room without a majority serves no guests, and tells its members to ask for the new link.
+   * - A fork is reported if the original has a majority, or the backup is restored twice. The rooms must share a
+   *   signaling server or a browser, the restored one needs a majority, and it finds only tabs that hold the original's
+   *   data. Detection takes five seconds plus the time to connect. To inspect a backup without a fork, use another
+   *   browser and no signaling server.
+   */
   readonly from?: Blob | undefined;
 }
 
-/** The connection options are those of `openCluster`. They serve to hand over a room that no tab has open. */
+/**
+ * The connection options are those of `openCluster`. They serve to hand over a room that no tab has open.
+ *
+ * A closed room connects as it last did. If you open it with `iceServers` or `worker`, pass them here too, with
+ * `signaling`.
+ */
 export interface DeleteOptions extends Pick<
   ClusterOptions,
   'app' | 'signaling' | 'iceServers' | 'relay' | 'worker'

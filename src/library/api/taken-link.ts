@@ -37,6 +37,17 @@ const page = globalThis as { [PAGE_LINK]?: string | undefined };
  * Returns the room link in the page's URL, and removes it from the address bar and the current history entry. The tab
  * stores the link until it leaves that room, so later calls return it on any page of the origin. Returns an empty
  * string if there is no link.
+ *
+ * The rest of the fragment stays. The tab remembers the link through sleep, reloads, login redirects and back
+ * navigation, but a new tab does not inherit it. The tab forgets it when it calls `leave`, creates a room or takes
+ * another link, and when the browser signs out or clears `localStorage`.
+ *
+ * - A damaged link is returned, so that opening it throws. It is forgotten when the tab loads another URL.
+ * - If another `app` has opened the link first, `openCluster` ignores it, and `openGuest` throws `bad-invitation`.
+ * - With a guest link, `openCluster` never creates a room. If the tab has already opened that link and the browser
+ *   stores a room, that room opens. Otherwise, the call throws `bad-invitation`.
+ * - If `sessionStorage` is full or blocked, a guest link stays in the URL, and a member link is forgotten on reload.
+ * - If `localStorage` is full, a tab that is on another page during a sign-out keeps its link.
  */
 export function takeLink(): string {
   // `location` does not exist during server-side rendering.

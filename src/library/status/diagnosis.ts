@@ -39,7 +39,12 @@ export interface LinkDiagnosis {
   /** The other tab's member name, or null if it is not known to be a member. */
   readonly name: string | null;
   readonly state: 'connecting' | 'connected' | 'failed';
-  /** The network path to the other tab, or null if the link is not open. */
+  /**
+   * The network path to the other tab, or null if the link is not open.
+   *
+   * A direct connection that fails silently is replaced after about ten seconds. In a room of over 1 MB, tabs wait 1.2
+   * seconds for WebRTC before they use the relay. They retry WebRTC every 30 seconds.
+   */
   readonly path: PathKind | null;
   /**
    * How the link's frames reach the node's worker: directly, through the page, or over a channel within this browser.
@@ -65,9 +70,19 @@ export interface StorageDiagnosis {
   readonly quotaBytes: number | null;
   /** True if the browser will not evict the site's data when space runs low. */
   readonly isPersistent: boolean | null;
-  /** True if the browser had lost its stored replica when this tab opened the room. */
+  /**
+   * True if the browser had lost its stored replica when this tab opened the room.
+   *
+   * A loss goes undetected if `localStorage` was cleared too.
+   */
   readonly wasLost: boolean;
-  /** How many of this browser's replicas the tab has skipped because they are corrupt. Absent if there are none. */
+  /**
+   * How many of this browser's replicas the tab has skipped because they are corrupt. Absent if there are none.
+   *
+   * Such a replica is kept, and tried again during outages. Until the tab has downloaded the data as a new member, its
+   * local reads and exports throw. To free the space, call `leave` or `deleteCluster` while another browser has the
+   * room, and open the link again.
+   */
   readonly unreadableReplicas?: number;
 }
 

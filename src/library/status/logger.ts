@@ -32,10 +32,21 @@ export type LogFields =
   /** Any other event. Without a logger, the warnings and errors among these go to the console. */
   | { readonly type: 'notice' };
 
-/** `type` and the fields are stable. The wording of `message` may change. */
+/**
+ * `type` and the fields are stable. The wording of `message` may change.
+ *
+ * The level is `info`, with these exceptions: `retry` is `debug` except for a node, `status` is `warn` for a prolonged
+ * `no-quorum` and `error` for `stopped`, and a `notice` can also be `warn` or `error`. Very brief states may not be
+ * logged.
+ */
 export type LogEvent = LogFields & { readonly level: LogLevel; readonly message: string };
 
-/** A function that takes each event, or an object such as `console`. */
+/**
+ * A function that takes each event, or an object such as `console`.
+ *
+ * An object is called as `info('tabraft: …', { type, …fields })`. For pino, pass `(event) => log[event.level]({
+ * tabraft: event }, event.message)`. The logger's exceptions are ignored.
+ */
 export type Logger =
   | ((event: LogEvent) => unknown)
   | Readonly<Record<LogLevel, (message: string, fields: LogFields) => unknown>>;

@@ -19,6 +19,22 @@ import { withUnreadable } from './unreadable.ts';
  * - `removed`: the cluster has removed this tab's member, and the tab is about to join as a new one.
  * - `stopped`: this tab's node cannot continue.
  * - `closed`: the cluster was closed, left or deleted.
+ *
+ * A tab returns to `starting` if the browser closes its database, as Safari does in the background. Its locks are lost
+ * and writes in flight are `unknown`, but watches continue and new calls wait. It changes its name if another tab has
+ * claimed its replica. After five failed restarts, it stops and asks for a reload, which WebKit needs if its network
+ * process has ended. No data is lost.
+ *
+ * An absent non-voter is removed after an hour, or 30 days in a room with keepers, or at once if the room is full and
+ * another tab wants to join. Each new leader restarts this timer. When the tab returns, it gets a new name and
+ * downloads the data again, and the browser keeps the old replica until then:
+ *
+ * - Reads and writes wait in order, up to their `timeoutMs`. Open views, watches and lock requests continue.
+ * - Local reads, views, `export` and `startAnew` use the old replica, unless another tab is running it. New watches,
+ *   presences and `liveInvitations` wait until the tab has joined.
+ * - A write that was already sent to a leader becomes `unknown`, and pending calls from before it fail.
+ * - If both replicas do not fit, the tab stops until you free space. If another browser has the room, you can instead
+ *   call `deleteCluster` and open the link again.
  */
 export type Phase = 'starting' | 'joining' | 'ready' | 'no-quorum' | 'removed' | 'stopped' | 'closed';
 
@@ -27,7 +43,27 @@ export interface ClusterMember extends MemberView {
   readonly isKeeper: boolean;
 }
 
-/** A split brain: the room has two independent sides, which cannot be merged. */
+/**
+ * A split brain: the room has two independent sides, which cannot be merged.
+ *
+ * The sides must be online together to detect a fork, unless a guest visits both. A report expires after a week without
+ * contact. A sleeping device counts as open for as long as the signaling server lists it.
+ *
+ * Tabs compare their replicas when they connect, so no replica or view mixes two histories, even if a browser profile
+ * was copied or reverted. A tab that has acknowledged or displayed a write either keeps it or reports a fork.
+ * docs/guarantees.md has the two exceptions.
+ *
+ * - A copied browser without writes of its own adopts the newer data silently, with the effects of `joinOtherSide`. It
+ *   becomes a new member if the others can tell that it forgot a vote or a stored write.
+ * - A reverted voter stays `joining` until a majority adds it. If the other voters are too few for that, it keeps its
+ *   old vote until that is transferred. If most voters were reverted, or the profile is from before it became a voter,
+ *   the majority is gone.
+ * - When in doubt, tabs report a fork. Timers and invitations count as writes, and an `unknown` write or an old
+ *   deletion of an ephemeral key may count too.
+ * - A fork is also reported if the source tab closes during the download of a newer replica, so reopen it. The browser
+ *   needs space for both replicas.
+ * - A guest whose member was reverted to before its invitation is `revoked`. Reload it once the member has caught up.
+ */
 export interface Fork {
   readonly kind: ForkKind;
   /** True if a tab of the other side is currently reachable. */
@@ -43,7 +79,13 @@ export interface ClusterStatus {
   readonly advice: Advice | null;
   /** True if a leader can commit writes now. */
   readonly hasQuorum: boolean;
-  /** Why writes are not possible, and which members must come back. Null unless the phase is `no-quorum`. */
+  /**
+   * Why writes are not possible, and which members must come back. Null unless the phase is `no-quorum`.
+   *
+   * A returning browser may reveal that the voters have since changed. A tab that was closed for a while can ask for a
+   * voter that has called `leave`, or for users although a keeper has joined. Open a member with a newer replica, or
+   * the browser that left, unless it has deleted the room.
+   */
   readonly outage: Outage | null;
   /** True if closing this tab would make the room unavailable to other browsers or to guests. An app can warn its user. */
   readonly isEssential: boolean;
@@ -61,7 +103,12 @@ export interface ClusterStatus {
   readonly name: string | null;
   /** The leader's name. */
   readonly leader: string | null;
-  /** All members, also those whose tabs are closed. Guests are not among them. */
+  /**
+   * All members, also those whose tabs are closed. Guests are not among them.
+   *
+   * Promotions appear once they are committed. A closed tab's member and replica are removed after 15 seconds, if
+   * another tab of that browser is open and has the data. An unreadable replica is kept, with a logged warning.
+   */
   readonly members: readonly ClusterMember[];
   /** The connection to the signaling server. `none`: the cluster was opened without one. */
   readonly signaling: 'connecting' | 'connected' | 'lost' | 'none';

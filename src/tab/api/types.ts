@@ -16,7 +16,10 @@ export interface Entry<V, K extends string = string> {
 }
 
 export type Condition<V> =
-  /** Holds if the key has this value. Use null to require that the key does not exist. */
+  /**
+   * Holds if the key has this value. Use null to require that the key does not exist. The JSON codec ignores the order
+   * of properties, up to 500 levels of nesting. Other codecs compare the encoded strings.
+   */
   | { readonly key: string; readonly value: V | null }
   /** Holds if the key was last changed at this revision. Use 0 to require that the key does not exist. */
   | { readonly key: string; readonly revision: number }
@@ -74,7 +77,18 @@ export interface Range<P extends string = string> {
 }
 
 export interface CallOptions {
-  /** How long the call may take. Default: 5000, or 20 round trips if that is longer. A write that times out may still happen: see the error's `outcome`. */
+  /**
+   * How long the call may take. Default: 5000, or 20 round trips if that is longer. A write that times out may still
+   * happen: see the error's `outcome`.
+   *
+   * The default follows the round trip that is known when the call starts, so a call before `ready` may get only the
+   * minimum. It restarts whenever data that the call waits for arrives, but not for unrelated uploads or a transfer
+   * that has been attempted four times. An observer's timeouts do not follow the leader's transfers, so pass this
+   * option for its large writes.
+   *
+   * An explicit timeout is never adjusted. It can be up to an hour, and can fire about 0.1 s late, or 2.5 s late if the
+   * worker hangs.
+   */
   readonly timeoutMs?: number;
 }
 
@@ -82,6 +96,10 @@ export interface ReadOptions extends CallOptions {
   /**
    * `linearizable`, the default: a majority confirms that the value is the newest. `local`: this tab's own copy, at
    * once and even without a majority. It may be stale.
+   *
+   * If a starting tab finds a closed tab's newer copy, local reads use that one until the tab has caught up. If the
+   * browser's newer copies are in use by other tabs or cannot be read, local reads and new views wait for a leader, or
+   * until a reload.
    */
   readonly consistency?: Consistency;
 }
@@ -95,11 +113,29 @@ export interface ExportOptions extends ReadOptions {
 }
 
 export interface PutOptions extends CallOptions {
-  /** If true, the key is deleted when this tab closes or reloads, or ten seconds after it is killed or cut off. */
+  /**
+   * If true, the key is deleted when this tab closes or reloads, or ten seconds after it is killed or cut off.
+   *
+   * `update` keeps a key ephemeral and leaves it with its tab, even if another tab calls it. Every other write sets the
+   * lifetime anew: with this option, the key belongs to the writing tab, and without it, the key becomes persistent.
+   * That includes `transact`, `tx.put` and fields without a `path`.
+   */
   readonly ephemeral?: boolean;
 }
 
-/** The keys to watch. With `from`, the watch skips the initial state and reports changes from that revision on. */
+/**
+ * The keys to watch. With `from`, the watch skips the initial state and reports changes from that revision on.
+ *
+ * `from: 1` replays a new room from its start. A revision also works after a reload, but only in the room that it came
+ * from. After a fork, the watch may skip writes without noticing, if the browser has no record of where it saw the
+ * number:
+ *
+ * - The number comes from another browser, or from release 0.7.0 or earlier.
+ * - `localStorage` was full or cleared.
+ * - The browser has deleted or left the app's last room. Delete saved revisions when you call `deleteCluster` or
+ *   `leave`.
+ * - A guest has met both sides of a copied browser.
+ */
 export type Watched<P extends string = string> = LiveScope<P> & { readonly from?: number };
 
 /** One key, or all keys that start with `prefix`. */
@@ -122,6 +158,18 @@ export type LiveOptions<P extends string = string> = LiveRange<P> & {
   /**
    * A view to close. If it has the same `key` or `prefix`, the new view shows its entries until it has loaded its own.
    * Use this to change a list's range without emptying the list.
+   *
+   * Raise one view's `limit` instead of joining several views, whose bounds move separately and would drop or repeat
+   * rows. The whole new range is loaded again, so for thousands of rows, move `from` or `to` instead.
+   *
+   * - The old view must be of the same room, and may already be closed. Unchanged entries keep their identity.
+   * - The old entries are `stale`, and may lie outside the new range. If the new view is `forbidden`, it drops them.
+   * - An entry never goes back to an older value than in the last 32 ranges that the list has shown, unless the room
+   *   itself does, as after a restore.
+   * - A guest starts with its cached entries for the new range, unless they would undo a change that a replaced view
+   *   has shown. A cached range can have a lower `revision` than the previous one.
+   * - With `predict`, a write that you make while the view loads appears only when the worker has delivered the new
+   *   range, usually within milliseconds.
    */
   readonly replaces?: LiveView<unknown> | undefined;
 };
@@ -141,11 +189,24 @@ export interface WatchOptions {
    * Called if changes were skipped, because the reader was too slow or the cluster no longer has them. The next changes
    * bring the reader to the state at `revision`. `keys` lists all watched keys that exist at that revision. Without
    * this callback or `batch`, the watch throws instead.
+   *
+   * A watch must skip changes in these cases:
+   *
+   * - It needs changes older than the room's history of 4,096 changes or 262,144 characters. This can happen with an
+   *   old `from`, a node restart, a lagging tab or a disconnected guest.
+   * - The room was restored or has moved, or `from` is in the future or may be from another side of a fork.
+   * - A guest's link did not yet cover the keys when they changed, or covers them only as a presence. The error is then
+   *   `forbidden`.
+   * - Your loop has fallen over 32 million characters behind.
    */
   readonly onMissed?: (revision: number, keys: readonly string[]) => void;
 }
 
-/** An item yielded by a watch with `batch: true`. Applying it brings a local copy of the keys to `revision`. */
+/**
+ * An item yielded by a watch with `batch: true`. Applying it brings a local copy of the keys to `revision`.
+ *
+ * Without `from`, the first batch is a `state`, even if it is empty. To resume, pass `revision + 1` as `from`.
+ */
 export interface WatchBatch<V, K extends string = string> {
   /**
    * For `state`, the `changes` array lists all existing watched keys, and replaces the reader's state. For `changes`,
@@ -163,11 +224,31 @@ export interface Lock {
   /**
    * A fencing token: each later holder of the lock gets a higher one. A resource that remembers the highest token it
    * has seen can reject a former holder, and so can a transaction with the condition `{ lock, token }`.
+   *
+   * The token is the revision at which the lock was granted. Tokens are not comparable across a fork, or between two
+   * restores of one room. After `startAnew` or a restore they keep increasing, unless the replica or backup was over 16
+   * million log entries behind.
    */
   readonly token: number;
   /**
-   * Aborts when the lock is lost. Except after a `steal`, `aborted` is true before another tab gets the lock. A page that
-   * is frozen or blocked by a dialog receives the `abort` event only afterward.
+   * Aborts when the lock is lost. Except after a `steal`, `aborted` is true before another tab gets the lock. A page
+   * that is frozen or blocked by a dialog receives the `abort` event only afterward.
+   *
+   * The lock is lost if the node stops, the tab freezes, or it has no contact for six to nine seconds. A relayed tab
+   * has no contact while its page is blocked. Any sleep or clock change of over a second ends the lock too: `aborted`
+   * is true at once, and the event follows within half a second, or two seconds in a hidden tab.
+   *
+   * Check `aborted` after `confirm()` or a long task, or use `<dialog>`, which does not block. A blocked page loses its
+   * lock in two cases:
+   *
+   * - The callback has accessed this property, as `({ signal }) => …` does, and another tab is queued. That tab gets
+   *   the lock after about twelve seconds.
+   * - The page checks the signal right after blocking for longer than the lease, when it cannot yet tell whether the
+   *   lease was renewed.
+   *
+   * The signal aborts too late if the open profile was copied, because the duplicate assumes that the tab has crashed.
+   * It is up to nine seconds late if the clock was set back by the duration of a sleep, to within a second. Guard
+   * critical writes with `token`.
    */
   readonly signal: AbortSignal;
 }
@@ -175,7 +256,11 @@ export interface Lock {
 export interface LockOptions {
   /** `exclusive`, the default: the lock has no other holder. `shared`: others may share it. */
   readonly mode?: LockMode;
-  /** If true, the request does not wait: the callback receives null if the lock is not free. */
+  /**
+   * If true, the request does not wait: the callback receives null if the lock is not free.
+   *
+   * Such a request times out after five seconds, or later on a slow network.
+   */
   readonly ifAvailable?: boolean;
   /** Takes the lock from its holder. */
   readonly steal?: boolean;
@@ -190,9 +275,30 @@ export interface LockInfo {
   readonly clientId: string;
 }
 
-/** Locks across browsers and devices, with the signature and meaning of `navigator.locks`. */
+/**
+ * Locks across browsers and devices, with the signature and meaning of `navigator.locks`.
+ *
+ * It differs from Web Locks in these details:
+ *
+ * - Invalid arguments throw `invalid` instead of a `TypeError` or `NotSupportedError`, except for a `signal` that is
+ *   not an `AbortSignal`.
+ * - It accepts a name that starts with `-`, `signal: null`, options that are not an object, and extra arguments. It
+ *   rejects a name of over 65,536 characters.
+ * - Shared requests behind an aborted request proceed at once. Chromium makes them wait for the next release.
+ * - `clientId` can change while the tab holds no lock.
+ */
 export interface LockManager {
-  /** Runs the callback while this tab holds the lock. It has no timeout. It rejects with an `AbortError` if the lock is lost. */
+  /**
+   * Runs the callback while this tab holds the lock. It has no timeout. It rejects with an `AbortError` if the lock is
+   * lost.
+   *
+   * Locks are granted in request order, and requests wait even without a leader. A request moves to the back of the
+   * queue if its tab loses contact or its node restarts. Later writes can then overtake it, so put dependent writes
+   * inside the callback. The promise resolves up to five seconds after the callback, once the room has confirmed the
+   * release.
+   *
+   * A dead tab keeps its locks until its lease expires, after ten seconds, or ten round trips if that is longer.
+   */
   request<T>(name: string, callback: (lock: Lock) => T): Promise<Awaited<T>>;
   request<T>(
     name: string,
@@ -291,6 +397,8 @@ export interface Presence<V> extends LiveView<V> {
   /**
    * Sets this tab's value, or removes it for null. The library retries until it is stored, and sets it again if it is
    * lost. Resolves once this value or a later one is stored, or when the cluster closes or stops.
+   *
+   * It has no timeout. Only the newest value is queued, so you can call it on every pointer move.
    */
   readonly set: (value: Writable<V> | null) => Promise<void>;
   /**
@@ -339,6 +447,8 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
   /**
    * Atomically applies `then` if all conditions in `if` hold, and otherwise `else`. A transaction may have at most 128
    * conditions and changes in total.
+   *
+   * An empty transaction throws `invalid`.
    */
   transact(
     transaction: Transaction<Writable<ValueAt<V, S, string>>>,
@@ -352,6 +462,9 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
   /**
    * Watches one key, or all keys that start with `prefix`. It yields their current state first, and then each change in
    * the order of the log. The loop ends when `signal` aborts, or when the cluster is closed.
+   *
+   * It waits for a majority to confirm the first values, so use `live` offline. Watching a missing key yields null
+   * first. The iterator throws if the node stops permanently or a value cannot be decoded.
    */
   watch<P extends string>(
     scope: Watched<P> | DeclaredScope<P>,
@@ -366,6 +479,9 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
   /**
    * Watches one key, or all keys that start with `prefix`. It yields their current state first, and then each change in
    * the order of the log. The loop ends when `signal` aborts, or when the cluster is closed.
+   *
+   * It waits for a majority to confirm the first values, so use `live` offline. Watching a missing key yields null
+   * first. The iterator throws if the node stops permanently or a value cannot be decoded.
    */
   watch<P extends string>(
     scope: Watched<P>,

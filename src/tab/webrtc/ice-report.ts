@@ -8,7 +8,13 @@ export interface IceReport {
   readonly errors: readonly { readonly url: string; readonly code: number; readonly text: string }[];
 }
 
-/** Why WebRTC does not connect two tabs. docs/troubleshooting.md says what to do about each. */
+/**
+ * Why WebRTC does not connect two tabs. docs/troubleshooting.md says what to do about each.
+ *
+ * Firefox before 150 reports wrong TURN credentials as `turn-unreachable`. `local-network-permission` means that the
+ * user has denied access, or has not granted it and the browser does not try the other tab's IP address. Chromium 156
+ * requires it for WebRTC only with `LocalNetworkAccessChecksWebRTC` enabled.
+ */
 export type IceProblem =
   | 'local-network-permission'
   | 'turn-credentials'
