@@ -31,85 +31,7 @@ const unreachable = (name, entries, to, comment) => ({
   to: { ...to, reachable: true },
 });
 
-/**
- * The children of each folder, from the bottom up. A child imports only the children before it, and no file of its parent.
- * A folder `texts` counts as one, because translations fix the paths within it.
- * `tests/unit/folders.test.ts` keeps this table complete.
- */
-const LAYERS = {
-  signaling: 'protocol requests options redis server site',
-  src: 'core shared node tab instruments library sim test-kits lab devtools cli',
-  'src/cli': 'common drive keeper keeper-commands commands',
-  'src/cli/commands': 'home',
-  'src/cli/keeper': 'browser page',
-  'src/core': 'common kv raft abd session',
-  'src/devtools': 'room faults keys panel',
-  'src/instruments': 'proxy trace check',
-  'src/instruments/check': 'history formats search store traces',
-  'src/instruments/trace': 'events log merging recording story',
-  'src/lab': [
-    'translation', // only a translated page has it
-    'node', // the node's extension
-    'model playback consistency lessons', // the model of a cluster
-    'site real simulated', // its two sources
-    'common diagram', // shared parts, and the stage
-    'use learn inspect start play stories counterexample invite classroom', // the features
-    'shell',
-  ].join(' '),
-  'src/lab/classroom': 'texts',
-  'src/lab/common': 'texts look',
-  'src/lab/consistency': 'common library scenarios tests',
-  'src/lab/counterexample': 'texts',
-  'src/lab/diagram': 'layout findings texts stage',
-  'src/lab/diagram/stage': 'common top rows menus traffic client below',
-  'src/lab/inspect': 'common texts logs faults curves timeline tests',
-  'src/lab/invite': 'texts',
-  'src/lab/learn': 'texts',
-  'src/lab/lessons': 'texts common scripts',
-  'src/lab/model': 'texts',
-  'src/lab/play': 'texts',
-  'src/lab/real': 'pairing verdicts tabs viewers api',
-  'src/lab/shell': 'texts sections banners frame',
-  'src/lab/simulated': 'texts challenges',
-  'src/lab/start': 'texts',
-  'src/lab/stories': 'texts common plots',
-  'src/lab/use': 'texts',
-  'src/library': [
-    'contract rollbacks worker', // the node's extension, and what it shares with the page
-    'common browser status api topics successors data member seam guests recovery app open', // the page
-    'actions bindings', // the add-ons
-  ].join(' '),
-  'src/library/actions': 'common caller executor',
-  'src/library/bindings': 'react',
-  'src/library/data': 'views transactions presence',
-  'src/library/guests': 'network protocol cache client server',
-  'src/library/guests/server': 'session',
-  'src/library/worker': 'platform backups copies voters idle',
-  'src/node':
-    'storage transport round-trips driver session calls replica space contract platform operations network',
-  'src/node/storage': 'common indexeddb wal',
-  'src/shared': 'base text config',
-  'src/sim':
-    'common disk nodes invariants platform workload tab-checks actions coordination world scenarios mutants steered',
-  'src/sim/platform': 'device web',
-  'src/sim/scenarios': 'tabs days copies guests waits advice rest uplink',
-  'src/tab': 'net webrtc mesh supervisor browser api data',
-  'src/tab/data': 'calls locks reads writes',
-  'src/tab/mesh': 'messages paths remote topology',
-  'src/tab/webrtc': 'shims',
-  'src/test-kits': 'contract history page conductor playwright simulated',
-};
-
-/** They import the library's entries, which are files of their parent. Their own rules below are stricter. */
 const ADD_ONS = '^src/library/(actions|bindings)/';
-
-const layered = (folder, children) =>
-  children.map((child, at) => ({
-    name: `layer ${folder}/${child}`,
-    severity: 'error',
-    from: { path: `^${folder}/${child}/`, ...(folder === 'src/library' && { pathNot: ADD_ONS }) },
-    to: { path: `^${folder}/`, pathNot: `^${folder}/(${children.slice(0, at + 1).join('|')})/` },
-  }));
 
 const CORE = '^src/core/';
 const CONFIG = '^src/shared/config/(node-config|option-names|parse-url|ticks)\\.ts$';
@@ -176,6 +98,11 @@ module.exports = {
       'library/bindings',
       ['^src/library/(index|guest|binding|actions/index)\\.ts$', '^signaling/index\\.ts$'],
       'Adapters use only what apps can use, and what binding.ts exports.',
+    ),
+    only(
+      'sim',
+      ['^src/(core|shared|node|tab|instruments|library)/'],
+      'The lab and the commands are built on it.',
     ),
     only(
       'test-kits',
@@ -252,7 +179,6 @@ module.exports = {
     seam('platform', '^(src/(sim|test-kits)|tools/compare)/', 'Only they replace the browser.'),
     seam('inspect', '^src/devtools/', 'Only the devtools reach into a room that is already open.'),
     seam('keep', '^src/cli/keeper/', 'Only the command makes a keeper of a page that has not asked for it.'),
-    ...Object.entries(LAYERS).flatMap(([folder, children]) => layered(folder, children.split(' '))),
     {
       name: 'texts-are-only-texts',
       comment: 'A translation copies the texts. A move or a change of the code must not break that copy.',

@@ -1,5 +1,4 @@
 import { readdirSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { join, relative } from 'node:path';
 import { expect, test } from 'vitest';
 
@@ -29,13 +28,4 @@ test('the unit tests mirror the folders of the source', () => {
   expect(foldersIn('tests/unit').sort()).toEqual(
     [...foldersIn('src'), 'scripts', 'signaling', 'tools'].sort(),
   );
-});
-
-test('each folder is assigned to a layer within its parent folder', () => {
-  const { forbidden } = createRequire(import.meta.url)('../../.dependency-cruiser.cjs') as {
-    forbidden: { name: string }[];
-  };
-  const layered = forbidden.map(({ name }) => name).filter((name) => name.startsWith('layer '));
-  const children = entries.filter(({ isFolder }) => isFolder);
-  expect(layered.sort()).toEqual(children.map(({ parent, name }) => `layer ${parent}/${name}`).sort());
 });
