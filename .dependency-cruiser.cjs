@@ -106,7 +106,11 @@ module.exports = {
     ),
     only(
       'test-kits',
-      ['^src/(core|shared|node|instruments)/', '^src/library/(?!actions/|bindings/)', '^src/sim/platform/'],
+      [
+        '^src/(core|shared|node|instruments)/',
+        '^src/library/(?!actions/|bindings/)',
+        '^src/sim/(platform|threads)/',
+      ],
       'The test kits of apps need only the simulated browser, and none of the scenarios.',
     ),
     only(
@@ -130,8 +134,8 @@ module.exports = {
     unreachable(
       'lab',
       '^src/lab/(main|node/worker|consistency/test-worker)\\.ts$',
-      { path: '^src/library/', pathNot: '^src/library/(contract/|worker/voters/placement\\.ts$)' },
-      'Vite would emit the room’s worker. The node simulator needs only the rules that place a room’s voters.',
+      { path: '^src/library/', pathNot: '^src/library/contract/' },
+      'Vite would emit the room’s worker.',
     ),
     unreachable(
       'library',

@@ -263,7 +263,7 @@ export interface RaftOptions {
   readonly targetVoters: number;
   /**
    * The leader promotes and demotes members only on request, because the driver chooses the voters
-   * (`library/worker/voters/placement.ts`).
+   * (`src/core/session/placement.ts`).
    */
   readonly driverPlacesVotes?: true;
   /** A sole voter changes the voters in one step, and sends and commits nothing until that entry is durable. */

@@ -13,6 +13,13 @@ export interface VotingPolicy {
   readonly voters: number;
 }
 
+/**
+ * The intents that a tab can announce. `stay` means that it keeps running. `yield` gives up its vote, because it is
+ * closing or is a stand-in. `leave` gives up its membership.
+ */
+export const DEPARTURE_INTENTS = ['stay', 'yield', 'leave'] as const;
+export type DepartureIntent = (typeof DEPARTURE_INTENTS)[number];
+
 /** Null stands for the default policy. */
 export function writeVoting(writer: Writer, policy: VotingPolicy | null): void {
   writer.integer(policy?.voters ?? 0);

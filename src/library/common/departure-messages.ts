@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { DEPARTURE_INTENTS } from '../contract/room-contract.ts';
+import { DEPARTURE_INTENTS } from '../../core/session/voting.ts';
 import { Id, MAX_PAGES } from '../../tab/mesh/messages/messages.ts';
 import type { PageMesh } from '../../tab/supervisor/platform.ts';
 import type { LogView } from './votes.ts';

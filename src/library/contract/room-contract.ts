@@ -1,5 +1,5 @@
 import type { NodeConfig } from '../../shared/config/node-config.ts';
-import type { VotingPolicy } from '../../core/session/voting.ts';
+import type { DepartureIntent, VotingPolicy } from '../../core/session/voting.ts';
 import type { BootstrapState } from '../../node/replica/bootstrap-state.ts';
 import type { Ancestor } from './ancestors.ts';
 import type { MemberView, NodeApi, NodeStatus, SeenWrite } from '../../node/contract/contract.ts';
@@ -60,13 +60,6 @@ export interface CopiesStatus {
    */
   readonly sources: readonly string[];
 }
-
-/**
- * The intents that a tab can announce. `stay` means that it keeps running. `yield` gives up its vote, because it is
- * closing or is a stand-in. `leave` gives up its membership.
- */
-export const DEPARTURE_INTENTS = ['stay', 'yield', 'leave'] as const;
-export type DepartureIntent = (typeof DEPARTURE_INTENTS)[number];
 
 /**
  * The outcome of a member's attempt to leave the cluster.

@@ -1,5 +1,6 @@
 import { STORAGE_KEYS, type BrowserKey } from '../../shared/base/storage-keys.ts';
-import type { DepartureHint, RoomStatus, VotingStatus, DepartureIntent } from '../contract/room-contract.ts';
+import type { DepartureHint, RoomStatus, VotingStatus } from '../contract/room-contract.ts';
+import type { DepartureIntent } from '../../core/session/voting.ts';
 import { MAX_PAGES } from '../../tab/mesh/messages/messages.ts';
 import type { PageMesh, Platform } from '../../tab/supervisor/platform.ts';
 import { tell, tellAll, type MessageOf } from '../common/departure-messages.ts';

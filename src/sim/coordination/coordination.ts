@@ -6,7 +6,7 @@ import { nextTask } from '../../node/storage/common/tasks.ts';
 import type { AssembledParts } from '../common/assembled-parts.ts';
 import type { SimNode } from '../nodes/node.ts';
 import type { Process, Scheduler } from '../common/scheduler.ts';
-import { VirtualTime } from '../platform/device/virtual-time.ts';
+import { VirtualTime } from '../threads/virtual-time.ts';
 import { App } from '../workload/app.ts';
 import { KeyClient, KEYS } from '../workload/key-client.ts';
 import { LockClient } from '../workload/lock-client.ts';

@@ -10,9 +10,9 @@ import { APP_DEFAULTS } from '../../shared/config/node-config.ts';
 import { NodeOperations } from '../../node/operations/node-operations.ts';
 import { serveOperations } from '../../node/operations/operation-port.ts';
 import type { AssembledParts } from '../common/assembled-parts.ts';
-import { createChannel } from '../platform/device/port.ts';
-import { Thread } from '../platform/device/thread.ts';
-import type { VirtualTime } from '../platform/device/virtual-time.ts';
+import { createChannel } from '../threads/port.ts';
+import { Thread } from '../threads/thread.ts';
+import type { VirtualTime } from '../threads/virtual-time.ts';
 
 /** A page for one run of a simulated node. It freezes and ends with the node, and its ports have no delay. */
 export class NodePage extends Thread {

@@ -2,7 +2,7 @@ import type { MemberId } from '../../core/common/ids.ts';
 import { settledVoters } from '../../core/raft/membership.ts';
 import { isCaughtUp, silentTicks } from '../../core/raft/server-placement.ts';
 import { configurationInForce, type Leadership, type Raft } from '../../core/raft/state.ts';
-import { nextStep, wantedVoters, type PlacedMember } from '../../library/worker/voters/placement.ts';
+import { nextStep, wantedVoters, type PlacedMember } from '../../core/session/placement.ts';
 import type { Scheduler } from '../common/scheduler.ts';
 import type { SimNode } from './node.ts';
 

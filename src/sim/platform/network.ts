@@ -2,7 +2,7 @@ import { APP_DEFAULTS } from '../../shared/config/node-config.ts';
 import { SimBrowser } from './device/browser.ts';
 import { SimTab, type SimTabOptions } from './tab.ts';
 import { Taps } from './taps.ts';
-import { VirtualTime, type DurationRange } from './device/virtual-time.ts';
+import { VirtualTime, type DurationRange } from '../threads/virtual-time.ts';
 import { SimLinks } from './web/links.ts';
 
 export interface SimNetworkOptions extends SimTabOptions {

@@ -39,10 +39,10 @@ import type { Replica } from '../../node/replica/replica.ts';
 import { APP_NODE, type AppKind, createRoomWorker } from '../../library/worker/app-node.ts';
 import { BroadcastNetwork } from '../../node/transport/broadcast.ts';
 import { hintStorage, type SimBrowser } from './device/browser.ts';
-import { createChannel } from './device/port.ts';
+import { createChannel } from '../threads/port.ts';
 import type { Taps } from './taps.ts';
-import { Thread } from './device/thread.ts';
-import type { DurationRange, VirtualTime } from './device/virtual-time.ts';
+import { Thread } from '../threads/thread.ts';
+import type { DurationRange, VirtualTime } from '../threads/virtual-time.ts';
 import { createCipher } from './web/cipher.ts';
 import type { SimLinks } from './web/links.ts';
 

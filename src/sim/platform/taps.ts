@@ -7,7 +7,7 @@ import type {
   Wire,
 } from '../../library/platform.ts';
 import type { TabTransition } from '../common/fault-kinds.ts';
-import type { Thread } from './device/thread.ts';
+import type { Thread } from '../threads/thread.ts';
 
 /** Receives each string that the page `member` sends to one guest. */
 export type WireTap = (text: string, member: Thread) => void;

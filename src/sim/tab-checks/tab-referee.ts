@@ -1,7 +1,7 @@
 import type { Replica } from '../../node/replica/replica.ts';
 import type { Mutant } from '../common/mutant.ts';
 import type { SimBrowser } from '../platform/device/browser.ts';
-import type { VirtualTime } from '../platform/device/virtual-time.ts';
+import type { VirtualTime } from '../threads/virtual-time.ts';
 import { Referee } from '../workload/referee.ts';
 import { RaftChecks } from './raft-checks.ts';
 import { SecondRoom } from './second-room.ts';

@@ -1,8 +1,8 @@
 import { ClusterError, type ErrorCode, type Shared } from '../../tab/index.ts';
 import { nextFraction } from '../../core/common/random.ts';
 import type { TransferProgress } from '../../shared/base/deadline.ts';
-import type { Thread } from '../platform/device/thread.ts';
-import type { DurationRange } from '../platform/device/virtual-time.ts';
+import type { Thread } from '../threads/thread.ts';
+import type { DurationRange } from '../threads/virtual-time.ts';
 import type { Referee } from './referee.ts';
 
 /** The documented codes that a valid call can end with, among tabs of one release. */

@@ -8,8 +8,8 @@ import type { Mutant } from '../common/mutant.ts';
 import type { RunResult } from '../invariants/result.ts';
 import type { DrawnLimits } from './drawn-limits.ts';
 import { Oracle } from './oracle.ts';
-import type { Thread } from '../platform/device/thread.ts';
-import type { VirtualTime } from '../platform/device/virtual-time.ts';
+import type { Thread } from '../threads/thread.ts';
+import type { VirtualTime } from '../threads/virtual-time.ts';
 import { memberName } from '../common/member-name.ts';
 
 export type Invariant = keyof typeof INVARIANTS;

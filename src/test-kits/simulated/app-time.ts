@@ -1,6 +1,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { Thread } from '../../sim/platform/device/thread.ts';
-import type { VirtualTime } from '../../sim/platform/device/virtual-time.ts';
+import type { Thread } from '../../sim/threads/thread.ts';
+import type { VirtualTime } from '../../sim/threads/virtual-time.ts';
 import type { RunningTime } from './running-time.ts';
 import { replaceGlobals, type AppClock } from './virtual-globals.ts';
 

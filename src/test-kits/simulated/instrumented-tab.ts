@@ -5,7 +5,7 @@ import type { AppKind } from '../../library/worker/app-node.ts';
 import type { SimBrowser } from '../../sim/platform/device/browser.ts';
 import type { TabNetwork } from '../../sim/platform/network.ts';
 import { SimTab } from '../../sim/platform/tab.ts';
-import type { Thread } from '../../sim/platform/device/thread.ts';
+import type { Thread } from '../../sim/threads/thread.ts';
 import type { NodeControl, Uplink } from '../contract/contract.ts';
 import { PageAgent, type OpenedTab } from '../page/agent.ts';
 import { TestedNode } from '../page/node.ts';

@@ -4,7 +4,7 @@ import type { ClusterOptions } from '../../library/index.ts';
 import { createRandom, mixSeed, nextFraction, type Random } from '../../core/common/random.ts';
 import { SimBrowser } from '../../sim/platform/device/browser.ts';
 import { TabNetwork } from '../../sim/platform/network.ts';
-import type { DurationRange } from '../../sim/platform/device/virtual-time.ts';
+import type { DurationRange } from '../../sim/threads/virtual-time.ts';
 import { digestOf } from '../../sim/platform/web/cipher.ts';
 import { checkOptions, Conductor, countOf } from '../conductor/conductor.ts';
 import { TestSession } from '../conductor/session.ts';

@@ -1,5 +1,5 @@
 import { scheduler } from 'node:timers/promises';
-import type { VirtualTime } from '../../sim/platform/device/virtual-time.ts';
+import type { VirtualTime } from '../../sim/threads/virtual-time.ts';
 
 /**
  * Schedules a real task. It avoids `setImmediate`, which a test runner may have faked before the kit loaded, even in

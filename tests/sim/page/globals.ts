@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { vi } from 'vitest';
-import { createChannel } from '../../../src/sim/platform/device/port.ts';
-import type { Thread } from '../../../src/sim/platform/device/thread.ts';
+import { createChannel } from '../../../src/sim/threads/port.ts';
+import type { Thread } from '../../../src/sim/threads/thread.ts';
 
 /** What the browser's globals mean to the code of one simulated page or worker. */
 export interface Realm {

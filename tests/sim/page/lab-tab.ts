@@ -8,7 +8,7 @@ import { createLabWorker } from '../../../src/lab/node/lab-worker.ts';
 import { perform } from '../../../src/lab/shell/perform.ts';
 import { OperationRecords } from '../../../src/lab/use/operation-records.ts';
 import type { WorkerPlatform } from '../../../src/node/platform/platform.ts';
-import type { Thread } from '../../../src/sim/platform/device/thread.ts';
+import type { Thread } from '../../../src/sim/threads/thread.ts';
 import { SimTab } from '../../../src/sim/platform/tab.ts';
 import { inRealm, type Realm } from './globals.ts';
 

@@ -1,7 +1,7 @@
 import { roomPrefix } from '../../../src/shared/base/storage-keys.ts';
 import type { SimBrowser } from '../../../src/sim/platform/device/browser.ts';
-import type { Thread } from '../../../src/sim/platform/device/thread.ts';
-import type { VirtualTime } from '../../../src/sim/platform/device/virtual-time.ts';
+import type { Thread } from '../../../src/sim/threads/thread.ts';
+import type { VirtualTime } from '../../../src/sim/threads/virtual-time.ts';
 import type { ClusterKeys } from '../../../src/tab/net/secret.ts';
 
 export const LOST_WRITE = 'An acknowledged write is lost';

@@ -1,6 +1,6 @@
 import type { Catalog } from '../../../src/library/platform.ts';
 import type { SimBrowser, SimProfile } from '../../../src/sim/platform/device/browser.ts';
-import type { Thread } from '../../../src/sim/platform/device/thread.ts';
+import type { Thread } from '../../../src/sim/threads/thread.ts';
 import type { Storage, StorageError } from '../../../src/node/storage/common/storage.ts';
 
 export interface StorageStep {

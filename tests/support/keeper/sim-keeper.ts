@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { vi } from 'vitest';
 import type { SimBrowser } from '../../../src/sim/platform/device/browser.ts';
-import { Thread } from '../../../src/sim/platform/device/thread.ts';
+import { Thread } from '../../../src/sim/threads/thread.ts';
 import type { SimTab } from '../../../src/sim/platform/tab.ts';
 import { Keeper } from '../../../src/cli/keeper-commands/keeper.ts';
 import { LinkFile } from '../../../src/cli/keeper-commands/link-file.ts';

@@ -1,7 +1,7 @@
 import type { MemberId } from '../../../core/common/ids.ts';
 import { allMembers, electorates, findMember, isVoter } from '../../../core/raft/configuration.ts';
 import { configurationInForce, configurationUpTo, ownKind, type Raft } from '../../../core/raft/state.ts';
-import type { VotingPolicy } from '../../../core/session/voting.ts';
+import type { DepartureIntent, VotingPolicy } from '../../../core/session/voting.ts';
 import { EndedLeases } from './ended-leases.ts';
 import { HandOver } from './hand-over.ts';
 import { HandOverTimeout } from './hand-over-timeout.ts';
@@ -12,12 +12,7 @@ import type { Pinger } from '../../../node/round-trips/pinger.ts';
 import { writeRoundTripMs } from '../../../node/round-trips/round-trips.ts';
 import type { Request } from '../../../node/session/session.ts';
 import type { NodeNotice } from '../../../node/contract/contract.ts';
-import type {
-  DepartureHint,
-  VotingStatus,
-  DepartureIntent,
-  LeaveResult,
-} from '../../contract/room-contract.ts';
+import type { DepartureHint, VotingStatus, LeaveResult } from '../../contract/room-contract.ts';
 import type { OwnHistory } from '../copies/own-history.ts';
 import type { StoredCopies } from '../copies/stored-copies.ts';
 import type { WorkerPlatform } from '../../../node/platform/platform.ts';

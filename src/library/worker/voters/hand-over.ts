@@ -2,7 +2,7 @@ import type { MemberId } from '../../../core/common/ids.ts';
 import type { Member } from '../../../core/raft/log-entry.ts';
 import { allMembers, electorates, isQuorum, isVoter } from '../../../core/raft/configuration.ts';
 import type { LeaveResult } from '../../contract/room-contract.ts';
-import { nextStep, wantedVoters, type PlacedMember } from './placement.ts';
+import { nextStep, wantedVoters, type PlacedMember } from '../../../core/session/placement.ts';
 import { configurationInForce } from '../../../core/raft/state.ts';
 import { sleep } from '../../../shared/base/clock.ts';
 import { leftMsOf, type SlidingDeadline } from '../../../shared/base/deadline.ts';

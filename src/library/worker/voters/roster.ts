@@ -1,6 +1,7 @@
 import type { MemberId } from '../../../core/common/ids.ts';
 import type { Clock } from '../../../shared/base/clock.ts';
-import type { DepartureIntent, TabAnnouncement } from '../../contract/room-contract.ts';
+import type { DepartureIntent } from '../../../core/session/voting.ts';
+import type { TabAnnouncement } from '../../contract/room-contract.ts';
 
 interface MemberRecord {
   /** The latest announcement from the member's tab, or null if the tab has sent none or has disconnected. */

@@ -2,7 +2,7 @@ import type { MemberId } from '../../../core/common/ids.ts';
 import type { Member } from '../../../core/raft/log-entry.ts';
 import { settledVoters } from '../../../core/raft/membership.ts';
 import type { LeaderOperation } from '../../../core/raft/message.ts';
-import { nextStep, wantedVoters, type PlacedMember } from './placement.ts';
+import { nextStep, wantedVoters, type PlacedMember } from '../../../core/session/placement.ts';
 import { configurationInForce, type Leadership, type Raft } from '../../../core/raft/state.ts';
 import {
   doSuccessorsPass,

@@ -1,4 +1,4 @@
-import type { Thread } from './thread.ts';
+import type { Thread } from '../../threads/thread.ts';
 import { Pipe } from './pipe.ts';
 
 /** A `BroadcastChannel`. Data is passed by reference. */

@@ -6,9 +6,9 @@ import {
   type HintStorage,
 } from '../../../library/platform.ts';
 import { SiteStorage } from './site-storage.ts';
-import type { Device, Thread } from './thread.ts';
+import type { Device, Thread } from '../../threads/thread.ts';
 import { Uplink } from './uplink.ts';
-import type { DurationRange, VirtualTime } from './virtual-time.ts';
+import type { DurationRange, VirtualTime } from '../../threads/virtual-time.ts';
 import type { SimBroadcast } from './broadcast.ts';
 import { WebLocks } from './web-locks.ts';
 

@@ -1,5 +1,5 @@
 import type { Uplink } from './uplink.ts';
-import type { VirtualTime } from './virtual-time.ts';
+import type { VirtualTime } from '../../threads/virtual-time.ts';
 
 export interface PipeRoute {
   /** Returns the arrival time of data that is sent now. */

@@ -8,8 +8,8 @@ import { deleted, takenAway } from '../../../node/storage/common/errors.ts';
 import { stageWithSpace, writeWithSpace, type SpaceSources } from '../../../node/storage/common/full-disk.ts';
 import type { Storage, StorageError, WriteBatch } from '../../../node/storage/common/storage.ts';
 import { SimDisk } from '../../disk/disk.ts';
-import type { Thread } from './thread.ts';
-import type { DurationRange, VirtualTime } from './virtual-time.ts';
+import type { Thread } from '../../threads/thread.ts';
+import type { DurationRange, VirtualTime } from '../../threads/virtual-time.ts';
 
 const nameOf = ({ clusterId, memberId }: StoredIdentity): string => `${clusterId}/${memberId}`;
 

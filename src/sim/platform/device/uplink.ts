@@ -1,4 +1,4 @@
-import type { VirtualTime } from './virtual-time.ts';
+import type { VirtualTime } from '../../threads/virtual-time.ts';
 
 export interface UplinkLimit {
   /** Megabits per second. */

@@ -1,4 +1,4 @@
-import type { Thread } from './thread.ts';
+import type { Thread } from '../../threads/thread.ts';
 
 /** The Web Locks of one browser. A lock is released when its thread ends. */
 export class WebLocks {

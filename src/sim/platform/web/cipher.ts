@@ -6,7 +6,7 @@
 import type { WebCrypto } from '../../../library/platform.ts';
 import { concatenate } from '../../../core/common/bytes.ts';
 import { fromBase64Url, toBase64Url } from '../../../shared/base/base64url.ts';
-import type { Thread } from '../device/thread.ts';
+import type { Thread } from '../../threads/thread.ts';
 
 type Bytes = Uint8Array<ArrayBuffer>;
 

@@ -1,6 +1,6 @@
 import type { SimBrowser } from '../device/browser.ts';
-import type { Thread } from '../device/thread.ts';
-import type { DurationRange } from '../device/virtual-time.ts';
+import type { Thread } from '../../threads/thread.ts';
+import type { DurationRange } from '../../threads/virtual-time.ts';
 import { SimDataChannel } from './data-channel.ts';
 import type { Paths } from './paths.ts';
 

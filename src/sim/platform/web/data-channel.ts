@@ -1,5 +1,5 @@
-import { Transferred } from '../device/port.ts';
-import type { Thread } from '../device/thread.ts';
+import { Transferred } from '../../threads/port.ts';
+import type { Thread } from '../../threads/thread.ts';
 import { Pipe, type PipeRoute } from '../device/pipe.ts';
 
 type Listener = (event: { readonly data: unknown }) => void;

@@ -1,7 +1,7 @@
 import type { MeshWeb, PathKind } from '../../../library/platform.ts';
 import type { SimBrowser } from '../device/browser.ts';
-import type { Thread } from '../device/thread.ts';
-import type { DurationRange, VirtualTime } from '../device/virtual-time.ts';
+import type { Thread } from '../../threads/thread.ts';
+import type { DurationRange, VirtualTime } from '../../threads/virtual-time.ts';
 import { SimBroadcast } from '../device/broadcast.ts';
 import { createCipher } from './cipher.ts';
 import { SimConnection } from './connection.ts';

@@ -1,5 +1,5 @@
 import type { SimBrowser } from '../device/browser.ts';
-import type { DurationRange, VirtualTime } from '../device/virtual-time.ts';
+import type { DurationRange, VirtualTime } from '../../threads/virtual-time.ts';
 
 /** A slow network does not delay the messages within one browser. */
 const LOCAL_MS: DurationRange = [2, 20];

@@ -1,7 +1,7 @@
 import { writeCircuitFrame } from '../../../../signaling/protocol/circuit-frames.ts';
 import type { ServerMessage } from '../../../../signaling/protocol/messages.ts';
 import type { SimBrowser } from '../device/browser.ts';
-import type { Thread } from '../device/thread.ts';
+import type { Thread } from '../../threads/thread.ts';
 import type { Paths } from './paths.ts';
 import { Pipe } from '../device/pipe.ts';
 

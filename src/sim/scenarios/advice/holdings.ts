@@ -5,7 +5,7 @@ import { createState } from '../../../node/replica/replica.ts';
 import { applyEntry } from '../../../node/driver/state-machine.ts';
 import type { WriteBatch } from '../../../node/storage/common/storage.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
-import { Thread } from '../../platform/device/thread.ts';
+import { Thread } from '../../threads/thread.ts';
 import { createCipher } from '../../platform/web/cipher.ts';
 import { APP, type DayRoom } from '../days/room.ts';
 

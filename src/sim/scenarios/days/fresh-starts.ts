@@ -1,7 +1,7 @@
 import { ClusterError, type StartAnewOptions } from '../../../library/index.ts';
 import { takeBootstrapState } from '../../../node/replica/bootstrap-state.ts';
 import { createState, type Replica } from '../../../node/replica/replica.ts';
-import type { Thread } from '../../platform/device/thread.ts';
+import type { Thread } from '../../threads/thread.ts';
 import type { Events } from './events.ts';
 import { isReady, isStuck, type Judge } from './judge.ts';
 import { APP, type DayPerson, type DayRoom, type Visit } from './room.ts';

@@ -17,7 +17,7 @@ import { INJECTS, type Injects } from '../tabs/injects.ts';
 import { healedTabsOf } from '../tabs/member.ts';
 import type { Inject, FaultTargets } from '../tabs/nemesis.ts';
 import type { Person } from '../tabs/person.ts';
-import type { Thread } from '../../platform/device/thread.ts';
+import type { Thread } from '../../threads/thread.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import { drawNetwork, ScenarioRunner } from '../tabs/scenario-runner.ts';

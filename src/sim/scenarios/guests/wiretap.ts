@@ -1,5 +1,5 @@
 import type { WireTap } from '../../platform/taps.ts';
-import type { Thread } from '../../platform/device/thread.ts';
+import type { Thread } from '../../threads/thread.ts';
 import type { Invariant, Referee } from '../../workload/referee.ts';
 import { CHANNELS, tagsIn, mayRead, mayUse, OWN, PRESENCES } from './areas.ts';
 import type { InvitationModel, Stay } from './invitation-model.ts';

@@ -1,6 +1,6 @@
 import type { Message } from '../../../core/message.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
-import type { Thread } from '../../platform/device/thread.ts';
+import type { Thread } from '../../threads/thread.ts';
 import type { IdleJudge } from './judge.ts';
 import { nodesOf, type IdleRoom, type IdleVisit } from './room.ts';
 import type { NodeTap } from './wiretap.ts';

@@ -1,6 +1,6 @@
 import type { RunResult, SeedOptions } from '../../invariants/result.ts';
 import { checkIdleTabs } from '../../workload/idle-tabs.ts';
-import type { DurationRange } from '../../platform/device/virtual-time.ts';
+import type { DurationRange } from '../../threads/virtual-time.ts';
 import { IdleCalls } from './calls.ts';
 import { FAULTS, type IdleFault } from './faults.ts';
 import { Holders } from './holders.ts';

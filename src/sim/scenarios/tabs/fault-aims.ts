@@ -1,5 +1,5 @@
 import type { ScheduledFault, TabTransition } from '../../common/fault-kinds.ts';
-import type { Thread } from '../../platform/device/thread.ts';
+import type { Thread } from '../../threads/thread.ts';
 import type { TabNetwork } from '../../platform/network.ts';
 import type { Referee } from '../../workload/referee.ts';
 

@@ -11,7 +11,7 @@ import { keptFaults, hasActions } from '../../common/schedule.ts';
 import { INJECTS } from './injects.ts';
 import { healedTabsOf } from './member.ts';
 import type { FaultTargets } from './nemesis.ts';
-import type { Thread } from '../../platform/device/thread.ts';
+import type { Thread } from '../../threads/thread.ts';
 import type { SimBrowser } from '../../platform/device/browser.ts';
 import { TabNetwork } from '../../platform/network.ts';
 import { checkClock, timeOfLeader } from '../../workload/clock-client.ts';

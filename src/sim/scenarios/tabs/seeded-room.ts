@@ -6,7 +6,7 @@ import {
   nextInteger,
   type Random,
 } from '../../../core/common/random.ts';
-import type { DurationRange } from '../../platform/device/virtual-time.ts';
+import type { DurationRange } from '../../threads/virtual-time.ts';
 import type { TabNetwork } from '../../platform/network.ts';
 
 /**

@@ -2,7 +2,7 @@ import type { MemberId } from '../../../core/common/ids.ts';
 import { voters } from '../../../core/raft/configuration.ts';
 import type { Raft } from '../../../core/raft/state.ts';
 import type { Replica } from '../../../node/replica/replica.ts';
-import type { Thread } from '../../platform/device/thread.ts';
+import type { Thread } from '../../threads/thread.ts';
 import type { Referee } from '../../workload/referee.ts';
 import { memberName } from '../../common/member-name.ts';
 

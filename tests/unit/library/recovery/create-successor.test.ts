@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { DEPARTURE_INTENTS } from '../../../../src/library/contract/room-contract.ts';
+import { DEPARTURE_INTENTS } from '../../../../src/core/session/voting.ts';
 import { createSuccessor } from '../../../../src/library/recovery/create-successor.ts';
 import { NO_LINK } from '../../../../src/library/recovery/join-other-side.ts';
 import { Lineage, NO_BASE } from '../../../../src/library/successors/lineage.ts';

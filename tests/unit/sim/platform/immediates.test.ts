@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { batchedImmediates } from '../../../../src/sim/platform/device/immediates.ts';
+import { batchedImmediates } from '../../../../src/sim/threads/immediates.ts';
 
 it('batched tasks run in order, each after all microtasks of the one before', async () => {
   const nextTask = batchedImmediates();

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { SimBrowser } from '../../../../src/sim/platform/device/browser.ts';
-import { Thread } from '../../../../src/sim/platform/device/thread.ts';
-import { VirtualTime } from '../../../../src/sim/platform/device/virtual-time.ts';
+import { Thread } from '../../../../src/sim/threads/thread.ts';
+import { VirtualTime } from '../../../../src/sim/threads/virtual-time.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
 it(

@@ -1,10 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberId } from '../../../../../src/core/common/ids.ts';
-import {
-  nextStep,
-  wantedVoters,
-  type PlacedMember,
-} from '../../../../../src/library/worker/voters/placement.ts';
+import { nextStep, wantedVoters, type PlacedMember } from '../../../../../src/core/session/placement.ts';
 import type { VotingPolicy } from '../../../../../src/core/session/voting.ts';
 
 const TRAITS: Record<string, Partial<PlacedMember>> = {

@@ -1,6 +1,6 @@
-import { createRandom, nextInteger, type Random } from '../../../core/common/random.ts';
-import { toBase64Url } from '../../../shared/base/base64url.ts';
-import { Scheduler } from '../../common/scheduler.ts';
+import { createRandom, nextInteger, type Random } from '../../core/common/random.ts';
+import { toBase64Url } from '../../shared/base/base64url.ts';
+import { Scheduler } from '../common/scheduler.ts';
 import { batchedImmediates } from './immediates.ts';
 
 export type DurationRange = readonly [minMs: number, maxMs: number];

@@ -1,7 +1,6 @@
-import type { MemberId } from '../../../core/common/ids.ts';
-import type { VotingPolicy } from '../../../core/session/voting.ts';
-import type { ConfigurationChange, LeaderOperation } from '../../../core/raft/message.ts';
-import type { DepartureIntent } from '../../contract/room-contract.ts';
+import type { MemberId } from '../common/ids.ts';
+import type { DepartureIntent, VotingPolicy } from './voting.ts';
+import type { ConfigurationChange, LeaderOperation } from '../raft/message.ts';
 
 /**
  * Decides which tabs should vote, and the leader's next step towards that goal (docs/decisions/voters.md). Votes are

@@ -1,6 +1,6 @@
-import { inMicrotask } from '../../../shared/base/microtask.ts';
-import type { DeviceClock, ReadCounters } from '../../../shared/base/clock.ts';
-import { Process } from '../../common/scheduler.ts';
+import { inMicrotask } from '../../shared/base/microtask.ts';
+import type { DeviceClock, ReadCounters } from '../../shared/base/clock.ts';
+import { Process } from '../common/scheduler.ts';
 import type { VirtualTime } from './virtual-time.ts';
 
 const ROUNDING_MS = 1e-3;
