@@ -1,32 +1,9 @@
-import { MUST_HAPPEN_WHEN_IDLE } from './scenarios/rest/run.ts';
-import { MUST_HAPPEN_WITH_ADVICE } from './scenarios/advice/run.ts';
-import { MUST_HAPPEN_TO_COPIES } from './scenarios/copies/run.ts';
-import { MUST_HAPPEN_IN_DAYS } from './scenarios/days/run.ts';
-import { MUST_HAPPEN_WITH_GUESTS } from './scenarios/guests/run.ts';
-import { algorithmOfMutant, profileOfMutant, SWEPT_MUTANTS } from './mutants/catalog.ts';
+import { algorithmOfMutant, profileOfMutant, sweptMutants } from './mutants/selection.ts';
 import type { Mutant } from './common/mutant.ts';
-import { run } from './run.ts';
-import {
-  ACTION_TRANSITIONS,
-  APP_FAULT_KINDS,
-  HIDDEN_SLEEP_KIND,
-  TIMING_FAULT_KINDS,
-  FAULT_KINDS,
-  LAST_FAULT_KIND,
-  LINK_FAULT_KINDS,
-  MOVE_VOTES_KIND,
-  PATH_FAULT_KINDS,
-  REGISTER_FAULT_KINDS,
-  SERIES_FAULT_KIND,
-  TAB_FAULT_KINDS,
-} from './common/fault-kinds.ts';
-import type { RoomChoice } from './common/room-shape.ts';
-import { drawFaults, isScripted, type SimAlgorithm, type TabAlgorithm } from './common/schedule.ts';
-import { profileOf, type SweepProfile } from './common/seed-profiles.ts';
+import { drawFaults, isScripted, type SimAlgorithm } from './common/schedule.ts';
+import { profileOf, type RoomChoice, type SweepProfile } from './common/seed-profiles.ts';
 import type { SeedOptions, RunResult } from './invariants/result.ts';
-import { mustHappenOnUplinks } from './scenarios/uplink/run.ts';
-import { MUST_HAPPEN_IN_WAITS } from './scenarios/waits/run.ts';
-import { REMOVAL_IN_TRANSFER } from './world/register-recovery.ts';
+import type { Workloads } from './workloads.ts';
 
 /** Whether to continue. A promise lets the caller return to the event loop, which a run never does. */
 type GoOn = boolean | Promise<boolean>;
@@ -73,93 +50,19 @@ const MIN_OPERATIONS_PER_SEED = 50;
 const MIN_OPERATIONS_AFTER_EVENTS = 20;
 /** The `rest` workload makes few calls, because each one wakes the room. */
 const MIN_IDLE_OPERATIONS = 2;
-/** The events that every sweep must produce, in addition to all kinds of faults. */
-const MUST_HAPPEN = [
-  'late-delivery',
-  'lost-write',
-  'torn-batch',
-  'unacknowledged-write',
-  'becomes leader',
-  'quorum-lost',
-  'truncate',
-  'snapshot taken',
-  'snapshot installed',
-  'joint configuration',
-  'transfer done',
-  'removed',
-  'gap',
-  'stopped by its disk',
-  'level raised',
-];
-const MUST_HAPPEN_TO: Record<Exclude<SimAlgorithm, TabAlgorithm>, readonly string[]> = {
-  raft: ['client retry', 'session expired'],
-  abd: [...REGISTER_FAULT_KINDS, 'epoch opened', REMOVAL_IN_TRANSFER, 'registers copied'],
-  coordination: ['revisions begin', 'lock granted', 'session ended'],
-};
-
-const MUST_HAPPEN_IN_TABS = [
-  ...TAB_FAULT_KINDS,
-  ...PATH_FAULT_KINDS,
-  ...APP_FAULT_KINDS,
-  HIDDEN_SLEEP_KIND,
-  ...TIMING_FAULT_KINDS,
-  SERIES_FAULT_KIND,
-  ...ACTION_TRANSITIONS.map((transition) => `fault in ${transition}`),
-  'circuit opened',
-  'circuit replaced',
-  'lock granted',
-  'lock unavailable',
-  'lock lost',
-  'lock order checked',
-  'watched changes',
-  'watch missed',
-  'mirror checked',
-  'error too-large',
-  'action done',
-  'action rejected',
-  'action unknown',
-  'action outdated',
-  'action predicted',
-  'actions batched',
-  'action read numbers',
-  'error overloaded',
-  'reports checked',
-  'timer failed',
-  'timer fired',
-  'timer replaced',
-  'timer cancelled',
-  'clock compared',
-  'update got its turn',
-];
 
 function roomsOf({ rooms, mutant }: Pick<SweepOptions, 'rooms' | 'mutant'>): RoomChoice {
   return rooms ?? (mutant === null ? 'drawn' : 'own');
 }
 
-function mustHappen(options: SweepOptions): readonly string[] {
-  const { algorithm, profile } = options;
-  if (algorithm === 'tabs') return MUST_HAPPEN_IN_TABS;
-  if (algorithm === 'days') return MUST_HAPPEN_IN_DAYS;
-  if (algorithm === 'copies') return MUST_HAPPEN_TO_COPIES;
-  if (algorithm === 'advice') return MUST_HAPPEN_WITH_ADVICE;
-  if (algorithm === 'guests') return MUST_HAPPEN_WITH_GUESTS;
-  if (algorithm === 'waits') return MUST_HAPPEN_IN_WAITS;
-  if (algorithm === 'rest') return MUST_HAPPEN_WHEN_IDLE;
-  if (algorithm === 'uplink') return mustHappenOnUplinks(roomsOf(options));
-  const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];
-  const events = [...FAULT_KINDS, LAST_FAULT_KIND, ...MUST_HAPPEN, ...own];
-  const hasRooms = (profile === 'shipped' || profile === 'room') && algorithm !== 'abd';
-  return [...events, ...LINK_FAULT_KINDS, ...(hasRooms ? [MOVE_VOTES_KIND, 'sole voter'] : [])];
-}
-
-export async function sweep(options: SweepOptions): Promise<SweepResult> {
+export async function sweep(workloads: Workloads, options: SweepOptions): Promise<SweepResult> {
   const faults = new Map<string, number>();
   const coverage = new Map<string, number>();
   const total = { seeds: 0, steps: 0, virtualMs: 0, operations: 0, acknowledged: 0 };
   const more = { elections: 0, committed: 0, lost: 0 };
   let failure: RunResult | null = null;
   for (let seed = options.from; seed < options.from + options.seeds; seed += 1) {
-    const result = await run(seedOptionsOf(seed, options));
+    const result = await workloads.run(seedOptionsOf(seed, options));
     total.seeds += 1;
     total.steps += result.steps;
     total.virtualMs += result.virtualMs;
@@ -174,13 +77,17 @@ export async function sweep(options: SweepOptions): Promise<SweepResult> {
     if (!(await options.onSeed(total.seeds, result)) || failure !== null) break;
   }
   const seen = new Map([...faults, ...coverage]);
+  const missing = workloads
+    .mustHappen({ ...options, rooms: roomsOf(options) })
+    .filter((what) => !seen.has(what));
   return {
     ...total,
     ...more,
     faults: sorted(faults),
     coverage: sorted(coverage),
     failure,
-    shortcomings: total.seeds < MIN_SEEDS_FOR_COVERAGE ? [] : shortcomings(total, more.lost, seen, options),
+    shortcomings:
+      total.seeds < MIN_SEEDS_FOR_COVERAGE ? [] : shortcomings(total, more.lost, missing, options),
   };
 }
 
@@ -215,10 +122,9 @@ function minOperations(algorithm: SimAlgorithm | null): number {
 function shortcomings(
   { seeds, acknowledged }: { readonly seeds: number; readonly acknowledged: number },
   lost: number,
-  seen: ReadonlyMap<string, number>,
+  missing: readonly string[],
   options: SweepOptions,
 ): string[] {
-  const missing = mustHappen(options).filter((what) => !seen.has(what));
   const found = missing.map((what) => `"${what}" never happened`);
   if (acknowledged < minOperations(options.algorithm) * seeds)
     found.push(`only ${acknowledged} operations were answered in ${seeds} runs`);
@@ -233,13 +139,14 @@ function shortcomings(
  * then single faults (delta debugging, Zeller & Hildebrandt 2002). Returns the numbers of the remaining faults.
  */
 export async function shrink(
+  workloads: Workloads,
   options: Omit<SeedOptions, 'faults' | 'keep' | 'narrate'>,
   invariant: string,
   onTry: (faults: number) => GoOn,
 ): Promise<readonly number[]> {
   let faults = drawFaults(options.seed, options.algorithm, options.profile).map((_, at) => at + 1);
   const fails = async (keep: readonly number[]): Promise<boolean> =>
-    (await run({ ...options, keep })).violation?.invariant === invariant;
+    (await workloads.run({ ...options, keep })).violation?.invariant === invariant;
   for (let part = Math.ceil(faults.length / 2); part >= 1;) {
     let hasShrunk = false;
     for (let start = 0; start < faults.length; start += part) {
@@ -287,9 +194,11 @@ export interface MutantOptions {
 const STRIDE = 100_000;
 
 /** Runs each mutant in turn and counts the seeds until it is caught. */
-export async function sweepMutants(options: MutantOptions): Promise<MutantResult[]> {
+export async function sweepMutants(workloads: Workloads, options: MutantOptions): Promise<MutantResult[]> {
   const results: MutantResult[] = [];
-  for (const mutant of SWEPT_MUTANTS.filter((m) => options.only === undefined || m.name === options.only)) {
+  for (const mutant of sweptMutants(workloads.mutants).filter(
+    (m) => options.only === undefined || m.name === options.only,
+  )) {
     const seedsNeeded: number[] = [];
     const catchers = new Map<string, number>();
     for (let count = 0; count < options.sweeps; count += 1) {
@@ -297,7 +206,7 @@ export async function sweepMutants(options: MutantOptions): Promise<MutantResult
       const algorithm = algorithmOfMutant(mutant);
       const wanted = { from, seeds: options.maxSeeds, nodes: null, algorithm, mutant };
       const last = { goesOn: true };
-      const found = await sweep({
+      const found = await sweep(workloads, {
         ...wanted,
         profile: options.profile ?? profileOfMutant(mutant),
         onSeed: async (done) => (last.goesOn = await options.onSeed(mutant, count, done)),

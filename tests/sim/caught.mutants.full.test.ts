@@ -2,7 +2,8 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { integer, minValue, number, parse, pipe, record, string } from 'valibot';
 import { afterAll, expect, it } from 'vitest';
 import type { Violation } from '../../src/sim/invariants/invariants.ts';
-import { algorithmOfMutant, profileOfMutant, SWEPT_MUTANTS } from '../../src/sim/mutants/catalog.ts';
+import { MUTANTS } from '../../src/sim/mutants/catalog.ts';
+import { algorithmOfMutant, profileOfMutant, sweptMutants } from '../../src/sim/mutants/selection.ts';
 import { run } from '../../src/sim/run.ts';
 import type { SimAlgorithm } from '../../src/sim/common/schedule.ts';
 import type { SeedOptions } from '../../src/sim/invariants/result.ts';
@@ -36,9 +37,9 @@ function readFirstSeeds(): Map<string, number> {
 
 afterAll(() => {
   if (process.env['SAVE_FIRST_SEEDS'] !== '1') return;
-  const saved = SWEPT_MUTANTS.map(({ name }) => [name, firstSeeds.get(name) ?? 1] as const).filter(
-    ([, seed]) => seed > 1,
-  );
+  const saved = sweptMutants(MUTANTS)
+    .map(({ name }) => [name, firstSeeds.get(name) ?? 1] as const)
+    .filter(([, seed]) => seed > 1);
   writeFileSync(FIRST_SEEDS_FILE, `${JSON.stringify(Object.fromEntries(saved), null, 2)}\n`);
 });
 
@@ -51,26 +52,29 @@ async function control(options: SeedOptions): Promise<Violation | null | undefin
   return controls.get(key);
 }
 
-it.each(SWEPT_MUTANTS)('$name breaks its invariant, on a seed that passes without it', async (mutant) => {
-  const { name, breaks: invariant } = mutant;
-  const profile = profileOfMutant(mutant);
-  const algorithm = algorithmOfMutant(mutant);
-  const first = firstSeeds.get(name) ?? 1;
-  const end = first + maxSeeds(algorithm);
-  const others = new Set<string>();
-  for (let seed = first; seed < end; seed += 1) {
-    const options = seedOptionsOf(seed, { nodes: null, algorithm, profile, mutant });
-    const { violation } = await run(options);
-    if (violation === null) continue;
-    if (violation.invariant !== invariant) {
-      others.add(violation.invariant);
-      continue;
+it.each(sweptMutants(MUTANTS))(
+  '$name breaks its invariant, on a seed that passes without it',
+  async (mutant) => {
+    const { name, breaks: invariant } = mutant;
+    const profile = profileOfMutant(mutant);
+    const algorithm = algorithmOfMutant(mutant);
+    const first = firstSeeds.get(name) ?? 1;
+    const end = first + maxSeeds(algorithm);
+    const others = new Set<string>();
+    for (let seed = first; seed < end; seed += 1) {
+      const options = seedOptionsOf(seed, { nodes: null, algorithm, profile, mutant });
+      const { violation } = await run(options);
+      if (violation === null) continue;
+      if (violation.invariant !== invariant) {
+        others.add(violation.invariant);
+        continue;
+      }
+      expect(await control(options), `${algorithm} seed ${seed} without the mutant`).toBeNull();
+      firstSeeds.set(name, seed);
+      return;
     }
-    expect(await control(options), `${algorithm} seed ${seed} without the mutant`).toBeNull();
-    firstSeeds.set(name, seed);
-    return;
-  }
-  expect.fail(
-    `No seed from ${first} to ${end - 1} breaks "${invariant}". They break: ${[...others].join('; ') || 'nothing'}.`,
-  );
-});
+    expect.fail(
+      `No seed from ${first} to ${end - 1} breaks "${invariant}". They break: ${[...others].join('; ') || 'nothing'}.`,
+    );
+  },
+);

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { findMutant } from '../../src/sim/mutants/catalog.ts';
-import { run } from '../../src/sim/run.ts';
+import { ALL_WORKLOADS, run } from '../../src/sim/run.ts';
 import { ROUND_TRIPS } from '../../src/sim/scenarios/waits/limits.ts';
 import { sweep } from '../../src/sim/sweep.ts';
 
@@ -31,7 +31,7 @@ it('simulated tabs satisfy the guarantees of actions, and the run is determinist
 
 it('an actions simulation detects a new executor that forgets which receipts were deleted', async () => {
   const mutant = findMutant('takeover-forgets-receipts');
-  const { failure } = await sweep({
+  const { failure } = await sweep(ALL_WORKLOADS, {
     profile: 'room',
     from: 7,
     seeds: 6,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { PROFILES } from '../../src/core/raft/profiles.ts';
 import { findMutant } from '../../src/sim/mutants/catalog.ts';
-import { run } from '../../src/sim/run.ts';
+import { ALL_WORKLOADS, run } from '../../src/sim/run.ts';
 import { drawFaults } from '../../src/sim/common/schedule.ts';
 import { seedOptionsOf, shrink, sweep } from '../../src/sim/sweep.ts';
 import { createWorld } from '../../src/sim/world/world-run.ts';
@@ -62,7 +62,7 @@ describe('the simulator', () => {
 
   it('a mutant breaks its invariant, and fewer faults suffice after shrinking', async () => {
     const mutant = findMutant('read-without-quorum');
-    const { failure } = await sweep({
+    const { failure } = await sweep(ALL_WORKLOADS, {
       profile: 'lab',
       from: 25,
       seeds: 400,
@@ -73,20 +73,23 @@ describe('the simulator', () => {
     });
     expect(failure?.violation?.invariant).toBe('reads are not stale');
     const options = { seed: failure?.seed ?? 0, nodes: null, algorithm: 'raft', mutant } as const;
-    const keep = await shrink(options, 'reads are not stale', goOn);
+    const keep = await shrink(ALL_WORKLOADS, options, 'reads are not stale', goOn);
     expect(keep.length).toBeLessThan(drawFaults(options.seed, 'raft').length);
     expect((await run({ ...options, keep })).violation?.invariant).toBe('reads are not stale');
   });
 
   it('no invariant breaks in more than an hour of virtual time', async () => {
-    const result = await sweep({ ...GATE_SWEEP, mutant: null });
+    const result = await sweep(ALL_WORKLOADS, { ...GATE_SWEEP, mutant: null });
     expect(result.failure?.violation).toBeUndefined();
     expect(result.shortcomings).toEqual([]);
     expect(result.virtualMs).toBeGreaterThan(3_600_000);
   });
 
   it('the same seeds fail if a sole voter commits before its hand-over is durable', async () => {
-    const { failure } = await sweep({ ...GATE_SWEEP, mutant: findMutant('commit-during-hand-over') });
+    const { failure } = await sweep(ALL_WORKLOADS, {
+      ...GATE_SWEEP,
+      mutant: findMutant('commit-during-hand-over'),
+    });
     expect(failure?.violation?.detail).toMatch(/could be elected without it after a crash$/);
   });
 

@@ -4,10 +4,9 @@ import { isOfTabs, isScripted, keptFaults } from '../../sim/common/schedule.ts';
 import type { Violation } from '../../sim/invariants/invariants.ts';
 import type { RunResult, SeedOptions } from '../../sim/invariants/result.ts';
 import { COORDINATION_INVARIANTS, INVARIANTS, NODE_INVARIANTS } from '../../sim/common/invariant-names.ts';
-import { MUTANTS } from '../../sim/mutants/catalog.ts';
-import { run } from '../../sim/run.ts';
 import { linkOf } from '../../sim/steered/link.ts';
 import { shrink } from '../../sim/sweep.ts';
+import type { Workloads } from '../../sim/workloads.ts';
 import { HOME } from './home/checkout.ts';
 
 const LAST_EVENTS = 40;
@@ -28,18 +27,19 @@ export interface FailureReport extends Violation {
 
 /** Reduces the faults of a failing seed, unless `options.keep` has chosen them, and reports the resulting run. */
 export async function reportFailure(
+  workloads: Workloads,
   options: SeedOptions,
   invariant: string,
   onTry: (faults: number) => Promise<boolean>,
 ): Promise<FailureReport> {
   const { seed, algorithm } = options;
-  const keep = options.keep ?? (await shrink(options, invariant, onTry));
+  const keep = options.keep ?? (await shrink(workloads, options, invariant, onTry));
   const lastEvents: string[] = [];
   const narrate = (line: string): void => {
     lastEvents.push(line);
     if (lastEvents.length > LAST_EVENTS) lastEvents.shift();
   };
-  const result = await run({ ...options, keep, narrate });
+  const result = await workloads.run({ ...options, keep, narrate });
   if (result.violation === null)
     throw new Error(`Seed ${seed} violated "${invariant}", but passed when it was repeated.`);
   return {
@@ -70,19 +70,21 @@ export function describeFailure(report: FailureReport): string {
   ].join('\n');
 }
 
-export function describeInvariants(): string {
+export function describeInvariants({ descriptions, mutants }: Workloads): string {
   const groups = {
     'Nodes (raft, abd and coordination)': NODE_INVARIANTS,
     'Locks, sessions and watches (coordination)': COORDINATION_INVARIANTS,
-    'Public API (whole-tab workloads)': Object.values(INVARIANTS),
+    ...('tabs' in descriptions && { 'Public API (whole-tab workloads)': Object.values(INVARIANTS) }),
   };
   return Object.entries(groups)
-    .map(([title, names]) => [`${title}:`, ...names.map(describeInvariant)].join('\n'))
+    .map(([title, names]) =>
+      [`${title}:`, ...names.map((name) => describeInvariant(name, mutants))].join('\n'),
+    )
     .join('\n\n');
 }
 
-function describeInvariant(invariant: string): string {
-  const mutants = MUTANTS.filter(({ breaks }) => breaks === invariant).map(({ name }) => name);
+function describeInvariant(invariant: string, all: Workloads['mutants']): string {
+  const mutants = all.filter(({ breaks }) => breaks === invariant).map(({ name }) => name);
   return mutants.length === 0 ? `  ${invariant}` : `  ${invariant} (mutants: ${mutants.join(', ')})`;
 }
 

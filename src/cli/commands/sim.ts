@@ -1,18 +1,15 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import {
-  algorithmOfMutant,
-  findMutant,
-  MUTANTS,
-  profileOfMutant,
-  SWEPT_MUTANTS,
-} from '../../sim/mutants/catalog.ts';
+import { algorithmOfMutant, profileOfMutant, sweptMutants } from '../../sim/mutants/selection.ts';
 import type { Mutant } from '../../sim/common/mutant.ts';
-import { run } from '../../sim/run.ts';
 import { ALGORITHMS, drawFaults, isOfTabs, type SimAlgorithm } from '../../sim/common/schedule.ts';
-import { ROOM_CHOICES, type RoomChoice } from '../../sim/common/room-shape.ts';
-import { SWEEP_PROFILES, type SweepProfile } from '../../sim/common/seed-profiles.ts';
+import {
+  ROOM_CHOICES,
+  SWEEP_PROFILES,
+  type RoomChoice,
+  type SweepProfile,
+} from '../../sim/common/seed-profiles.ts';
 import {
   MIN_SEEDS_FOR_FULL_COVERAGE,
   seedOptionsOf,
@@ -23,6 +20,7 @@ import {
   type SweepResult,
 } from '../../sim/sweep.ts';
 import { SimTraces } from '../../sim/common/traces.ts';
+import type { Workloads } from '../../sim/workloads.ts';
 import { nameOf } from '../../sim/world/world.ts';
 import { plural } from '../../shared/text/plural.ts';
 import { print, printError } from '../common/print.mjs';
@@ -34,13 +32,19 @@ import { describeFailure, describeInvariants, reportFailure, type FailureReport 
 
 const USAGE = usageOf(
   'sim',
-  '[--seeds N] [--from N] [--nodes 3|5] [--algorithm NAME] [--profile NAME] [--rooms NAME] [--mutant NAME] [--json]',
-  '[--trace] [--record DIR] [--from N] [--keep LIST] [--nodes 3|5] [--algorithm NAME] [--profile NAME] [--rooms NAME] [--mutant NAME]',
+  '[--seeds N] [--from N] [--nodes 3|5] [--algorithm NAME] [--profile NAME] [--mutant NAME] [--json]',
+  '[--trace] [--record DIR] [--from N] [--keep LIST] [--nodes 3|5] [--algorithm NAME] [--profile NAME] [--mutant NAME]',
   '--mutants [--sweeps N] [--max-seeds N] [--from N] [--profile NAME] [--json]',
   '--invariants | --mutant list',
 );
 
-const HELP = `${USAGE}
+const ABOUT_ROOMS = `
+                  The other workloads always form a room.
+  --rooms R       the rooms of those other workloads:
+                    drawn         each seed draws the browsers, the keepers and the quorum (default)
+                    own           each workload forms rooms that suit its faults (default with a mutant)`;
+
+const helpOf = ({ descriptions }: Workloads): string => `${USAGE}
 
 Runs the production code of a cluster with simulated time, network and disks. Each seed is one run with
 its own faults. Raft's invariants are checked after every step. See ${HOME.doc('testing/simulator.md')}.
@@ -50,26 +54,14 @@ its own faults. Raft's invariants are checked after every step. See ${HOME.doc('
   --keep LIST     run one seed with only these of its faults, such as 2,5, or "none"
   --nodes 3|5     the number of voters at the start (default: the seed chooses); for whole tabs, their limit
   --algorithm A   the workload (default: raft):
-                    raft          reads and writes through Raft
-                    abd           the quorum registers
-                    coordination  locks, sessions and watches
+${Object.entries(descriptions)
+  .map(([name, about]) => `                    ${name.padEnd(14)}${about}`)
+  .join('\n')}
                     both          a mix: of eight seeds, one uses abd, one coordination and the others raft
-                    tabs          the public API, in whole simulated tabs
-                    days          users who join and leave over several days
-                    guests        guests, with invitations that expire or are revoked
-                    waits         call latency on slow networks and after absences
-                    copies        browsers that are cloned or restored from backups
-                    advice        users who follow status.advice after outages, forks and deployments
-                    rest          faults in an idle room
-                    uplink        bulk transfers over slow lines
   --profile P     the protocol options of raft, abd, coordination and both:
                     shipped       each seed chooses lab or room (default; a mutant may have its own)
                     lab           the lab's options
-                    room          the options of an app's room; abd seeds use lab, since rooms have no registers
-                  The other workloads always form a room.
-  --rooms R       the rooms of those other workloads:
-                    drawn         each seed draws the browsers, the keepers and the quorum (default)
-                    own           each workload forms rooms that suit its faults (default with a mutant)
+                    room          the options of an app's room; abd seeds use lab, since rooms have no registers${'tabs' in descriptions ? ABOUT_ROOMS : ''}
   --mutant NAME   run a mutant, which has a deliberate bug; "--mutant list" prints all names
   --trace         run one seed and print everything that happens
   --record DIR    run one seed and write what every node records: its events, for ${HOME.command('monitor')}, and
@@ -86,13 +78,17 @@ more had insufficient coverage; 2 bad usage; 130 interrupted. A failure prints t
 link to its moment in the lab.`;
 
 let isInterrupted = false;
-process.once('SIGINT', () => {
-  isInterrupted = true;
-});
 
-process.exitCode = await exitStatusOf('sim', main);
+/** Runs the command, which reads `process.argv` and sets the exit code. */
+export async function runSim(workloads: Workloads): Promise<void> {
+  process.once('SIGINT', () => {
+    isInterrupted = true;
+  });
+  process.exitCode = await exitStatusOf('sim', () => main(workloads));
+}
 
 interface Settings {
+  readonly workloads: Workloads;
   readonly from: number;
   readonly seeds: number;
   readonly nodes: number | null;
@@ -104,7 +100,7 @@ interface Settings {
   readonly json: boolean;
 }
 
-async function main(): Promise<number> {
+async function main(workloads: Workloads): Promise<number> {
   const text = { type: 'string' } as const;
   const flag = { type: 'boolean', default: false } as const;
   const { values } = parseArgs({
@@ -127,10 +123,10 @@ async function main(): Promise<number> {
       help: { ...flag, short: 'h' },
     },
   });
-  if (values.help) return printResult(HELP);
-  if (values.invariants) return printResult(describeInvariants());
+  if (values.help) return printResult(helpOf(workloads));
+  if (values.invariants) return printResult(describeInvariants(workloads));
   if (values.mutant === 'list')
-    return printResult(MUTANTS.map(({ name, bug }) => `${name.padEnd(25)} ${bug}`).join('\n'));
+    return printResult(workloads.mutants.map(({ name, bug }) => `${name.padEnd(25)} ${bug}`).join('\n'));
   if (!values.mutants && (values.sweeps !== undefined || values['max-seeds'] !== undefined))
     throw new UsageError('--sweeps and --max-seeds need --mutants');
   if (
@@ -150,15 +146,19 @@ async function main(): Promise<number> {
   if (values.mutants) {
     const sweeps = integerOf('--sweeps', values.sweeps ?? '5', 1);
     const maxSeeds = integerOf('--max-seeds', values['max-seeds'] ?? '3000', 1);
-    return runMutants({ sweeps, maxSeeds, from, profile: readProfile(values.profile, null) }, values.json);
+    return runMutants(
+      workloads,
+      { sweeps, maxSeeds, from, profile: readProfile(values.profile, null) },
+      values.json,
+    );
   }
-  const mutant = values.mutant === undefined ? null : findMutant(values.mutant);
+  const mutant = workloads.mutants.find(({ name }) => name === values.mutant) ?? null;
   if (values.mutant !== undefined && mutant === null)
     throw new UsageError(`--mutant: there is no "${values.mutant}"; "--mutant list" prints all names`);
   if (values.nodes !== undefined && values.nodes !== '3' && values.nodes !== '5')
     throw new UsageError(`--nodes: expected 3 or 5, received "${values.nodes}"`);
   const nodes = values.nodes === undefined ? null : Number(values.nodes);
-  const algorithm = readAlgorithm(values.algorithm, mutant);
+  const algorithm = readAlgorithm(workloads, values.algorithm, mutant);
   if (isOfTabs(algorithm) && values.record !== undefined)
     throw new UsageError(`--record cannot be used with ${algorithm}: the nodes of apps keep no traces`);
   const seeds = integerOf(
@@ -167,27 +167,30 @@ async function main(): Promise<number> {
     1,
   );
   const profile = readProfile(values.profile, algorithm) ?? defaultProfile(mutant);
-  const chosen = {
-    from,
-    seeds,
-    nodes,
-    algorithm,
-    profile,
-    rooms: readRooms(values.rooms, algorithm),
-    mutant,
-  };
+  const rooms = readRooms(values.rooms, algorithm);
+  const chosen = { workloads, from, seeds, nodes, algorithm, profile, rooms, mutant };
   const settings = { ...chosen, keep: readKeep(values.keep, seedOptionsOf(from, chosen)) };
   if (!isWatched) return runSweep({ ...settings, json: values.json });
   return watchSeed(settings, values.trace, values.record ?? null);
 }
 
 /** Parses `--algorithm`. Returns null for `both`. With a mutant, the default is the algorithm that it modifies. */
-function readAlgorithm(text: string | undefined, mutant: Mutant | null): SimAlgorithm | null {
+function readAlgorithm(
+  { descriptions }: Workloads,
+  text: string | undefined,
+  mutant: Mutant | null,
+): SimAlgorithm | null {
   if (text === undefined) return mutant === null ? 'raft' : algorithmOfMutant(mutant);
   if (text === 'both') return null;
   const algorithm = ALGORITHMS.find((name) => name === text);
-  if (algorithm !== undefined) return algorithm;
-  throw new UsageError(`--algorithm: expected ${ALGORITHMS.join(', ')} or both, received "${text}"`);
+  if (algorithm === undefined)
+    throw new UsageError(
+      `--algorithm: expected ${Object.keys(descriptions).join(', ')} or both, received "${text}"`,
+    );
+  if (algorithm in descriptions) return algorithm;
+  throw new UsageError(
+    `--algorithm ${algorithm} tests tabraft itself, and needs "npm run sim" in a checkout of tabraft`,
+  );
 }
 
 function readProfile(text: string | undefined, algorithm: SimAlgorithm | null): SweepProfile | undefined {
@@ -243,7 +246,7 @@ function printResult(text: string): number {
 async function runSweep({ json, ...settings }: Settings): Promise<number> {
   const began = performance.now();
   const progress = new ProgressLine();
-  const result = await sweep({
+  const result = await sweep(settings.workloads, {
     ...settings,
     onSeed: (done) => {
       progress.show(`${done} of ${settings.seeds} seeds`);
@@ -269,10 +272,15 @@ function explain(
   progress: ProgressLine,
 ): Promise<FailureReport> {
   const { seed, violation } = failed;
-  return reportFailure(seedOptionsOf(seed, settings), violation?.invariant ?? '', (left) => {
-    progress.show(`seed ${seed} failed; shrinking, ${plural(left, 'fault')} left`);
-    return mayGoOn();
-  });
+  return reportFailure(
+    settings.workloads,
+    seedOptionsOf(seed, settings),
+    violation?.invariant ?? '',
+    (left) => {
+      progress.show(`seed ${seed} failed; shrinking, ${plural(left, 'fault')} left`);
+      return mayGoOn();
+    },
+  );
 }
 
 function printSweep(result: SweepResult, realMs: number, failure: FailureReport | null): void {
@@ -313,7 +321,7 @@ async function watchSeed(
   directory: string | null,
 ): Promise<number> {
   const traces = directory === null ? null : new SimTraces(nameOf);
-  const { violation, hash } = await run({
+  const { violation, hash } = await settings.workloads.run({
     ...seedOptionsOf(settings.from, settings),
     ...(isTold && { narrate: (line) => print(line) }),
     ...(traces !== null && { traces }),
@@ -335,14 +343,16 @@ function writeFiles(
 // ── Mutants ─────────────────────────────────────────────────────────────────────────────────────
 
 async function runMutants(
+  workloads: Workloads,
   options: Omit<MutantOptions, 'onSeed' | 'onSweep'>,
   json: boolean,
 ): Promise<number> {
   const { sweeps, maxSeeds } = options;
   const progress = new ProgressLine();
+  const swept = sweptMutants(workloads.mutants);
   const placeOf = (mutant: Mutant, count: number): string =>
-    `${mutant.name} (${SWEPT_MUTANTS.indexOf(mutant) + 1} of ${SWEPT_MUTANTS.length}), sweep ${count + 1} of ${sweeps}`;
-  const results = await sweepMutants({
+    `${mutant.name} (${swept.indexOf(mutant) + 1} of ${swept.length}), sweep ${count + 1} of ${sweeps}`;
+  const results = await sweepMutants(workloads, {
     ...options,
     onSeed: (mutant, count, done) => {
       progress.show(`${placeOf(mutant, count)}: ${done} of at most ${maxSeeds} seeds`);

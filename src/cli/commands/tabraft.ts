@@ -24,7 +24,10 @@ const TOOLS: readonly Tool[] = [
   {
     name: 'sim',
     about: 'run clusters with simulated time, network, disks and faults',
-    run: () => import('./sim.ts'),
+    run: async () => {
+      const { NODE_WORKLOADS } = await import('../../sim/workloads.ts');
+      await (await import('./sim.ts')).runSim(NODE_WORKLOADS);
+    },
   },
   {
     name: 'client',

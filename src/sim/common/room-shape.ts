@@ -1,6 +1,7 @@
 import { assert } from '../../core/common/assert.ts';
 import { createRandom, drawOne } from '../../core/common/random.ts';
 import type { VotingPolicy } from '../../core/session/voting.ts';
+import type { RoomChoice } from './seed-profiles.ts';
 
 /** The browsers that form a whole-tab run's room, and their options. */
 export interface RoomShape extends VotingPolicy {
@@ -9,13 +10,6 @@ export interface RoomShape extends VotingPolicy {
   /** How many of the browsers are keepers. */
   readonly keepers: number;
 }
-
-/**
- * `drawn`: the seed draws one of the shapes below. `own`: the workload forms a room that suits its faults. Such rooms
- * more often have several voters, and can have four or six browsers.
- */
-export const ROOM_CHOICES = ['drawn', 'own'] as const;
-export type RoomChoice = (typeof ROOM_CHOICES)[number];
 
 interface ShapeOptions {
   readonly seed: number;

@@ -7,6 +7,13 @@ export const SWEEP_PROFILES = ['shipped', 'lab', 'room'] as const;
 export type SweepProfile = (typeof SWEEP_PROFILES)[number];
 
 /**
+ * `drawn`: the seed draws the room's shape. `own`: the workload forms a room that suits its faults. Such rooms
+ * more often have several voters, and can have four or six browsers.
+ */
+export const ROOM_CHOICES = ['drawn', 'own'] as const;
+export type RoomChoice = (typeof ROOM_CHOICES)[number];
+
+/**
  * Chooses a seed's profile. Whole-tab runs never use `lab`, and register runs never use `room`, because only the lab
  * has registers.
  */

@@ -2,7 +2,7 @@ import type { ProfileName } from '../../core/raft/profiles.ts';
 import type { Violation } from './invariants.ts';
 import type { Mutant } from '../common/mutant.ts';
 import type { ScheduledFault } from '../common/fault-kinds.ts';
-import type { RoomChoice } from '../common/room-shape.ts';
+import type { RoomChoice } from '../common/seed-profiles.ts';
 import type { SimAlgorithm } from '../common/schedule.ts';
 import type { SimTraces } from '../common/traces.ts';
 

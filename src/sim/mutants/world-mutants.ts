@@ -2,10 +2,7 @@ import type { Mutant } from '../common/mutant.ts';
 import { COORDINATION_MUTANTS } from '../coordination/mutants.ts';
 import { NODE_MUTANTS } from './node-mutants.ts';
 
-/**
- * The mutants that run in a `World`, and can therefore appear in the lab's links. The lab must not import the full
- * catalog, because the mutants of whole tabs would pull the entire library into its bundle.
- */
+/** The mutants that run in a `World`, and can therefore appear in the lab's links. */
 export const WORLD_MUTANTS: readonly Mutant[] = [...NODE_MUTANTS, ...COORDINATION_MUTANTS];
 
 export function findWorldMutant(name: string): Mutant | null {

@@ -6,13 +6,23 @@ import type { Violation } from '../invariants/invariants.ts';
 import type { ScheduledFaultKind, TabTransition } from '../common/fault-kinds.ts';
 import type { Mutant } from '../common/mutant.ts';
 import type { RunResult } from '../invariants/result.ts';
-import type { DrawnLimits } from './drawn-limits.ts';
 import { Oracle } from './oracle.ts';
 import type { Thread } from '../threads/thread.ts';
 import type { VirtualTime } from '../threads/virtual-time.ts';
 import { memberName } from '../common/member-name.ts';
 
 export type Invariant = keyof typeof INVARIANTS;
+
+/** The limits that change what a client may expect. */
+type CheckedLimit =
+  | 'commitInstructions'
+  | 'guestTabs'
+  | 'historyChanges'
+  | 'pendingCalls'
+  | 'pendingRequests'
+  | 'receiptAgeMs'
+  | 'receiptQuotaChars'
+  | 'sessionTtlMs';
 
 /** How long a fault may have effects after it ends: long enough for an election and a lease expiry. */
 export const AFTERMATH_MS = 20_000;
@@ -28,7 +38,7 @@ export class Referee {
   /** Checks that run once the cluster is idle at the end. */
   readonly finalChecks: (() => void)[] = [];
   /** The limits that the seed has lowered. */
-  limits: DrawnLimits = {};
+  limits: Partial<Record<CheckedLimit, number>> = {};
   /** One callback per client, which triggers its next call. */
   readonly nextCalls = new Set<() => void>();
   /** Called when a page begins a transition. */

@@ -137,9 +137,11 @@ test.describe('the tools of the installed tarball', () => {
     expect(await readFile(page, 'utf8')).toContain('not linearizable');
   });
 
-  test('the sim command simulates complete tabs, and catches a mutant', async ({ profile }) => {
+  test('the sim command leaves the workloads of rooms to a checkout, and catches a mutant', async ({
+    profile,
+  }) => {
     const tabs = await tabraft(profile, 'sim --algorithm tabs --seeds 1 --json');
-    expect([tabs.status, JSON.parse(tabs.out)]).toMatchObject([0, { seeds: 1, violation: null }]);
+    expect([tabs.status, tabs.err]).toEqual([2, expect.stringContaining('in a checkout')]);
     const { status, out } = await tabraft(profile, 'sim --mutant own-write-not-awaited');
     expect(out).toContain('VIOLATED: committed is durable on a majority');
     expect([status, out]).toEqual([

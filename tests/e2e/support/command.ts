@@ -1,10 +1,14 @@
 import { spawn } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { rename } from 'node:fs/promises';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { build } from 'esbuild';
 
 const ROOT = join(import.meta.dirname, '../../..');
+const { scripts: SCRIPTS } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as {
+  scripts: Record<string, string>;
+};
 
 /**
  * The time limit of a test for each command that it runs. On a busy machine a command takes many seconds just to start.
@@ -19,8 +23,7 @@ export interface CommandResult {
 
 /** The source file of `npm run NAME`. */
 function entryOf(name: string): string {
-  if (['bench', 'mutate'].includes(name)) return `tools/${name}/main.ts`;
-  return ['client', 'monitor'].includes(name) ? `scripts/tools/${name}.ts` : `src/cli/commands/${name}.ts`;
+  return SCRIPTS[name]?.split(' ').at(-1) ?? '';
 }
 
 /** The arguments with which Node runs what `npm run NAME` does. */

@@ -2,7 +2,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { normalizePath } from 'vite';
-import type * as Simulator from '../../../src/sim/sweep.ts';
+import type * as Simulator from './simulator.ts';
 import { exitStatusOf, integerOf, UsageError } from '../../../src/cli/commands/usage.ts';
 import { flagsOf, SEED_RANGES, type SeedRange } from './seed-ranges.ts';
 import { measureBranches, type Branch } from './branches.ts';
@@ -42,7 +42,7 @@ async function main(): Promise<number> {
     .flatMap(rangesOf)
     .map((range) => ({ ...range, seeds: count ?? range.seeds }));
   let status = 0;
-  const branches = await measureBranches(ROOT, 'src/sim/sweep.ts', async (simulator) => {
+  const branches = await measureBranches(ROOT, 'tools/mutate/coverage/simulator.ts', async (simulator) => {
     for (const range of ranges) if (!(await holds(simulator as typeof Simulator, range))) status = 1;
   });
   report(branches, paths);
@@ -61,11 +61,16 @@ function rangesOf(name: string): SeedRange[] {
   throw new UsageError(`--algorithm: expected one of ${ALGORITHMS.join(', ')}, received ${name}`);
 }
 
-async function holds({ sweep }: typeof Simulator, range: SeedRange): Promise<boolean> {
+async function holds({ ALL_WORKLOADS, sweep }: typeof Simulator, range: SeedRange): Promise<boolean> {
   const { algorithm, from, seeds } = range;
   console.error(`${flagsOf(range)} --from ${from} --seeds ${seeds}`);
   const wanted = { ...range, algorithm: algorithm === 'both' ? null : algorithm };
-  const { failure } = await sweep({ ...wanted, profile: 'shipped', mutant: null, onSeed: () => true });
+  const { failure } = await sweep(ALL_WORKLOADS, {
+    ...wanted,
+    profile: 'shipped',
+    mutant: null,
+    onSeed: () => true,
+  });
   if (failure !== null) console.error(`Seed ${failure.seed} violates "${failure.violation?.invariant}".`);
   return failure === null;
 }

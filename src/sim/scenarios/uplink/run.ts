@@ -1,5 +1,5 @@
 import { ClusterError } from '../../../library/index.ts';
-import type { RoomChoice } from '../../common/room-shape.ts';
+import type { RoomChoice } from '../../common/seed-profiles.ts';
 import type { RunResult, SeedOptions } from '../../invariants/result.ts';
 import { bytesPerMs } from '../../platform/device/uplink.ts';
 import { checkIdleTabs, type IdleTab } from '../../workload/idle-tabs.ts';

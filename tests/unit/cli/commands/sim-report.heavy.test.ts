@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { findMutant, MUTANTS } from '../../../../src/sim/mutants/catalog.ts';
+import { ALL_WORKLOADS } from '../../../../src/sim/run.ts';
 import { scriptIn } from '../../../../src/sim/steered/link.ts';
 import { SteeredRun } from '../../../../src/sim/steered/steered-run.ts';
 import { sweep } from '../../../../src/sim/sweep.ts';
@@ -17,10 +18,10 @@ it('a report’s violation, faults, events, command and link all come from the s
     profile: 'room',
     mutant: findMutant('forgets-vote'),
   } as const;
-  const { failure } = await sweep({ ...options, from: 3, seeds: 100, onSeed: goOn });
+  const { failure } = await sweep(ALL_WORKLOADS, { ...options, from: 3, seeds: 100, onSeed: goOn });
   if (!failure?.violation) throw new Error('The mutant has survived.');
   const { seed, violation } = failure;
-  const report = await reportFailure({ ...options, seed }, violation.invariant, goOn);
+  const report = await reportFailure(ALL_WORKLOADS, { ...options, seed }, violation.invariant, goOn);
   const { keep, faults, lastEvents, command, link } = report;
 
   expect(report.detail).toMatch(/^[A-Z] votes for [A-Z] and for [A-Z]/);
@@ -30,7 +31,7 @@ it('a report’s violation, faults, events, command and link all come from the s
   expect(command).toBe(
     `npm run sim -- --from ${seed} --seeds 1 --algorithm raft --profile room --nodes 5 --mutant forgets-vote --keep ${keep.join()}`,
   );
-  expect(await reportFailure({ ...options, seed, keep }, '', goOn)).toEqual(report);
+  expect(await reportFailure(ALL_WORKLOADS, { ...options, seed, keep }, '', goOn)).toEqual(report);
 
   const text = describeFailure(report);
   expect(text).not.toContain('member-');
@@ -51,7 +52,7 @@ it('a report’s violation, faults, events, command and link all come from the s
 });
 
 it('the list of invariants shows every mutant next to the invariant that it violates', () => {
-  const lines = describeInvariants().split('\n');
+  const lines = describeInvariants(ALL_WORKLOADS).split('\n');
   const unlisted = MUTANTS.filter(
     ({ name, breaks }) => !lines.some((line) => line.startsWith(`  ${breaks} (`) && line.includes(name)),
   );
