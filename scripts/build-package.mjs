@@ -19,7 +19,7 @@ import { PEER_ALIASES } from './package/peer-aliases.mjs';
 const MODULES = {
   command: 'src/cli/commands/tabraft.ts',
   signaling: 'signaling/index.ts',
-  vite: 'src/library/bindings/vite.ts',
+  vite: 'src/rooms/library/bindings/vite.ts',
 };
 const keepNames = { function: true, class: true };
 /** Shortens the code by a third. Line breaks and the names of functions and classes stay, for stack traces. */
@@ -29,16 +29,16 @@ const COMPACT = {
 };
 /** The modules that programs import get types. Those of the library stand alone, and the others import them. */
 const TYPED = {
-  index: 'src/library/index.ts',
-  guest: 'src/library/guest.ts',
-  actions: 'src/library/actions/index.ts',
-  devtools: 'src/devtools/index.ts',
-  react: 'src/library/bindings/react.ts',
-  'guest-react': 'src/library/bindings/guest-react.ts',
+  index: 'src/rooms/library/index.ts',
+  guest: 'src/rooms/library/guest.ts',
+  actions: 'src/rooms/library/actions/index.ts',
+  devtools: 'src/rooms/devtools/index.ts',
+  react: 'src/rooms/library/bindings/react.ts',
+  'guest-react': 'src/rooms/library/bindings/guest-react.ts',
   signaling: MODULES.signaling,
   vite: MODULES.vite,
-  testing: 'src/test-kits/index.ts',
-  playwright: 'src/test-kits/playwright/index.ts',
+  testing: 'src/rooms/test-kits/index.ts',
+  playwright: 'src/rooms/test-kits/playwright/index.ts',
 };
 /** The library's types use `Symbol.asyncDispose`, which TypeScript knows only with this reference. */
 const DISPOSABLE = '/// <reference lib="esnext.disposable" />\n';

@@ -17,8 +17,8 @@ export async function buildKits(outDir, external, options) {
   const bundle = await rolldown({
     ...COMMON,
     input: {
-      testing: join(ROOT, 'src/test-kits/index.ts'),
-      playwright: join(ROOT, 'src/test-kits/playwright/index.ts'),
+      testing: join(ROOT, 'src/rooms/test-kits/index.ts'),
+      playwright: join(ROOT, 'src/rooms/test-kits/playwright/index.ts'),
     },
     platform: 'node',
     external,
@@ -32,7 +32,7 @@ export async function buildKits(outDir, external, options) {
 /** Returns the paths of the page's script and of the worker. */
 export async function buildKitScripts(outDir, plugins = []) {
   const build = async (source, name, format) => {
-    const input = join(ROOT, 'src/test-kits/playwright', source);
+    const input = join(ROOT, 'src/rooms/test-kits/playwright', source);
     const bundle = await rolldown({ ...COMMON, input, platform: 'browser', plugins });
     const file = join(outDir, name);
     await bundle.write({ file, format, codeSplitting: false, minify: true });

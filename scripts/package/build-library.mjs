@@ -8,14 +8,14 @@ import { rolldown } from 'rolldown';
 import { ROOT } from '../setup/setup.mjs';
 import { PEER_ALIASES } from './peer-aliases.mjs';
 
-/** The path of the worker in src/library/browser/find-worker.ts, and its path in the package. */
+/** The path of the worker in src/rooms/library/browser/find-worker.ts, and its path in the package. */
 const WORKER = { source: '../worker/worker.ts', built: './worker.js' };
 
 /** The package's entries that its other entries import, by source file. */
 const ENTRIES = new Map([
-  [join(ROOT, 'src/library/index.ts'), 'tabraft'],
-  [join(ROOT, 'src/library/guest.ts'), 'tabraft/guest'],
-  [join(ROOT, 'src/library/actions/index.ts'), 'tabraft/actions'],
+  [join(ROOT, 'src/rooms/library/index.ts'), 'tabraft'],
+  [join(ROOT, 'src/rooms/library/guest.ts'), 'tabraft/guest'],
+  [join(ROOT, 'src/rooms/library/actions/index.ts'), 'tabraft/actions'],
 ]);
 
 /**
@@ -25,15 +25,15 @@ const ENTRIES = new Map([
 const FOR_BROWSERS = { target: ['chrome110', 'firefox126', 'safari16'] };
 
 const FILES = [
-  { file: 'index.js', source: 'src/library/index.ts', minify: false },
-  { file: 'guest.js', source: 'src/library/guest.ts', minify: false },
+  { file: 'index.js', source: 'src/rooms/library/index.ts', minify: false },
+  { file: 'guest.js', source: 'src/rooms/library/guest.ts', minify: false },
   // The worker is minified because many bundlers copy it unchanged.
-  { file: 'worker.js', source: 'src/library/worker/worker.ts', minify: true },
+  { file: 'worker.js', source: 'src/rooms/library/worker/worker.ts', minify: true },
   // The worker loads this file only for a member that is stored in OPFS.
   { file: 'worker-opfs.js', source: 'src/node/platform/opfs-file.ts', minify: true },
   {
     file: 'devtools.js',
-    source: 'src/devtools/index.ts',
+    source: 'src/rooms/devtools/index.ts',
     minify: false,
     options: {
       // Lit's build for Node also runs in browsers, but can be imported without a DOM.
@@ -75,7 +75,7 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
     for (const id of output[0].moduleIds) if (id.includes('node_modules')) packages.add(packageOf(id));
   }
   const actions = await rolldown({
-    input: join(ROOT, 'src/library/actions/index.ts'),
+    input: join(ROOT, 'src/rooms/library/actions/index.ts'),
     transform: FOR_BROWSERS,
     checks: { pluginTimings: false },
     // The add-on takes a few helpers from the seam, and must not get the library's other modules with them.
@@ -89,7 +89,7 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
   });
   await actions.close();
   const react = await rolldown({
-    input: ['react.ts', 'guest-react.ts'].map((name) => join(ROOT, 'src/library/bindings', name)),
+    input: ['react.ts', 'guest-react.ts'].map((name) => join(ROOT, 'src/rooms/library/bindings', name)),
     external: 'react',
     transform: FOR_BROWSERS,
     plugins: [builtLibrary()],
@@ -125,7 +125,7 @@ function builtWorker() {
   return {
     name: 'built-worker',
     transform: {
-      filter: { id: /\/src\/library\/browser\/find-worker\.ts$/ },
+      filter: { id: /\/src\/rooms\/library\/browser\/find-worker\.ts$/ },
       handler(code) {
         if (!code.includes(`'${WORKER.source}'`))
           throw new Error(`find-worker.ts does not name ${WORKER.source}`);

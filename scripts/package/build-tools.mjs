@@ -12,7 +12,7 @@ export function packageHome() {
     resolveId: {
       order: 'pre',
       handler: (source) =>
-        source === './home/checkout.ts' ? join(ROOT, 'src/cli/commands/home/package.ts') : null,
+        source.endsWith('/home/checkout.ts') ? join(ROOT, 'src/cli/commands/home/package.ts') : null,
     },
   };
 }

@@ -3,7 +3,7 @@
 import { relative } from 'node:path';
 import { ROOT } from '../setup/setup.mjs';
 
-const ONLY_EXPORTS = /^src\/(?:core|library|node|tab)\/|node_modules\/(?:simple-peer|idb)\//;
+const ONLY_EXPORTS = /^src\/(?:core|node|rooms\/library|tab)\/|node_modules\/(?:simple-peer|idb)\//;
 
 /**
  * Whether a bundle needs a module even if it uses none of its exports. The simulator and the timeline import the

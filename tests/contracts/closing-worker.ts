@@ -1,4 +1,4 @@
-import '../../src/library/worker/worker.ts';
+import '../../src/rooms/library/worker/worker.ts';
 
 /** An app's worker whose databases a test closes as a browser does: without being asked, and with an event. */
 

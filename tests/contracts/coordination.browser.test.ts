@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import type { Lock } from '../../src/tab/api/types.ts';
-import { openCluster, type Cluster } from '../../src/library/index.ts';
+import { openCluster, type Cluster } from '../../src/rooms/library/index.ts';
 
 // Revisions, ranges, keys that go with their tab, and locks: by the library, in a real browser.
 

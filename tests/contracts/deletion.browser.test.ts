@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { eraseRoom, hasReplica } from '../../src/library/browser/deletion.ts';
+import { eraseRoom, hasReplica } from '../../src/rooms/library/browser/deletion.ts';
 import {
   deleteStoredMember,
   listStoredMembers,

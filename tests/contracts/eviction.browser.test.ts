@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { createCluster } from '../../src/library/index.ts';
+import { createCluster } from '../../src/rooms/library/index.ts';
 
 afterEach(() => vi.restoreAllMocks());
 

@@ -1,7 +1,7 @@
 import { deleteDB } from 'idb';
 import { afterEach, describe, expect, test } from 'vitest';
 import type { KeyChange } from '../../src/tab/api/types.ts';
-import { ClusterError, openCluster, type Cluster, type LogEvent } from '../../src/library/index.ts';
+import { ClusterError, openCluster, type Cluster, type LogEvent } from '../../src/rooms/library/index.ts';
 import { Mesh } from '../../src/tab/mesh/mesh.ts';
 import { deriveKeys } from '../../src/tab/net/secret.ts';
 import type { FaultRule } from '../../src/shared/config/fault-rule.ts';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, vi } from 'vitest';
 import type { LockManager } from '../../src/tab/api/types.ts';
-import { openCluster, type Cluster } from '../../src/library/index.ts';
+import { openCluster, type Cluster } from '../../src/rooms/library/index.ts';
 import { locksSuite } from './locks-suite.ts';
 
 describe('navigator.locks', () => {

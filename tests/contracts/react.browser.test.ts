@@ -2,9 +2,9 @@ import { Activity, createElement as h, StrictMode, useEffect, useState, type Rea
 import { flushSync } from 'react-dom';
 import { createRoot, type Root } from 'react-dom/client';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { ClusterProvider, useCluster, usePresence } from '../../src/library/bindings/react.ts';
-import { acquire, openMember } from '../../src/library/bindings/react/shared-openings.ts';
-import { createCluster, openCluster, type Cluster } from '../../src/library/index.ts';
+import { ClusterProvider, useCluster, usePresence } from '../../src/rooms/library/bindings/react.ts';
+import { acquire, openMember } from '../../src/rooms/library/bindings/react/shared-openings.ts';
+import { createCluster, openCluster, type Cluster } from '../../src/rooms/library/index.ts';
 
 // `tabraft/react` from its sources. `tests/e2e/examples/frameworks.full.e2e.ts` tests the package with each version of React.
 

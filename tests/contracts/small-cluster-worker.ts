@@ -1,5 +1,5 @@
-import { createRoomWorker } from '../../src/library/worker/app-node.ts';
-import { BROWSER_ROOM_WORKER } from '../../src/library/worker/platform/platform.ts';
+import { createRoomWorker } from '../../src/rooms/library/worker/app-node.ts';
+import { BROWSER_ROOM_WORKER } from '../../src/rooms/library/worker/platform/platform.ts';
 import { expose } from 'comlink';
 
 // An app's worker whose cluster is full with two members. It is an option of tests alone.

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { HistoryEvent } from '../../src/instruments/check/history/history.ts';
 import { judgeHistory } from '../../src/sim/invariants/judge.ts';
-import { findMutant } from '../../src/sim/mutants/catalog.ts';
+import { findMutant } from './catalog.ts';
 import { drawFaults, drawMix, SAFETY_MS } from '../../src/sim/common/schedule.ts';
 import { World } from '../../src/sim/world/world.ts';
 

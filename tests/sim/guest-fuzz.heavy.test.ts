@@ -1,10 +1,10 @@
 import { assert, expect, it, onTestFinished } from 'vitest';
-import { withActions, type ActionScope } from '../../src/library/actions/index.ts';
-import { CONNECTIONS_PREFIX } from '../../src/library/contract/room-keys.ts';
-import { TRANSIENT_PREFIX } from '../../src/library/seam/action-protocol.ts';
-import type { Wire } from '../../src/library/platform.ts';
-import { GUEST_MUTANTS } from '../../src/sim/scenarios/guests/mutants.ts';
-import { createRawGuest, type RawGuest } from '../../src/sim/scenarios/guests/raw-guest.ts';
+import { withActions, type ActionScope } from '../../src/rooms/library/actions/index.ts';
+import { CONNECTIONS_PREFIX } from '../../src/rooms/library/contract/room-keys.ts';
+import { TRANSIENT_PREFIX } from '../../src/rooms/library/seam/action-protocol.ts';
+import type { Wire } from '../../src/rooms/library/platform.ts';
+import { GUEST_MUTANTS } from './scenarios/guests/mutants.ts';
+import { createRawGuest, type RawGuest } from './scenarios/guests/raw-guest.ts';
 import { Oracle } from '../../src/sim/workload/oracle.ts';
 import { SimTabs } from '../support/sim-tabs.ts';
 import { GuestFuzz } from './support/guest-fuzz.ts';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { findMutant } from '../../src/sim/mutants/catalog.ts';
-import { ALL_WORKLOADS, run } from '../../src/sim/run.ts';
-import { ROUND_TRIPS } from '../../src/sim/scenarios/waits/limits.ts';
+import { findMutant } from './catalog.ts';
+import { ALL_WORKLOADS, run } from './run.ts';
+import { ROUND_TRIPS } from './scenarios/waits/limits.ts';
 import { sweep } from '../../src/sim/sweep.ts';
 
 const runSeed = (seed: number) => run({ seed, nodes: null, algorithm: 'tabs', rooms: 'own', mutant: null });

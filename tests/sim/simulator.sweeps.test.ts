@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { PROFILES } from '../../src/core/raft/profiles.ts';
-import { findMutant } from '../../src/sim/mutants/catalog.ts';
-import { ALL_WORKLOADS, run } from '../../src/sim/run.ts';
+import { findMutant } from './catalog.ts';
+import { ALL_WORKLOADS, run } from './run.ts';
 import { drawFaults } from '../../src/sim/common/schedule.ts';
 import { seedOptionsOf, shrink, sweep } from '../../src/sim/sweep.ts';
 import { createWorld } from '../../src/sim/world/world-run.ts';

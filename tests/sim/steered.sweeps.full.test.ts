@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { findMutant } from '../../src/sim/mutants/catalog.ts';
-import { run } from '../../src/sim/run.ts';
+import { findMutant } from './catalog.ts';
+import { run } from './run.ts';
 import { findNode } from '../../src/sim/steered/actor.ts';
 import { linkOf, scriptIn } from '../../src/sim/steered/link.ts';
 import { MAX_RUN_MS, type Act, type Script, type Setup } from '../../src/sim/steered/script.ts';

@@ -1,4 +1,4 @@
-import type { ActionScope } from '../../src/library/actions/index.ts';
+import type { ActionScope } from '../../src/rooms/library/actions/index.ts';
 
 /** The options of `withActions` for a cluster of texts. `add` returns the key's new count. */
 export const COUNTER = {

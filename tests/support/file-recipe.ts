@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { codeBlocksOf } from '../../scripts/testing/code-blocks.mjs';
-import type { Cluster } from '../../src/library/index.ts';
+import type { Cluster } from '../../src/rooms/library/index.ts';
 import { play } from './play-block.ts';
 
 const recipe = (await codeBlocksOf('docs/recipes.md')).find(({ heading }) => heading === 'Store a file');

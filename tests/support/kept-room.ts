@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { onTestFinished, vi } from 'vitest';
-import type { Diagnosis } from '../../src/library/index.ts';
-import type { KeptRoomDeps } from '../../src/cli/keeper/kept-room.ts';
-import type { RoomActions } from '../../src/cli/keeper/page/page-actions.ts';
-import type { OpenRoom } from '../../src/cli/keeper/page/page-agent.ts';
-import type { PageRollback } from '../../src/cli/keeper/page/page-rollbacks.ts';
-import type { RoomPage } from '../../src/cli/keeper/room-page.ts';
+import type { Diagnosis } from '../../src/rooms/library/index.ts';
+import type { KeptRoomDeps } from '../../src/rooms/keeper/kept-room.ts';
+import type { RoomActions } from '../../src/rooms/keeper/page/page-actions.ts';
+import type { OpenRoom } from '../../src/rooms/keeper/page/page-agent.ts';
+import type { PageRollback } from '../../src/rooms/keeper/page/page-rollbacks.ts';
+import type { RoomPage } from '../../src/rooms/keeper/room-page.ts';
 import { ManualClock } from './manual-clock.ts';
 
 export const SECRET = 'firstfirstfirstfirst_A';

@@ -1,13 +1,13 @@
 import { RANGE_VERSION } from '../../src/core/common/cluster-version.ts';
 import { encodeTransaction } from '../../src/core/kv/instruction.ts';
-import { MARKS } from '../../src/library/contract/room-keys.ts';
+import { MARKS } from '../../src/rooms/library/contract/room-keys.ts';
 import type { LogEntry, Payload } from '../../src/core/raft/log-entry.ts';
 import { createRaft } from '../../src/core/raft/state.ts';
 import { encodeEnvelope } from '../../src/core/session/envelope.ts';
 import { APP_DEFAULTS } from '../../src/shared/config/node-config.ts';
-import { CopyGuard } from '../../src/library/worker/copies/copy-guard.ts';
-import { shortId } from '../../src/library/worker/copies/marks.ts';
-import { encodeSummary } from '../../src/library/worker/copies/summary-codec.ts';
+import { CopyGuard } from '../../src/rooms/library/worker/copies/copy-guard.ts';
+import { shortId } from '../../src/rooms/library/worker/copies/marks.ts';
+import { encodeSummary } from '../../src/rooms/library/worker/copies/summary-codec.ts';
 import { raftOptions } from '../../src/node/replica/options.ts';
 import { createState } from '../../src/node/replica/replica.ts';
 import { id } from './core-cluster.ts';

@@ -1,13 +1,13 @@
 import { readCircuitFrame } from '../../signaling/protocol/circuit-frames.ts';
 import type { ClientMessage, Ice, ServerMessage } from '../../signaling/protocol/messages.ts';
-import type { MeshWeb, WebCrypto } from '../../src/library/platform.ts';
-import { SimBrowser } from '../../src/sim/platform/device/browser.ts';
+import type { MeshWeb, WebCrypto } from '../../src/rooms/library/platform.ts';
+import { SimBrowser } from '../../src/rooms/simulated-browser/device/browser.ts';
 import { Thread } from '../../src/sim/threads/thread.ts';
 import { VirtualTime } from '../../src/sim/threads/virtual-time.ts';
-import { SimConnection } from '../../src/sim/platform/web/connection.ts';
-import { SimLinks } from '../../src/sim/platform/web/links.ts';
-import { SimPeer } from '../../src/sim/platform/web/peer.ts';
-import type { SimSocket, SocketData } from '../../src/sim/platform/web/socket.ts';
+import { SimConnection } from '../../src/rooms/simulated-browser/web/connection.ts';
+import { SimLinks } from '../../src/rooms/simulated-browser/web/links.ts';
+import { SimPeer } from '../../src/rooms/simulated-browser/web/peer.ts';
+import type { SimSocket, SocketData } from '../../src/rooms/simulated-browser/web/socket.ts';
 
 const HOP_MS = 2;
 

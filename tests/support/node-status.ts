@@ -1,4 +1,4 @@
-import type { RoomStatus } from '../../src/library/contract/room-contract.ts';
+import type { RoomStatus } from '../../src/rooms/library/contract/room-contract.ts';
 
 /** The status of a healthy follower, with some changes. */
 export function nodeStatus(changes: Partial<RoomStatus> = {}): RoomStatus {

@@ -3,21 +3,21 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
 import { ROOT } from '../../scripts/setup/setup.mjs';
-import type { withActions } from '../../src/library/actions/index.ts';
-import type { openGuest } from '../../src/library/guest.ts';
+import type { withActions } from '../../src/rooms/library/actions/index.ts';
+import type { openGuest } from '../../src/rooms/library/guest.ts';
 import type {
   createCluster,
   deleteAllClusters,
   deleteCluster,
   openCluster,
-} from '../../src/library/index.ts';
+} from '../../src/rooms/library/index.ts';
 import type { Mesh } from '../../src/tab/mesh/mesh.ts';
-import type { AppKind, createRoomWorker } from '../../src/library/worker/app-node.ts';
-import type { RoomWorkerPlatform } from '../../src/library/worker/platform/platform.ts';
-import type { TestHook } from '../../src/library/platform.ts';
+import type { AppKind, createRoomWorker } from '../../src/rooms/library/worker/app-node.ts';
+import type { RoomWorkerPlatform } from '../../src/rooms/library/worker/platform/platform.ts';
+import type { TestHook } from '../../src/rooms/library/platform.ts';
 import { roomPrefix } from '../../src/shared/base/storage-keys.ts';
-import { SimBrowser } from '../../src/sim/platform/device/browser.ts';
-import { SimTab } from '../../src/sim/platform/tab.ts';
+import { SimBrowser } from '../../src/rooms/simulated-browser/device/browser.ts';
+import { SimTab } from '../../src/rooms/simulated-browser/tab.ts';
 import { WITHOUT_WEBRTC } from '../../tools/compare/without-webrtc.ts';
 import { cachedBuild, type Builder } from './release-cache.ts';
 import type { Version } from './releases.ts';

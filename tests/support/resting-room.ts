@@ -1,5 +1,5 @@
 import { assert } from 'vitest';
-import type { SimTab } from '../../src/sim/platform/tab.ts';
+import type { SimTab } from '../../src/rooms/simulated-browser/tab.ts';
 import { Holder } from './lock-holder.ts';
 import type { OpenTab, SimTabs } from './sim-tabs.ts';
 

@@ -1,6 +1,6 @@
 import { codeBlocksOf } from '../../scripts/testing/code-blocks.mjs';
-import type { Cluster } from '../../src/library/index.ts';
-import type { SimTab } from '../../src/sim/platform/tab.ts';
+import type { Cluster } from '../../src/rooms/library/index.ts';
+import type { SimTab } from '../../src/rooms/simulated-browser/tab.ts';
 import { play } from './play-block.ts';
 import type { OpenTab } from './sim-tabs.ts';
 

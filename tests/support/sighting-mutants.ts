@@ -1,6 +1,6 @@
-import { Sightings } from '../../src/library/guests/server/sightings.ts';
-import { Lineage } from '../../src/library/successors/lineage.ts';
-import { patch, type TabMutant } from '../../src/sim/scenarios/tabs/patch.ts';
+import { Sightings } from '../../src/rooms/library/guests/server/sightings.ts';
+import { Lineage } from '../../src/rooms/library/successors/lineage.ts';
+import { patch, type TabMutant } from '../sim/scenarios/tabs/patch.ts';
 
 /** Bugs in the evidence of a fork that guests carry. `breaks` is the message of the assertion that fails. */
 export const SIGHTING_MUTANTS = {

@@ -3,8 +3,8 @@ import {
   type ActionMap,
   type ActionScope,
   type ActionsOptions,
-} from '../../src/library/actions/index.ts';
-import type { SimTab } from '../../src/sim/platform/tab.ts';
+} from '../../src/rooms/library/actions/index.ts';
+import type { SimTab } from '../../src/rooms/simulated-browser/tab.ts';
 import type { SimTabs } from './sim-tabs.ts';
 
 export type Tx = ActionScope<unknown>;

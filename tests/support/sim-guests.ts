@@ -1,11 +1,11 @@
 import { expect } from 'vitest';
-import { withActions, type ActionMap, type ActionsOptions } from '../../src/library/actions/index.ts';
-import { openGuest, type GuestOptions } from '../../src/library/guest.ts';
-import { IceServers } from '../../src/library/platform.ts';
-import { MessageStream } from '../../src/library/guests/protocol/message-stream.ts';
-import { parseGuestLink } from '../../src/library/api/guest-link.ts';
-import { GUEST_PROTOCOL, type MemberMessage } from '../../src/library/guests/protocol/messages.ts';
-import type { SimTab } from '../../src/sim/platform/tab.ts';
+import { withActions, type ActionMap, type ActionsOptions } from '../../src/rooms/library/actions/index.ts';
+import { openGuest, type GuestOptions } from '../../src/rooms/library/guest.ts';
+import { IceServers } from '../../src/rooms/library/platform.ts';
+import { MessageStream } from '../../src/rooms/library/guests/protocol/message-stream.ts';
+import { parseGuestLink } from '../../src/rooms/library/api/guest-link.ts';
+import { GUEST_PROTOCOL, type MemberMessage } from '../../src/rooms/library/guests/protocol/messages.ts';
+import type { SimTab } from '../../src/rooms/simulated-browser/tab.ts';
 import type { SimTabs } from './sim-tabs.ts';
 
 /** Opens a guest with JSON values, by default on a new device. It does not wait for a member. */

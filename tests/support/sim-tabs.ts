@@ -1,6 +1,6 @@
-import type { Cluster, ClusterOptions } from '../../src/library/index.ts';
-import { TabNetwork, type SimNetworkOptions } from '../../src/sim/platform/network.ts';
-import type { SimTab } from '../../src/sim/platform/tab.ts';
+import type { Cluster, ClusterOptions } from '../../src/rooms/library/index.ts';
+import { TabNetwork, type SimNetworkOptions } from '../../src/rooms/simulated-browser/network.ts';
+import type { SimTab } from '../../src/rooms/simulated-browser/tab.ts';
 
 export interface OpenTab {
   readonly tab: SimTab;

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { expect } from 'vitest';
-import type { Cluster } from '../../src/library/index.ts';
-import { bytesPerMs, type UplinkLimit } from '../../src/sim/platform/device/uplink.ts';
-import type { SimTab } from '../../src/sim/platform/tab.ts';
+import type { Cluster } from '../../src/rooms/library/index.ts';
+import { bytesPerMs, type UplinkLimit } from '../../src/rooms/simulated-browser/device/uplink.ts';
+import type { SimTab } from '../../src/rooms/simulated-browser/tab.ts';
 import { inTabs, type OpenTab, type SimTabs } from './sim-tabs.ts';
 
 export interface SlowLine extends UplinkLimit {

@@ -1,9 +1,9 @@
 /** A guest that sends rising numbers while the member that serves it stalls. */
 
 import { expect } from 'vitest';
-import type { Guest } from '../../src/library/guest.ts';
-import type { Cluster, LiveView } from '../../src/library/index.ts';
-import type { SimTab } from '../../src/sim/platform/tab.ts';
+import type { Guest } from '../../src/rooms/library/guest.ts';
+import type { Cluster, LiveView } from '../../src/rooms/library/index.ts';
+import type { SimTab } from '../../src/rooms/simulated-browser/tab.ts';
 import type { SimTabs } from './sim-tabs.ts';
 
 export const APP = { app: 'test', signaling: '/signaling', codec: 'json' } as const;

@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import { bytesPerMs } from '../../src/sim/platform/device/uplink.ts';
+import { bytesPerMs } from '../../src/rooms/simulated-browser/device/uplink.ts';
 import type { OpenTab, SimTabs } from './sim-tabs.ts';
 import { DSL, noise } from './slow-room.ts';
 

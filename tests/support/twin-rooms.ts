@@ -1,4 +1,4 @@
-import type { Cluster } from '../../src/library/index.ts';
+import type { Cluster } from '../../src/rooms/library/index.ts';
 import type { OpenTab, SimTabs } from './sim-tabs.ts';
 
 type Act = (tab: OpenTab) => Promise<unknown>;

@@ -1,7 +1,7 @@
-import { withActions } from '../../src/library/actions/index.ts';
+import { withActions } from '../../src/rooms/library/actions/index.ts';
 import type { LiveOptions, LiveView, Snapshot } from '../../src/tab/api/types.ts';
-import type { Guest } from '../../src/library/guest.ts';
-import type { Cluster } from '../../src/library/index.ts';
+import type { Guest } from '../../src/rooms/library/guest.ts';
+import type { Cluster } from '../../src/rooms/library/index.ts';
 
 type OpenView = <V>(client: Cluster<V> | Guest<V>, scope: LiveOptions) => LiveView<unknown>;
 

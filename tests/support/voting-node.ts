@@ -5,9 +5,9 @@ import type { Operation, OperationResult } from '../../src/core/raft/message.ts'
 import { createProgress, type Progress } from '../../src/core/raft/progress.ts';
 import { becomeFollower, configurationInForce, createRaft, type Raft } from '../../src/core/raft/state.ts';
 import type { VotingPolicy } from '../../src/core/session/voting.ts';
-import type { TabAnnouncement } from '../../src/library/contract/room-contract.ts';
-import { Roster } from '../../src/library/worker/voters/roster.ts';
-import type { PlacerDeps } from '../../src/library/worker/voters/vote-placer.ts';
+import type { TabAnnouncement } from '../../src/rooms/library/contract/room-contract.ts';
+import { Roster } from '../../src/rooms/library/worker/voters/roster.ts';
+import type { PlacerDeps } from '../../src/rooms/library/worker/voters/vote-placer.ts';
 import type { Request } from '../../src/node/session/session.ts';
 import type { Timeout } from '../../src/shared/base/deadline.ts';
 import { configuration, id, logOf, nameOf, options } from './core-cluster.ts';

@@ -6,8 +6,8 @@ import {
   type ActionScope,
   type ActionsOptions,
   type Timer,
-} from '../../src/library/actions/index.ts';
-import type { Cluster, Json, NoSchemas } from '../../src/library/index.ts';
+} from '../../src/rooms/library/actions/index.ts';
+import type { Cluster, Json, NoSchemas } from '../../src/rooms/library/index.ts';
 
 declare const room: Cluster<Json>;
 const version = 1;

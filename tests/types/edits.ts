@@ -8,10 +8,10 @@ import {
   type Actions,
   type ActionScope,
   type ActionsOptions,
-} from '../../src/library/actions/index.ts';
-import { createHooks, useField } from '../../src/library/bindings/react.ts';
-import type { AnyRoom, Guest } from '../../src/library/guest.ts';
-import type { Advice, Cluster, Json, KeyUnder, Entry } from '../../src/library/index.ts';
+} from '../../src/rooms/library/actions/index.ts';
+import { createHooks, useField } from '../../src/rooms/library/bindings/react.ts';
+import type { AnyRoom, Guest } from '../../src/rooms/library/guest.ts';
+import type { Advice, Cluster, Json, KeyUnder, Entry } from '../../src/rooms/library/index.ts';
 
 const card = z.object({
   title: z.string(),

@@ -11,7 +11,7 @@ import {
   type Diagnosis,
   type Json,
   type Phase,
-} from '../../src/library/index.ts';
+} from '../../src/rooms/library/index.ts';
 
 interface Seat {
   guest: string;

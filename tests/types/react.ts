@@ -2,11 +2,11 @@
 
 import { expectTypeOf } from 'vitest';
 import { z } from 'zod';
-import { withActions } from '../../src/library/actions/index.ts';
-import * as forGuests from '../../src/library/bindings/guest-react.ts';
-import { ClusterProvider, createHooks, useChannel, useKey } from '../../src/library/bindings/react.ts';
-import type { Guest, GuestStatus } from '../../src/library/guest.ts';
-import type { Cluster, ClusterStatus, Json, Entry } from '../../src/library/index.ts';
+import { withActions } from '../../src/rooms/library/actions/index.ts';
+import * as forGuests from '../../src/rooms/library/bindings/guest-react.ts';
+import { ClusterProvider, createHooks, useChannel, useKey } from '../../src/rooms/library/bindings/react.ts';
+import type { Guest, GuestStatus } from '../../src/rooms/library/guest.ts';
+import type { Cluster, ClusterStatus, Json, Entry } from '../../src/rooms/library/index.ts';
 
 const schemas = { lot: z.object({ price: z.number() }), 'bid/': z.number(), 'people/': z.string() };
 const hooks = createHooks({
@@ -85,7 +85,7 @@ export function plainHooksTakeTypeArguments(cluster: Cluster<number>): void {
 export function guestsAndMembersShareTheHooks(guest: Guest<Json>): void {
   const either = forGuests.createHooks({
     options: { app: 'a', codec: 'json', schemas },
-    members: () => import('../../src/library/index.ts'),
+    members: () => import('../../src/rooms/library/index.ts'),
     actions: (client) => {
       expectTypeOf<Extract<keyof typeof client, 'put' | 'get'>>().toEqualTypeOf<'get'>();
       return withActions(client, {
@@ -102,5 +102,5 @@ export function guestsAndMembersShareTheHooks(guest: Guest<Json>): void {
   expectTypeOf(hooks.useStatus()).toEqualTypeOf<ClusterStatus>();
   void ClusterProvider({ cluster: guest });
   // @ts-expect-error This entry always has the library.
-  createHooks({ options: { app: 'a' }, members: () => import('../../src/library/index.ts') });
+  createHooks({ options: { app: 'a' }, members: () => import('../../src/rooms/library/index.ts') });
 }

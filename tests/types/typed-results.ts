@@ -1,8 +1,8 @@
 // The type checker runs these tests. A result's declared type must not widen the prefix that a call names.
 
-import { withActions } from '../../src/library/actions/index.ts';
-import type { Hooks } from '../../src/library/bindings/react.ts';
-import type { Guest } from '../../src/library/guest.ts';
+import { withActions } from '../../src/rooms/library/actions/index.ts';
+import type { Hooks } from '../../src/rooms/library/bindings/react.ts';
+import type { Guest } from '../../src/rooms/library/guest.ts';
 import type {
   Cluster,
   Entry,
@@ -19,7 +19,7 @@ import type {
   Snapshot,
   ValueUnder,
   WatchBatch,
-} from '../../src/library/index.ts';
+} from '../../src/rooms/library/index.ts';
 
 type AppSchemas = Record<'n/', Schema<number>> & Record<'text/', Schema<string>>;
 

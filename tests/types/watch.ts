@@ -1,5 +1,12 @@
-import type { Guest } from '../../src/library/guest.ts';
-import type { Cluster, DeclaredScope, Json, LiveOptions, Schema, Watched } from '../../src/library/index.ts';
+import type { Guest } from '../../src/rooms/library/guest.ts';
+import type {
+  Cluster,
+  DeclaredScope,
+  Json,
+  LiveOptions,
+  Schema,
+  Watched,
+} from '../../src/rooms/library/index.ts';
 
 declare const room: Cluster<Json, { 'n/': Schema<number> }>;
 declare const guest: Guest;

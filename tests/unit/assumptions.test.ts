@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { MUTANTS } from '../../src/sim/mutants/catalog.ts';
+import { MUTANTS } from '../sim/catalog.ts';
 import { STEP_MUTANTS, UNREADABLE_MUTANT, UNRECEIVED_MUTANT } from '../support/interrupted/mutants.ts';
 import { KEEPER_MUTANTS } from '../support/keeper/mutants.ts';
 import { SIGHTING_MUTANTS } from '../support/sighting-mutants.ts';

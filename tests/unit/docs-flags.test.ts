@@ -10,7 +10,7 @@ const ROOT = join(import.meta.dirname, '..', '..');
 const PAGE_BY_PARSER = {
   'src/cli/commands/check.ts': 'docs/testing/checker.md',
   'src/cli/commands/client.ts': 'docs/testing/consistency-tests.md',
-  'src/cli/commands/keep-options.ts': 'docs/keepers.md',
+  'src/rooms/keeper/commands/keep-options.ts': 'docs/keepers.md',
   'src/cli/commands/monitor.ts': 'docs/testing/traces.md',
   'src/cli/commands/replay.ts': 'docs/testing/traces.md',
   'src/cli/commands/sim.ts': 'docs/testing/simulator.md',
@@ -40,10 +40,10 @@ function flagsOf(parser: string): string[] {
 }
 
 test('every shipped command has a page in the manual', () => {
-  const parsers = readdirSync(join(ROOT, 'src/cli'), { recursive: true, encoding: 'utf8' })
-    .map((path) => `src/cli/${path.replaceAll('\\', '/')}`)
+  const parsers = readdirSync(join(ROOT, 'src'), { recursive: true, encoding: 'utf8' })
+    .map((path) => `src/${path.replaceAll('\\', '/')}`)
     .filter((path) => /\.(?:ts|mjs)$/.test(path) && textOf(path).includes('parseArgs('));
-  expect(parsers.sort()).toEqual(Object.keys(PAGE_BY_PARSER));
+  expect(parsers.sort()).toEqual(Object.keys(PAGE_BY_PARSER).sort());
 });
 
 test.each(Object.entries(PAGE_BY_PARSER))('every flag of %s is in %s', (parser, page) => {

@@ -93,10 +93,10 @@ test('code samples that listen for status changes also read the initial status',
 
 test.each([
   ['code', 'src/tab/api/cluster-error.ts', 'type ErrorCode ='],
-  ['status.phase', 'src/library/status/status.ts', 'type Phase ='],
-  ['status.outage.cause', 'src/library/status/outage.ts', 'readonly cause:'],
+  ['status.phase', 'src/rooms/library/status/status.ts', 'type Phase ='],
+  ['status.outage.cause', 'src/rooms/library/status/outage.ts', 'readonly cause:'],
   ['ice.problem', 'src/tab/webrtc/ice-report.ts', 'type IceProblem ='],
-  ['status.code', 'src/library/api/guest-types.ts', 'type GuestCode ='],
+  ['status.code', 'src/rooms/library/api/guest-types.ts', 'type GuestCode ='],
 ])('troubleshooting has a row for each %s, and for nothing else', (heading, file, start) => {
   const between = (path: string, from: string, to: string) => textOf(path).split(from)[1]?.split(to)[0] ?? '';
   const namesIn = (text: string, pattern: RegExp) =>
@@ -125,15 +125,17 @@ function declarationsIn(file: string, interfaces: string[] = []) {
 
 test('each public call has a doc comment and one entry in the reference', () => {
   const calls = [
-    ...['src/library/index.ts', 'src/library/guest.ts', 'src/library/actions/index.ts'].flatMap((file) =>
-      declarationsIn(file),
-    ),
-    ...declarationsIn('src/library/api/guest-link.ts').filter(({ name }) => name === 'isGuestLink'),
-    ...declarationsIn('src/library/api/taken-link.ts').filter(({ name }) => name === 'takeLink'),
-    ...declarationsIn('src/library/api/link-text.ts').filter(({ name }) => name === 'redactLinks'),
-    ...declarationsIn('src/library/actions/common/types.ts', ['Actions']),
+    ...[
+      'src/rooms/library/index.ts',
+      'src/rooms/library/guest.ts',
+      'src/rooms/library/actions/index.ts',
+    ].flatMap((file) => declarationsIn(file)),
+    ...declarationsIn('src/rooms/library/api/guest-link.ts').filter(({ name }) => name === 'isGuestLink'),
+    ...declarationsIn('src/rooms/library/api/taken-link.ts').filter(({ name }) => name === 'takeLink'),
+    ...declarationsIn('src/rooms/library/api/link-text.ts').filter(({ name }) => name === 'redactLinks'),
+    ...declarationsIn('src/rooms/library/actions/common/types.ts', ['Actions']),
     ...declarationsIn('src/tab/api/types.ts', ['Shared']).filter(({ name }) => name !== 'locks'),
-    ...declarationsIn('src/library/api/types.ts', ['Cluster']),
+    ...declarationsIn('src/rooms/library/api/types.ts', ['Cluster']),
     ...declarationsIn('src/tab/api/types.ts', ['LockManager']).map((call) => ({
       ...call,
       name: `locks.${call.name}`,

@@ -26,6 +26,14 @@ test('the unit tests mirror the folders of the source', () => {
     );
   // `tools` has the tests of the benchmarks, the comparison and mutation testing.
   expect(foldersIn('tests/unit').sort()).toEqual(
-    [...foldersIn('src'), 'scripts', 'signaling', 'tools'].sort(),
+    [
+      ...foldersIn('src').filter((name) => name !== 'rooms'),
+      'devtools',
+      'library',
+      'test-kits',
+      'scripts',
+      'signaling',
+      'tools',
+    ].sort(),
   );
 });

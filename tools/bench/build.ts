@@ -2,10 +2,11 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { build } from 'vite';
 import { ROOT } from '../../scripts/setup/setup.mjs';
-import tabraft from '../../src/library/bindings/vite.ts';
+import tabraft from '../../src/rooms/library/bindings/vite.ts';
+import { withPathsOf } from './earlier.ts';
 
 const HERE = join(ROOT, 'tools/bench');
-const ENTRIES = ['src/library/index.ts', 'src/library/actions/index.ts'];
+const ENTRIES = ['src/rooms/library/index.ts', 'src/rooms/library/actions/index.ts'];
 
 /** Builds the page from the sources in `root`, because dist/ may be older. */
 export async function buildProduct(root: string, outDir: string): Promise<void> {
@@ -19,7 +20,10 @@ export type BenchPage = 'baseline' | 'app' | 'uplink';
 
 /** The page is always this checkout's. It gets the library from the sources in `root`. */
 export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {
-  const alias = ENTRIES.map((path) => ({ find: `../../../${path}`, replacement: join(root, path) }));
+  const alias = ENTRIES.map((path) => ({
+    find: `../../../${path}`,
+    replacement: join(root, withPathsOf(root, path)),
+  }));
   await build({
     root: join(HERE, page),
     configFile: false,
@@ -39,7 +43,7 @@ export async function buildPage(root: string, page: BenchPage, outDir: string): 
 /** The Vite plugin of the sources in `root`. */
 export async function pluginOf(root: string): Promise<ReturnType<typeof tabraft>> {
   if (root === ROOT) return tabraft();
-  const url = pathToFileURL(join(root, 'src/library/bindings/vite.ts')).href;
+  const url = pathToFileURL(join(root, withPathsOf(root, 'src/rooms/library/bindings/vite.ts'))).href;
   return ((await import(url)) as { default: typeof tabraft }).default();
 }
 

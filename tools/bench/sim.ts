@@ -1,4 +1,4 @@
-import { run } from '../../src/sim/run.ts';
+import { run } from '../../tests/sim/run.ts';
 import { algorithmOf } from '../../src/sim/sweep.ts';
 import { rowOf, type Benchmark } from './benchmark.ts';
 

@@ -1,4 +1,4 @@
-import { createTestNetwork } from '../../src/test-kits/index.ts';
+import { createTestNetwork } from '../../src/rooms/test-kits/index.ts';
 import { interleave, rowOf, type BenchContext, type Benchmark } from './benchmark.ts';
 
 export const testNetwork: Benchmark = {

@@ -3,20 +3,24 @@
 /** Folders, whole files, or only the declarations of a file whose names match. */
 export type Area = readonly (string | readonly [string, RegExp])[];
 
-/** The default areas. Each is a folder of `src`. */
-export const LAYERS = ['core', 'shared', 'node', 'tab', 'library', 'test-kits'];
+const ROOM_LAYERS = ['library', 'test-kits'];
+
+/** The default areas. Each is a folder of `src` or `src/rooms`. */
+export const LAYERS = ['core', 'shared', 'node', 'tab', ...ROOM_LAYERS];
 
 const data = (...names: string[]): string[] => names.map((name) => `src/tab/data/${name}.ts`);
 
 export const AREAS: Readonly<Record<string, Area>> = {
-  ...Object.fromEntries(LAYERS.map((layer) => [layer, [`src/${layer}`]])),
+  ...Object.fromEntries(
+    LAYERS.map((layer) => [layer, [`src/${ROOM_LAYERS.includes(layer) ? 'rooms/' : ''}${layer}`]]),
+  ),
   base: ['src/shared/base'],
   runtime: ['src/node/driver', 'src/node/session', 'src/node/calls', 'src/node/round-trips'],
   storage: ['src/node/storage'],
   transport: ['src/node/transport'],
-  cluster: ['src/tab', 'src/library'],
-  actions: ['src/library/actions'],
-  testing: ['src/test-kits'],
+  cluster: ['src/tab', 'src/rooms/library'],
+  actions: ['src/rooms/library/actions'],
+  testing: ['src/rooms/test-kits'],
   locks: [
     'src/core/kv/locks.ts',
     'src/node/calls/held-locks.ts',

@@ -47,7 +47,7 @@ const TOOLS: readonly Tool[] = [
   {
     name: 'keep',
     about: "keep an app's rooms open, and back them up; requires Playwright and Chromium",
-    run: () => import('./keep.ts'),
+    run: () => import('../../rooms/keeper/commands/keep.ts'),
   },
 ];
 

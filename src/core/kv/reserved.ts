@@ -7,7 +7,7 @@ export const RESERVED = '\ufffftabraft/';
  */
 export const TRANSIENT = `${RESERVED}transient/`;
 
-/** The keys of invitations (`src/library/contract/room-keys.ts`). */
+/** The keys of invitations (`src/rooms/library/contract/room-keys.ts`). */
 export const GUESTS = `${TRANSIENT}guests/`;
 /** The version of the app's actions. A tab that has a higher version updates this key automatically. */
 export const ACTIONS_VERSION_KEY = `${RESERVED}actions/version`;

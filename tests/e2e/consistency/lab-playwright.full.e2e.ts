@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { buildKitScripts } from '../../../scripts/package/build-kits.mjs';
 import { playwrightTestOf } from '../../../src/lab/inspect/tests/scripts.ts';
-import { Pages } from '../../../src/test-kits/playwright/pages.ts';
+import { Pages } from '../../../src/rooms/test-kits/playwright/pages.ts';
 import { expect, ROOT, test } from '../support/fixtures.ts';
 import { runAsUser } from '../support/user-command.ts';
 

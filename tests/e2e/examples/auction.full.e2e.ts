@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { build, preview } from 'vite';
 import { installPackage } from '../../../scripts/testing/install-package.mjs';
-import type * as GuestModule from '../../../src/library/guest.ts';
+import type * as GuestModule from '../../../src/rooms/library/guest.ts';
 import { placeExample } from '../support/example-builds.ts';
 import { expect } from '../support/fixtures.ts';
 import { test } from '../support/kit.ts';

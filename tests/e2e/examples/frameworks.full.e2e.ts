@@ -8,7 +8,7 @@ import { build as esbuild } from 'esbuild';
 import * as vite8 from 'vite';
 import { installPackage, type InstalledPackage } from '../../../scripts/testing/install-package.mjs';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
-import type plugin from '../../../src/library/bindings/vite.ts';
+import type plugin from '../../../src/rooms/library/bindings/vite.ts';
 import { compileBoard, FRAMEWORKS } from '../../support/board-recipe.ts';
 import { placeExample } from '../support/example-builds.ts';
 import { expect, ROOT } from '../support/fixtures.ts';

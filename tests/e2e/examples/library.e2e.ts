@@ -7,7 +7,7 @@ import sirv from 'sirv';
 import { createServer as createViteServer } from 'vite';
 import { installPackage } from '../../../scripts/testing/install-package.mjs';
 import type * as Signaling from '../../../signaling/index.ts';
-import { TEST_HOOK, type TestHook } from '../../../src/library/open/test-hook.ts';
+import { TEST_HOOK, type TestHook } from '../../../src/rooms/library/open/test-hook.ts';
 import { BUILDS, placeExample } from '../support/example-builds.ts';
 import { expect } from '../support/fixtures.ts';
 import { test } from '../support/kit.ts';

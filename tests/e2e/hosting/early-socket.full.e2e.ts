@@ -7,7 +7,7 @@ import type { Page } from '@playwright/test';
 import sirv from 'sirv';
 import { build } from 'vite';
 import { createSignalingServer } from '../../../signaling/index.ts';
-import tabraft from '../../../src/library/bindings/vite.ts';
+import tabraft from '../../../src/rooms/library/bindings/vite.ts';
 import { test as base } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 

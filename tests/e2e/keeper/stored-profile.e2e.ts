@@ -48,7 +48,13 @@ for (const release of ['0.5.0', '1.0.0'])
     await host.page.waitForFunction(() => 'appActions' in window);
     await expect.poll(async () => (await host.status()).outage?.cause).toBe('keeper-away');
 
-    const command = ['--import', 'tsx', join(ROOT, 'src/cli/commands/keep.ts'), '--profile', profile];
+    const command = [
+      '--import',
+      'tsx',
+      join(ROOT, 'src/rooms/keeper/commands/keep.ts'),
+      '--profile',
+      profile,
+    ];
     await using keeper = new KeeperProcess([...command, '--links', join(home, 'links.txt')], { cwd: ROOT });
     const { room } = await keeper.until('ready');
     await host.page.evaluate(() => appActions.run('bring', 'Cake'));

@@ -1,5 +1,5 @@
 import type { BrowserContext, Page } from '@playwright/test';
-import type * as GuestLibrary from '../../../src/library/guest.ts';
+import type * as GuestLibrary from '../../../src/rooms/library/guest.ts';
 import { addActions, run } from '../support/app-rules.ts';
 import { gather, test, type AppTab, type Driven } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';

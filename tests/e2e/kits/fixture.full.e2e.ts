@@ -1,6 +1,6 @@
 import type { Page } from '@playwright/test';
-import type * as GuestLibrary from '../../../src/library/guest.ts';
-import type * as Library from '../../../src/library/index.ts';
+import type * as GuestLibrary from '../../../src/rooms/library/guest.ts';
+import type * as Library from '../../../src/rooms/library/index.ts';
 import { gather, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 

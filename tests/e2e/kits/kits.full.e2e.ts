@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import type { JSONReport, JSONReportTestResult } from '@playwright/test/reporter';
 import { buildKitScripts } from '../../../scripts/package/build-kits.mjs';
 import { installPackage } from '../../../scripts/testing/install-package.mjs';
-import { WORKER_PATH } from '../../../src/test-kits/playwright/bridge.ts';
+import { WORKER_PATH } from '../../../src/rooms/test-kits/playwright/bridge.ts';
 import { findFreePort } from '../../support/free-port.ts';
 import { placeExample } from '../support/example-builds.ts';
 import { expect, test } from '../support/fixtures.ts';

@@ -1,5 +1,5 @@
 import type { BrowserContext, Page } from '@playwright/test';
-import type * as AddOn from '../../../src/library/actions/index.ts';
+import type * as AddOn from '../../../src/rooms/library/actions/index.ts';
 import { addActions, aheadMsOf, expectChannelAmong, run } from '../support/app-rules.ts';
 import { gather, test, type AppTab, type Driven } from '../support/app-site.ts';
 import { leap, setDeviceClock } from '../support/device-clock.ts';

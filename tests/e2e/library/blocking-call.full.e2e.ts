@@ -1,4 +1,4 @@
-import type * as AddOn from '../../../src/library/actions/index.ts';
+import type * as AddOn from '../../../src/rooms/library/actions/index.ts';
 import { gather, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 

@@ -1,8 +1,8 @@
 import type { Page } from '@playwright/test';
 import axe from 'axe-core';
-import type * as AddOn from '../../../src/library/actions/index.ts';
-import type * as GuestLibrary from '../../../src/library/guest.ts';
-import type * as Library from '../../../src/library/index.ts';
+import type * as AddOn from '../../../src/rooms/library/actions/index.ts';
+import type * as GuestLibrary from '../../../src/rooms/library/guest.ts';
+import type * as Library from '../../../src/rooms/library/index.ts';
 import { gather, test, type Driven } from '../support/app-site.ts';
 import { click, mount, plainPage } from '../support/devtools.ts';
 import { expect } from '../support/fixtures.ts';

@@ -5,7 +5,7 @@ import { build, preview } from 'vite';
 import { compileScript, parse } from 'vue/compiler-sfc';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
 import { installPackage } from '../../../scripts/testing/install-package.mjs';
-import type { Cluster } from '../../../src/library/index.ts';
+import type { Cluster } from '../../../src/rooms/library/index.ts';
 import { placeExample } from '../support/example-builds.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { slowDown } from '../support/slow-line.ts';

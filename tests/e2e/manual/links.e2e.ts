@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import type { BrowserContext, Page } from '@playwright/test';
 import { transform } from 'esbuild';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
-import type { Guest } from '../../../src/library/guest.ts';
-import type { Cluster } from '../../../src/library/index.ts';
+import type { Guest } from '../../../src/rooms/library/guest.ts';
+import type { Cluster } from '../../../src/rooms/library/index.ts';
 import { IMPORT_MAP, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 

@@ -10,7 +10,7 @@ import { build as esbuild } from 'esbuild';
 import sirv from 'sirv';
 import { build as vite, createServer as createViteServer, type InlineConfig } from 'vite';
 import { installPackage } from '../../../scripts/testing/install-package.mjs';
-import type plugin from '../../../src/library/bindings/vite.ts';
+import type plugin from '../../../src/rooms/library/bindings/vite.ts';
 import { buildWithWebpack } from '../support/example-builds.ts';
 import { firefoxPath, test as base } from '../support/firefox.ts';
 import { expect, ROOT } from '../support/fixtures.ts';

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
-import type * as Library from '../../../src/library/index.ts';
+import type * as Library from '../../../src/rooms/library/index.ts';
 import { ROOT } from '../../../src/node/storage/opfs-layout.ts';
 import { AppTab, gather, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';

@@ -1,4 +1,4 @@
-import type * as Library from '../../../src/library/index.ts';
+import type * as Library from '../../../src/rooms/library/index.ts';
 import { AppTab, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 

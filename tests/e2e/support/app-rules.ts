@@ -1,4 +1,4 @@
-import type * as AddOn from '../../../src/library/actions/index.ts';
+import type * as AddOn from '../../../src/rooms/library/actions/index.ts';
 import type { AppTab } from './app-site.ts';
 import { expect } from './fixtures.ts';
 

@@ -8,8 +8,8 @@ import type { BrowserContext, Page } from '@playwright/test';
 import sirv from 'sirv';
 import { buildLibrary } from '../../../scripts/package/build-library.mjs';
 import { createSignalingServer } from '../../../signaling/index.ts';
-import type * as Library from '../../../src/library/index.ts';
-import type { Cluster, ClusterOptions, ClusterStatus } from '../../../src/library/index.ts';
+import type * as Library from '../../../src/rooms/library/index.ts';
+import type { Cluster, ClusterOptions, ClusterStatus } from '../../../src/rooms/library/index.ts';
 import { expect } from './fixtures.ts';
 import { test as base } from './kit.ts';
 

@@ -1,5 +1,5 @@
 import type { BrowserContext, Page } from '@playwright/test';
-import type * as Devtools from '../../../src/devtools/index.ts';
+import type * as Devtools from '../../../src/rooms/devtools/index.ts';
 import type { AppSite, Driven } from './app-site.ts';
 
 declare global {

@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import type { BrowserContext, Page } from '@playwright/test';
-import type * as AddOn from '../../../src/library/actions/index.ts';
-import type * as GuestLibrary from '../../../src/library/guest.ts';
-import type { Guest, GuestOptions, GuestStatus } from '../../../src/library/guest.ts';
+import type * as AddOn from '../../../src/rooms/library/actions/index.ts';
+import type * as GuestLibrary from '../../../src/rooms/library/guest.ts';
+import type { Guest, GuestOptions, GuestStatus } from '../../../src/rooms/library/guest.ts';
 import { addActions } from './app-rules.ts';
 import { gather, type AppTab, type Driven } from './app-site.ts';
 import { expect } from './fixtures.ts';

@@ -5,7 +5,7 @@ import {
 } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { KeptReport } from '../../../src/cli/keeper/room-state.ts';
+import type { KeptReport } from '../../../src/rooms/keeper/room-state.ts';
 import { reportedUnder, type ProcessUse } from '../../../tools/bench/processes.ts';
 
 const PATIENCE_MS = 120_000;

@@ -3,8 +3,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { mergeTests } from '@playwright/test';
 import { buildKitScripts } from '../../../scripts/package/build-kits.mjs';
-import { createTest } from '../../../src/test-kits/playwright/fixtures.ts';
-import type { KitScripts } from '../../../src/test-kits/playwright/pages.ts';
+import { createTest } from '../../../src/rooms/test-kits/playwright/fixtures.ts';
+import type { KitScripts } from '../../../src/rooms/test-kits/playwright/pages.ts';
 import { test as base } from './firefox.ts';
 
 let folder: string | null = null;

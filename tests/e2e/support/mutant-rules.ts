@@ -2,7 +2,7 @@ import { REGISTER_RULES, type RegisterRules } from '../../../src/core/abd/rules.
 import type { Rules } from '../../../src/core/raft/rules.ts';
 import type { Raft } from '../../../src/core/raft/state.ts';
 import { SessionMachine, type InnerMachine } from '../../../src/core/session/machine.ts';
-import { findMutant } from '../../../src/sim/mutants/catalog.ts';
+import { findMutant } from '../../sim/catalog.ts';
 import type { Mutant } from '../../../src/sim/common/mutant.ts';
 import type { SimAlgorithm } from '../../../src/sim/common/schedule.ts';
 

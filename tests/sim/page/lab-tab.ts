@@ -9,7 +9,7 @@ import { perform } from '../../../src/lab/shell/perform.ts';
 import { OperationRecords } from '../../../src/lab/use/operation-records.ts';
 import type { WorkerPlatform } from '../../../src/node/platform/platform.ts';
 import type { Thread } from '../../../src/sim/threads/thread.ts';
-import { SimTab } from '../../../src/sim/platform/tab.ts';
+import { SimTab } from '../../../src/rooms/simulated-browser/tab.ts';
 import { inRealm, type Realm } from './globals.ts';
 
 const NO_COMPONENT = {

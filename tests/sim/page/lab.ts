@@ -1,6 +1,6 @@
 import type { PageOutcome } from '../../../src/lab/model/operation.ts';
-import { SimBrowser } from '../../../src/sim/platform/device/browser.ts';
-import { TabNetwork } from '../../../src/sim/platform/network.ts';
+import { SimBrowser } from '../../../src/rooms/simulated-browser/device/browser.ts';
+import { TabNetwork } from '../../../src/rooms/simulated-browser/network.ts';
 import { beginRun } from './globals.ts';
 import { LabTab } from './lab-tab.ts';
 

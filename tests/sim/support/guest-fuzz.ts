@@ -1,7 +1,7 @@
 import { GUESTS, RESERVED } from '../../../src/core/kv/reserved.ts';
-import { GUEST_KEYS_KEY } from '../../../src/library/contract/room-keys.ts';
-import { RECEIPTS_PREFIX } from '../../../src/library/seam/action-protocol.ts';
-import { MAX_WIRE_CHARS } from '../../../src/library/guests/network/network.ts';
+import { GUEST_KEYS_KEY } from '../../../src/rooms/library/contract/room-keys.ts';
+import { RECEIPTS_PREFIX } from '../../../src/rooms/library/seam/action-protocol.ts';
+import { MAX_WIRE_CHARS } from '../../../src/rooms/library/guests/network/network.ts';
 import {
   createRandom,
   drawOne,

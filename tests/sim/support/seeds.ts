@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { run } from '../../../src/sim/run.ts';
+import { run } from '../run.ts';
 import { seedOptionsOf } from '../../../src/sim/sweep.ts';
 import { flagsOf, type SeedRange } from '../../../tools/mutate/coverage/seed-ranges.ts';
 

@@ -1,5 +1,5 @@
 import { roomPrefix } from '../../../src/shared/base/storage-keys.ts';
-import type { SimBrowser } from '../../../src/sim/platform/device/browser.ts';
+import type { SimBrowser } from '../../../src/rooms/simulated-browser/device/browser.ts';
 import type { Thread } from '../../../src/sim/threads/thread.ts';
 import type { VirtualTime } from '../../../src/sim/threads/virtual-time.ts';
 import type { ClusterKeys } from '../../../src/tab/net/secret.ts';

@@ -1,8 +1,8 @@
-import type { Cluster, ClusterError } from '../../../src/library/index.ts';
+import type { Cluster, ClusterError } from '../../../src/rooms/library/index.ts';
 import { corrupt } from '../../../src/node/storage/common/errors.ts';
 import { memberLock } from '../../../src/node/platform/claim.ts';
-import type { SimBrowser } from '../../../src/sim/platform/device/browser.ts';
-import type { SimTab } from '../../../src/sim/platform/tab.ts';
+import type { SimBrowser } from '../../../src/rooms/simulated-browser/device/browser.ts';
+import type { SimTab } from '../../../src/rooms/simulated-browser/tab.ts';
 import { fragmentOf } from '../../../src/tab/net/fragment.ts';
 import type { ClusterKeys } from '../../../src/tab/net/secret.ts';
 import { SimTabs } from '../sim-tabs.ts';

@@ -1,4 +1,4 @@
-import type { RoomPlatform } from '../../../src/library/platform.ts';
+import type { RoomPlatform } from '../../../src/rooms/library/platform.ts';
 
 /**
  * Makes a page wait for `step` before it gets the result of any asynchronous call to its platform, including the catalog,

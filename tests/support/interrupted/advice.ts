@@ -1,5 +1,5 @@
-import type { Advice, Cluster } from '../../../src/library/index.ts';
-import type { SimTab } from '../../../src/sim/platform/tab.ts';
+import type { Advice, Cluster } from '../../../src/rooms/library/index.ts';
+import type { SimTab } from '../../../src/rooms/simulated-browser/tab.ts';
 import type { Scene } from './scene.ts';
 
 const RECOVERY_MS = 180_000;

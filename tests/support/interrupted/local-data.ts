@@ -1,4 +1,4 @@
-import type { Cluster } from '../../../src/library/index.ts';
+import type { Cluster } from '../../../src/rooms/library/index.ts';
 import type { SimTabs } from '../sim-tabs.ts';
 
 const LOCAL = { consistency: 'local', timeoutMs: 1000 } as const;

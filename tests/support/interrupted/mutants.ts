@@ -1,15 +1,15 @@
-import { TabRoom } from '../../../src/library/app/tab-room.ts';
-import { SeenWrites } from '../../../src/library/member/seen-writes.ts';
-import { UnlistedRooms } from '../../../src/library/member/unlisted-rooms.ts';
+import { TabRoom } from '../../../src/rooms/library/app/tab-room.ts';
+import { SeenWrites } from '../../../src/rooms/library/member/seen-writes.ts';
+import { UnlistedRooms } from '../../../src/rooms/library/member/unlisted-rooms.ts';
 import { NodeHandle } from '../../../src/tab/supervisor/node-handle.ts';
-import { Redirects } from '../../../src/library/member/redirects.ts';
+import { Redirects } from '../../../src/rooms/library/member/redirects.ts';
 import { Supervisor } from '../../../src/tab/supervisor/supervisor.ts';
-import { StoredCopies } from '../../../src/library/worker/copies/stored-copies.ts';
-import { Rollbacks } from '../../../src/library/rollbacks/rollbacks.ts';
+import { StoredCopies } from '../../../src/rooms/library/worker/copies/stored-copies.ts';
+import { Rollbacks } from '../../../src/rooms/library/rollbacks/rollbacks.ts';
 import { AppliedWrites } from '../../../src/node/calls/applied-writes.ts';
 import { Disk } from '../../../src/node/driver/disk.ts';
-import { SiteStorage } from '../../../src/sim/platform/device/site-storage.ts';
-import { both, patch, type TabMutant } from '../../../src/sim/scenarios/tabs/patch.ts';
+import { SiteStorage } from '../../../src/rooms/simulated-browser/device/site-storage.ts';
+import { both, patch, type TabMutant } from '../../sim/scenarios/tabs/patch.ts';
 import type { WriteBatch } from '../../../src/node/storage/common/storage.ts';
 import type { Sweep } from './sweep.ts';
 

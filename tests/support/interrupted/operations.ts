@@ -1,5 +1,5 @@
 import { expect } from 'vitest';
-import type { Cluster } from '../../../src/library/index.ts';
+import type { Cluster } from '../../../src/rooms/library/index.ts';
 import { APP_DEFAULTS } from '../../../src/shared/config/node-config.ts';
 import { APP, type Scene } from './scene.ts';
 import { insisting } from './sign-out.ts';

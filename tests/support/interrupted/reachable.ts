@@ -1,5 +1,5 @@
-import type { Cluster } from '../../../src/library/index.ts';
-import type { SimProfile } from '../../../src/sim/platform/device/browser.ts';
+import type { Cluster } from '../../../src/rooms/library/index.ts';
+import type { SimProfile } from '../../../src/rooms/simulated-browser/device/browser.ts';
 import { SimTabs } from '../sim-tabs.ts';
 import { readKeys, rollbackKeys } from './local-data.ts';
 import { APP } from './scene.ts';

@@ -1,5 +1,5 @@
-import type { Cluster } from '../../../src/library/index.ts';
-import type { SimTab } from '../../../src/sim/platform/tab.ts';
+import type { Cluster } from '../../../src/rooms/library/index.ts';
+import type { SimTab } from '../../../src/rooms/simulated-browser/tab.ts';
 import { SimTabs } from '../sim-tabs.ts';
 import { expectAllOrError, readKeys } from './local-data.ts';
 import { APP, type Scene } from './scene.ts';

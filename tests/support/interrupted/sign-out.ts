@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
-import type { Cluster, ClusterError } from '../../../src/library/index.ts';
-import type { SimBrowser } from '../../../src/sim/platform/device/browser.ts';
-import type { SimTab } from '../../../src/sim/platform/tab.ts';
+import type { Cluster, ClusterError } from '../../../src/rooms/library/index.ts';
+import type { SimBrowser } from '../../../src/rooms/simulated-browser/device/browser.ts';
+import type { SimTab } from '../../../src/rooms/simulated-browser/tab.ts';
 import { STORAGE_KEYS } from '../../../src/shared/base/storage-keys.ts';
 import { fragmentOf } from '../../../src/tab/net/fragment.ts';
 import { APP } from './scene.ts';

@@ -1,10 +1,10 @@
 import { expect } from 'vitest';
 import { messageOf } from '../../../src/core/common/error-text.ts';
-import type { SimBrowser, SimProfile } from '../../../src/sim/platform/device/browser.ts';
-import { answer } from '../../../src/cli/keeper-commands/serve.ts';
-import type { RoomTask } from '../../../src/cli/keeper-commands/room-tasks.ts';
-import { roomIdOf } from '../../../src/cli/keeper/links.ts';
-import { writePrivateFile } from '../../../src/cli/keeper/private-file.ts';
+import type { SimBrowser, SimProfile } from '../../../src/rooms/simulated-browser/device/browser.ts';
+import { answer } from '../../../src/rooms/keeper/commands/serve.ts';
+import type { RoomTask } from '../../../src/rooms/keeper/commands/room-tasks.ts';
+import { roomIdOf } from '../../../src/rooms/keeper/links.ts';
+import { writePrivateFile } from '../../../src/rooms/keeper/private-file.ts';
 import { interruptEveryStep, type Attempt, type Interruptions } from '../interrupt.ts';
 import { StorageSteps } from '../interrupted/storage-steps.ts';
 import type { OpenTab, SimTabs } from '../sim-tabs.ts';

@@ -1,8 +1,8 @@
 import { assert, expect } from 'vitest';
 import { messageOf } from '../../../src/core/common/error-text.ts';
-import type { SimBrowser, SimProfile } from '../../../src/sim/platform/device/browser.ts';
-import { runTask } from '../../../src/cli/keeper-commands/room-tasks.ts';
-import { roomIdOf } from '../../../src/cli/keeper/links.ts';
+import type { SimBrowser, SimProfile } from '../../../src/rooms/simulated-browser/device/browser.ts';
+import { runTask } from '../../../src/rooms/keeper/commands/room-tasks.ts';
+import { roomIdOf } from '../../../src/rooms/keeper/links.ts';
 import { interruptEveryStep, type Attempt, type Interruptions } from '../interrupt.ts';
 import { StorageSteps } from '../interrupted/storage-steps.ts';
 import type { OpenTab, SimTabs } from '../sim-tabs.ts';

@@ -1,8 +1,8 @@
-import { patch } from '../../../src/sim/scenarios/tabs/patch.ts';
-import { Keeper } from '../../../src/cli/keeper-commands/keeper.ts';
-import { RoomBackups } from '../../../src/cli/keeper/backups.ts';
-import { KeptRoom, type KeptRoomDeps } from '../../../src/cli/keeper/kept-room.ts';
-import { ChromiumPage } from '../../../src/cli/keeper/room-page.ts';
+import { patch } from '../../sim/scenarios/tabs/patch.ts';
+import { Keeper } from '../../../src/rooms/keeper/commands/keeper.ts';
+import { RoomBackups } from '../../../src/rooms/keeper/backups.ts';
+import { KeptRoom, type KeptRoomDeps } from '../../../src/rooms/keeper/kept-room.ts';
+import { ChromiumPage } from '../../../src/rooms/keeper/room-page.ts';
 
 /** Bugs of `tabraft keep` in releases 0.7.0 and 0.8.0. They are not in the simulator's catalog, because it does not run the command. */
 export const KEEPER_MUTANTS = {

@@ -1,9 +1,9 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Page } from 'playwright';
 import { vi } from 'vitest';
-import { KEEPER_HOOK, type KeeperHook } from '../../../src/library/keep.ts';
+import { KEEPER_HOOK, type KeeperHook } from '../../../src/rooms/library/keep.ts';
 import type { Thread } from '../../../src/sim/threads/thread.ts';
-import type { SimTab } from '../../../src/sim/platform/tab.ts';
+import type { SimTab } from '../../../src/rooms/simulated-browser/tab.ts';
 
 type Script = (...given: unknown[]) => unknown;
 

@@ -1,6 +1,6 @@
 import { vi } from 'vitest';
-import type { SimBrowser, SimProfile } from '../../../src/sim/platform/device/browser.ts';
-import { patch } from '../../../src/sim/scenarios/tabs/patch.ts';
+import type { SimBrowser, SimProfile } from '../../../src/rooms/simulated-browser/device/browser.ts';
+import { patch } from '../../sim/scenarios/tabs/patch.ts';
 import { SimTabs, votersIn, type OpenTab } from '../sim-tabs.ts';
 import { MemoryFiles } from './memory-files.ts';
 import { APP, LINKS_FILE, SimKeeper } from './sim-keeper.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { TabFaults } from '../../../src/devtools/faults/tab-faults.ts';
-import { targetOf } from '../../../src/devtools/room/target.ts';
+import { TabFaults } from '../../../src/rooms/devtools/faults/tab-faults.ts';
+import { targetOf } from '../../../src/rooms/devtools/room/target.ts';
 import { visit } from '../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../support/sim-tabs.ts';
 

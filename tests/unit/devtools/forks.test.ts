@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { resetRoom } from '../../../src/devtools/room/reset.ts';
-import { targetOf, type MemberTarget } from '../../../src/devtools/room/target.ts';
+import { resetRoom } from '../../../src/rooms/devtools/room/reset.ts';
+import { targetOf, type MemberTarget } from '../../../src/rooms/devtools/room/target.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../support/sim-tabs.ts';
 
 const REFUSED = { outcome: 'failed', reason: expect.stringContaining('Resolve the fork') as string };

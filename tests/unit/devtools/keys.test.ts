@@ -1,10 +1,10 @@
 import * as v from 'valibot';
 import { expect, it, vi } from 'vitest';
-import { KeyEditor } from '../../../src/devtools/keys/key-editor.ts';
-import { KeyList } from '../../../src/devtools/keys/key-list.ts';
-import { ValueChecker } from '../../../src/devtools/keys/value-checker.ts';
-import { targetOf } from '../../../src/devtools/room/target.ts';
-import { VERSION_KEY } from '../../../src/library/addon.ts';
+import { KeyEditor } from '../../../src/rooms/devtools/keys/key-editor.ts';
+import { KeyList } from '../../../src/rooms/devtools/keys/key-list.ts';
+import { ValueChecker } from '../../../src/rooms/devtools/keys/value-checker.ts';
+import { targetOf } from '../../../src/rooms/devtools/room/target.ts';
+import { VERSION_KEY } from '../../../src/rooms/library/addon.ts';
 import { visit } from '../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../support/sim-tabs.ts';
 

@@ -1,10 +1,10 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { TabFaults } from '../../../src/devtools/faults/tab-faults.ts';
-import { FailedCalls } from '../../../src/devtools/room/failed-calls.ts';
-import { guestsIn } from '../../../src/devtools/room/peers.ts';
-import { resetRoom } from '../../../src/devtools/room/reset.ts';
-import { targetOf, type MemberTarget } from '../../../src/devtools/room/target.ts';
-import { readTimers } from '../../../src/devtools/room/timers.ts';
+import { TabFaults } from '../../../src/rooms/devtools/faults/tab-faults.ts';
+import { FailedCalls } from '../../../src/rooms/devtools/room/failed-calls.ts';
+import { guestsIn } from '../../../src/rooms/devtools/room/peers.ts';
+import { resetRoom } from '../../../src/rooms/devtools/room/reset.ts';
+import { targetOf, type MemberTarget } from '../../../src/rooms/devtools/room/target.ts';
+import { readTimers } from '../../../src/rooms/devtools/room/timers.ts';
 import { add, openWith, threeWith, type Tx } from '../../support/sim-actions.ts';
 import { visit, visitWith } from '../../support/sim-guests.ts';
 import { inTabs } from '../../support/sim-tabs.ts';

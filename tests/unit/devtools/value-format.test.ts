@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { formatOf, previewOf } from '../../../src/devtools/keys/value-format.ts';
-import type { CodecKind } from '../../../src/library/inspect.ts';
+import { formatOf, previewOf } from '../../../src/rooms/devtools/keys/value-format.ts';
+import type { CodecKind } from '../../../src/rooms/library/inspect.ts';
 import { BYTES } from '../../../src/tab/api/codec.ts';
 
 const STORED: [CodecKind, fc.Arbitrary<string>][] = [

@@ -22,7 +22,7 @@ import {
 import { startServer } from '../../../signaling/http.ts';
 import { createSignalingServer } from '../../../signaling/index.ts';
 import { type Certificate, certificateFor } from '../../../signaling/site/certificate.ts';
-import tabraft from '../../../src/library/bindings/vite.ts';
+import tabraft from '../../../src/rooms/library/bindings/vite.ts';
 
 /** More than the kernel's buffers hold. */
 const LARGE = Buffer.alloc(32 * 1024 * 1024);

@@ -3,7 +3,7 @@ import { COMES_BACK } from '../../../src/sim/common/invariant-names.ts';
 import { SimTraces } from '../../../src/sim/common/traces.ts';
 import { checkIdle, levelsOfReplica, type Level } from '../../../src/sim/invariants/idle-levels.ts';
 import { Referee } from '../../../src/sim/workload/referee.ts';
-import { checkIdleTabs } from '../../../src/sim/workload/idle-tabs.ts';
+import { checkIdleTabs } from '../../sim/workload/idle-tabs.ts';
 import { checkIdleWorld } from '../../../src/sim/world/idle-world.ts';
 import { createWorld, EMPTY_WRITE } from '../../../src/sim/world/world-run.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../support/sim-tabs.ts';

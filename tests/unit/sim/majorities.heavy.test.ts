@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { voters } from '../../../src/core/raft/configuration.ts';
 import type { Rules } from '../../../src/core/raft/rules.ts';
 import { electableWithout } from '../../../src/sim/invariants/durability.ts';
-import { run } from '../../../src/sim/run.ts';
+import { run } from '../../sim/run.ts';
 import { configuration, id, logOf } from '../../support/core-cluster.ts';
 
 it.each([1, 2, 3, 4, 5, 6])('an entry survives a crash of %i voters unless a majority lacks it', (count) => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { planMeeting, SkipBudget } from '../../../src/sim/scenarios/tabs/meeting-plan.ts';
+import { planMeeting, SkipBudget } from '../../sim/scenarios/tabs/meeting-plan.ts';
 
 const HOUR_MS = 3_600_000;
 

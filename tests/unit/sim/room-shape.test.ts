@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { drawShape, memberOptions, type RoomShape } from '../../../src/sim/common/room-shape.ts';
+import { drawShape, memberOptions, type RoomShape } from '../../sim/scenarios/room-shape.ts';
 
 const shapesOf = (nodes: number | null): RoomShape[] =>
   Array.from({ length: 500 }, (_, seed) => drawShape({ seed, nodes }) ?? expect.unreachable());

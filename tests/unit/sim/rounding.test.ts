@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { OverdueTimer } from '../../../src/library/status/overdue-timer.ts';
+import { OverdueTimer } from '../../../src/rooms/library/status/overdue-timer.ts';
 import { createRandom, nextFraction } from '../../../src/core/common/random.ts';
 import { Process, Scheduler } from '../../../src/sim/common/scheduler.ts';
 

@@ -4,8 +4,8 @@ import { drawSeries } from '../../../src/sim/common/fault-series.ts';
 import { ACTION_TRANSITIONS, TAB_TRANSITIONS } from '../../../src/sim/common/fault-kinds.ts';
 import { drawFaults, hasSeries } from '../../../src/sim/common/schedule.ts';
 import { profileOf } from '../../../src/sim/common/seed-profiles.ts';
-import { TabNetwork } from '../../../src/sim/platform/network.ts';
-import { drawNetwork } from '../../../src/sim/scenarios/tabs/scenario-runner.ts';
+import { TabNetwork } from '../../../src/rooms/simulated-browser/network.ts';
+import { drawNetwork } from '../../sim/scenarios/tabs/scenario-runner.ts';
 
 const sweptSeedsOf = (wanted: string): number[] =>
   SEED_RANGES.filter(({ algorithm }) => algorithm === wanted).flatMap(({ from, seeds }) =>

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { withActions, type ActionScope } from '../../../src/library/actions/index.ts';
-import { ClusterError, type Cluster, type Json } from '../../../src/library/index.ts';
-import { createTestNetwork, explore, type TestNetwork } from '../../../src/test-kits/index.ts';
+import { withActions, type ActionScope } from '../../../src/rooms/library/actions/index.ts';
+import { ClusterError, type Cluster, type Json } from '../../../src/rooms/library/index.ts';
+import { createTestNetwork, explore, type TestNetwork } from '../../../src/rooms/test-kits/index.ts';
 
 type Tx = ActionScope;
 type App = (cluster: Cluster<Json>, isHost: boolean) => Promise<unknown>;

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
-import type { Cluster } from '../../../src/library/index.ts';
-import { createTestNetwork, explore, type TestNetwork } from '../../../src/test-kits/index.ts';
+import type { Cluster } from '../../../src/rooms/library/index.ts';
+import { createTestNetwork, explore, type TestNetwork } from '../../../src/rooms/test-kits/index.ts';
 
 const APP = { app: 'test' };
 

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import type { Answer, Call } from '../../../src/test-kits/contract/contract.ts';
-import { CallLog } from '../../../src/test-kits/history/call-log.ts';
-import { checkHistories, problemOf } from '../../../src/test-kits/history/verdict.ts';
+import type { Answer, Call } from '../../../src/rooms/test-kits/contract/contract.ts';
+import { CallLog } from '../../../src/rooms/test-kits/history/call-log.ts';
+import { checkHistories, problemOf } from '../../../src/rooms/test-kits/history/verdict.ts';
 
 const WRITE: [Call, Answer] = [
   { f: 'write', instructions: [{ op: 'SET', key: 'key', val: 'value' }] },

@@ -1,6 +1,6 @@
 import { test } from 'vitest';
-import { ClusterError } from '../../../src/library/index.ts';
-import { explore, type ClusterTab, type TestNetwork } from '../../../src/test-kits/index.ts';
+import { ClusterError } from '../../../src/rooms/library/index.ts';
+import { explore, type ClusterTab, type TestNetwork } from '../../../src/rooms/test-kits/index.ts';
 
 /** Faults make calls fail and locks abort. */
 function ignoreFailure(error: unknown): void {

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { createTestNetwork, type ClusterTab, type TestNetwork } from '../../../src/test-kits/index.ts';
+import { createTestNetwork, type ClusterTab, type TestNetwork } from '../../../src/rooms/test-kits/index.ts';
 
 // These runs resemble those in mutants.test.ts, but the library is correct, so `verify()` must accept them.
 

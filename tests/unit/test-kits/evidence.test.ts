@@ -3,10 +3,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestInfo } from '@playwright/test';
 import { expect, onTestFinished, test } from 'vitest';
-import type { TestNetwork } from '../../../src/test-kits/index.ts';
-import { attachEvidence } from '../../../src/test-kits/playwright/evidence.ts';
-import type { Pages } from '../../../src/test-kits/playwright/pages.ts';
-import { SimulatedNetwork } from '../../../src/test-kits/simulated/network.ts';
+import type { TestNetwork } from '../../../src/rooms/test-kits/index.ts';
+import { attachEvidence } from '../../../src/rooms/test-kits/playwright/evidence.ts';
+import type { Pages } from '../../../src/rooms/test-kits/playwright/pages.ts';
+import { SimulatedNetwork } from '../../../src/rooms/test-kits/simulated/network.ts';
 
 /** The type and the content of each attachment, and the number of trace files. */
 async function evidenceOf(play: (network: TestNetwork) => Promise<unknown>) {

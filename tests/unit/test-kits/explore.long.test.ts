@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { ClusterError, type Cluster, type Json } from '../../../src/library/index.ts';
-import { explore, type ExploreOptions, type TestNetwork } from '../../../src/test-kits/index.ts';
+import { ClusterError, type Cluster, type Json } from '../../../src/rooms/library/index.ts';
+import { explore, type ExploreOptions, type TestNetwork } from '../../../src/rooms/test-kits/index.ts';
 
 const APP = { app: 'test', codec: 'json' } as const;
 const KEYS = ['a/1', 'a/2', 'a/3', 'b/1'];

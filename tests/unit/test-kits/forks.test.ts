@@ -1,7 +1,7 @@
 import assert from 'node:assert';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
-import { createTestNetwork, type TestNetwork } from '../../../src/test-kits/index.ts';
+import { createTestNetwork, type TestNetwork } from '../../../src/rooms/test-kits/index.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };
 

@@ -1,8 +1,8 @@
 import { assert, expect, onTestFinished, test, vi } from 'vitest';
-import { withActions, type ActionScope } from '../../../src/library/actions/index.ts';
-import { openGuest } from '../../../src/library/guest.ts';
-import { GuestSession } from '../../../src/library/guests/server/session/guest-session.ts';
-import { createTestNetwork, explore, type TestNetwork } from '../../../src/test-kits/index.ts';
+import { withActions, type ActionScope } from '../../../src/rooms/library/actions/index.ts';
+import { openGuest } from '../../../src/rooms/library/guest.ts';
+import { GuestSession } from '../../../src/rooms/library/guests/server/session/guest-session.ts';
+import { createTestNetwork, explore, type TestNetwork } from '../../../src/rooms/test-kits/index.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };
 const RULES = {

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { createTestNetwork } from '../../../src/test-kits/index.ts';
+import { createTestNetwork } from '../../../src/rooms/test-kits/index.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };
 

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { createTestNetwork } from '../../../src/test-kits/index.ts';
+import { createTestNetwork } from '../../../src/rooms/test-kits/index.ts';
 import { transactionOf } from '../../support/large-transaction.ts';
 
 it('virtual time keeps running during a transfer of more than ten minutes', async () => {

@@ -1,12 +1,12 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { withActions } from '../../../src/library/actions/index.ts';
+import { withActions } from '../../../src/rooms/library/actions/index.ts';
 import { DataCalls } from '../../../src/tab/data/calls/data-calls.ts';
 import { ClusterLocks } from '../../../src/tab/data/locks/locks.ts';
 import { SharedData } from '../../../src/tab/data/writes/shared-data.ts';
-import type { Cluster } from '../../../src/library/index.ts';
+import type { Cluster } from '../../../src/rooms/library/index.ts';
 import type { KeyRange } from '../../../src/core/kv/range.ts';
 import type { ItemView } from '../../../src/node/contract/item-view.ts';
-import { createTestNetwork } from '../../../src/test-kits/index.ts';
+import { createTestNetwork } from '../../../src/rooms/test-kits/index.ts';
 
 // The verdict is worth something only if a wrong library fails it. Each check that the manual lists has a case here.
 

@@ -1,7 +1,7 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { ClusterError, listClusters, openCluster, type LogEvent } from '../../../src/library/index.ts';
+import { ClusterError, listClusters, openCluster, type LogEvent } from '../../../src/rooms/library/index.ts';
 import { PRESETS } from '../../../src/instruments/proxy/presets.ts';
-import { createTestNetwork, type NetworkOptions } from '../../../src/test-kits/index.ts';
+import { createTestNetwork, type NetworkOptions } from '../../../src/rooms/test-kits/index.ts';
 
 const APP = { app: 'test' };
 

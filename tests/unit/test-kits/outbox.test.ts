@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { Call, Report } from '../../../src/test-kits/contract/contract.ts';
-import { ReportOutbox } from '../../../src/test-kits/playwright/outbox.ts';
+import type { Call, Report } from '../../../src/rooms/test-kits/contract/contract.ts';
+import { ReportOutbox } from '../../../src/rooms/test-kits/playwright/outbox.ts';
 
 const reportOf = (call: Call): Report => ({ type: 'call', id: 1, cluster: 'c', atMs: 0, call });
 const WRITE = reportOf({ f: 'write', instructions: [] });

@@ -1,8 +1,8 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { withActions, type ActionScope } from '../../../src/library/actions/index.ts';
-import type { Cluster, Json } from '../../../src/library/index.ts';
-import { createTestNetwork, type TestNetwork } from '../../../src/test-kits/index.ts';
+import { withActions, type ActionScope } from '../../../src/rooms/library/actions/index.ts';
+import type { Cluster, Json } from '../../../src/rooms/library/index.ts';
+import { createTestNetwork, type TestNetwork } from '../../../src/rooms/test-kits/index.ts';
 
 const APP = { app: 'test', codec: 'json' } as const;
 type Tx = ActionScope;

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Instruction } from '../../../src/core/kv/instruction.ts';
-import type { Answer } from '../../../src/test-kits/contract/contract.ts';
-import { CallLog } from '../../../src/test-kits/history/call-log.ts';
-import { checkHistories, problemOf } from '../../../src/test-kits/history/verdict.ts';
+import type { Answer } from '../../../src/rooms/test-kits/contract/contract.ts';
+import { CallLog } from '../../../src/rooms/test-kits/history/call-log.ts';
+import { checkHistories, problemOf } from '../../../src/rooms/test-kits/history/verdict.ts';
 
 type Write = readonly [Instruction, Answer];
 

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { MESSAGE_TYPES } from '../../../src/core/message.ts';
-import type { TestNetwork } from '../../../src/test-kits/index.ts';
-import { SimulatedNetwork } from '../../../src/test-kits/simulated/network.ts';
+import type { TestNetwork } from '../../../src/rooms/test-kits/index.ts';
+import { SimulatedNetwork } from '../../../src/rooms/test-kits/simulated/network.ts';
 
 // The verdict can be only as good as the record of the calls.
 

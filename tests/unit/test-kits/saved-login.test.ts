@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { STORAGE_KEYS } from '../../../src/shared/base/storage-keys.ts';
-import { loginOf } from '../../../src/test-kits/playwright/saved-login.ts';
+import { loginOf } from '../../../src/rooms/test-kits/playwright/saved-login.ts';
 
 const stateWith = (keys: string[], databases: string[], files: string[]) => ({
   cookies: [],

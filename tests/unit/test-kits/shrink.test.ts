@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { shrink } from '../../../src/test-kits/simulated/shrink.ts';
+import { shrink } from '../../../src/rooms/test-kits/simulated/shrink.ts';
 
 async function shrunk(count: number, needed: readonly number[], endedAtMs = 1000) {
   let replays = 0;

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { createTestNetwork, type TestNetwork } from '../../../src/test-kits/index.ts';
+import { createTestNetwork, type TestNetwork } from '../../../src/rooms/test-kits/index.ts';
 
 const APP = { app: 'test' };
 const PATIENT = { timeoutMs: 300_000 };

@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { createRandom, nextInteger } from '../../../src/core/common/random.ts';
-import { createTestNetwork } from '../../../src/test-kits/index.ts';
+import { createTestNetwork } from '../../../src/rooms/test-kits/index.ts';
 
 const KEYS = 40;
 const random = createRandom(1);

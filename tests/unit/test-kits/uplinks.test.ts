@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { expect, it, onTestFinished } from 'vitest';
-import { createTestNetwork, explore, type NetworkOptions } from '../../../src/test-kits/index.ts';
+import { createTestNetwork, explore, type NetworkOptions } from '../../../src/rooms/test-kits/index.ts';
 
 const VALUE = createHash('shake256', { outputLength: 46_875 }).digest('base64');
 

@@ -1,11 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { EXECUTOR_KEY } from '../../../src/library/addon.ts';
+import { EXECUTOR_KEY } from '../../../src/rooms/library/addon.ts';
 import type { Instruction } from '../../../src/core/kv/instruction.ts';
 import { boundsOfPrefix, type KeyRange } from '../../../src/core/kv/range.ts';
 import type { ItemView } from '../../../src/node/contract/item-view.ts';
-import type { Answer, Call, InitialItem } from '../../../src/test-kits/contract/contract.ts';
-import { CallLog, hasSucceeded } from '../../../src/test-kits/history/call-log.ts';
-import { checkHistories, problemOf, type CheckedHistory } from '../../../src/test-kits/history/verdict.ts';
+import type { Answer, Call, InitialItem } from '../../../src/rooms/test-kits/contract/contract.ts';
+import { CallLog, hasSucceeded } from '../../../src/rooms/test-kits/history/call-log.ts';
+import {
+  checkHistories,
+  problemOf,
+  type CheckedHistory,
+} from '../../../src/rooms/test-kits/history/verdict.ts';
 
 // The verdict of the kits on small, made-up histories. Each history that must pass stands beside a similar one
 // that must fail.

@@ -3,7 +3,7 @@
 import { act, createElement, useEffect, useState } from 'react';
 import { createRoot } from 'react-dom/client';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { createTestNetwork } from '../../../src/test-kits/index.ts';
+import { createTestNetwork } from '../../../src/rooms/test-kits/index.ts';
 
 function Stopwatch() {
   const [start] = useState(() => performance.now());

@@ -1,6 +1,6 @@
 import { performance as realPerformance } from 'node:perf_hooks';
 import { expect, onTestFinished, test } from 'vitest';
-import { createTestNetwork, explore } from '../../../src/test-kits/index.ts';
+import { createTestNetwork, explore } from '../../../src/rooms/test-kits/index.ts';
 
 const APP = { app: 'test' };
 const globals = () => [setTimeout, clearTimeout, setInterval, clearInterval, Date, performance];

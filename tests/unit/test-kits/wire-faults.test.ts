@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
 import { browserWeb } from '../../../src/tab/browser/web.ts';
-import { guestNetworkOf } from '../../../src/library/guests/network/guest-network.ts';
+import { guestNetworkOf } from '../../../src/rooms/library/guests/network/guest-network.ts';
 import { IceServers } from '../../../src/tab/webrtc/ice-servers.ts';
-import { WireFaults } from '../../../src/test-kits/page/wire-faults.ts';
+import { WireFaults } from '../../../src/rooms/test-kits/page/wire-faults.ts';
 
 type Uplink = ConstructorParameters<typeof WireFaults>[1];
 

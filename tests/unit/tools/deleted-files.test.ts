@@ -3,8 +3,8 @@ import { basename, join } from 'node:path';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { NodeLogs } from '../../../src/cli/commands/output.ts';
-import { lockProfile } from '../../../src/cli/keeper-commands/profile-lock.ts';
-import { RoomBackups } from '../../../src/cli/keeper/backups.ts';
+import { lockProfile } from '../../../src/rooms/keeper/commands/profile-lock.ts';
+import { RoomBackups } from '../../../src/rooms/keeper/backups.ts';
 import { keepersFolder } from '../../support/kept-room.ts';
 
 const RUNS = { seed: 1, numRuns: 40 };

@@ -1,5 +1,5 @@
-import { withActions } from '../../../src/library/actions/index.ts';
-import type { Cluster } from '../../../src/library/index.ts';
+import { withActions } from '../../../src/rooms/library/actions/index.ts';
+import type { Cluster } from '../../../src/rooms/library/index.ts';
 
 const KEY = 'bench/count';
 

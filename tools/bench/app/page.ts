@@ -1,4 +1,4 @@
-import { createCluster, openCluster, type Cluster } from '../../../src/library/index.ts';
+import { createCluster, openCluster, type Cluster } from '../../../src/rooms/library/index.ts';
 import { runLoad, type Load } from '../load/load.ts';
 import { noise } from '../load/values.ts';
 import type { LoadResult } from '../samples.ts';

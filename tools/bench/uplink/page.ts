@@ -1,6 +1,6 @@
 /** An app that transfers megabytes, and counts how often that disrupts its ordinary work. */
 
-import { openCluster, type Cluster } from '../../../src/library/index.ts';
+import { openCluster, type Cluster } from '../../../src/rooms/library/index.ts';
 import type { Upload } from './workloads.ts';
 
 const SMALL_WRITE_INTERVAL_MS = 500;

@@ -1,8 +1,8 @@
 // Ordinary apps. They must run with every release that is compared.
 
 import { createHash } from 'node:crypto';
-import type { ActionScope } from '../../../src/library/actions/index.ts';
-import type { Cluster, LiveView } from '../../../src/library/index.ts';
+import type { ActionScope } from '../../../src/rooms/library/actions/index.ts';
+import type { Cluster, LiveView } from '../../../src/rooms/library/index.ts';
 import type { Page, Stamp } from './page.ts';
 
 type App = (page: Page) => void;

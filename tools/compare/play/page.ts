@@ -1,5 +1,5 @@
-import type { Guest } from '../../../src/library/guest.ts';
-import type { Cluster, LiveView } from '../../../src/library/index.ts';
+import type { Guest } from '../../../src/rooms/library/guest.ts';
+import type { Cluster, LiveView } from '../../../src/rooms/library/index.ts';
 import type { Recorder } from './measures.ts';
 import type { Release } from './release-tab.ts';
 import type { SimTab } from './release.ts';

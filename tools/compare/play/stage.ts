@@ -1,4 +1,4 @@
-import type { Cluster } from '../../../src/library/index.ts';
+import type { Cluster } from '../../../src/rooms/library/index.ts';
 import { GUEST_RIGHTS } from './apps.ts';
 import type { Lines } from './lines.ts';
 import type { Room, Stamp } from './page.ts';

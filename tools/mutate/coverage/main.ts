@@ -8,7 +8,7 @@ import { flagsOf, SEED_RANGES, type SeedRange } from './seed-ranges.ts';
 import { measureBranches, type Branch } from './branches.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
-const FOLDERS = ['src/library', 'src/tab', 'src/node'];
+const FOLDERS = ['src/rooms/library', 'src/tab', 'src/node'];
 const ALGORITHMS = [...new Set(SEED_RANGES.map(({ algorithm }) => algorithm))];
 const HELP = `Usage: npm run coverage -- [--algorithm NAME]... [--seeds N] [PATH]...
 

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import { expect, test } from 'vitest';
-import { parseKeepCommand } from '../../../../src/cli/commands/keep-options.ts';
+import { parseKeepCommand } from '../../../../src/rooms/keeper/commands/keep-options.ts';
 import { LINK } from '../../../support/kept-room.ts';
 
 const parse = (line: string) => parseKeepCommand(`--profile p --links home/links.txt ${line}`.split(' '));

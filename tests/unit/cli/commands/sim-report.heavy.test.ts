@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { findMutant, MUTANTS } from '../../../../src/sim/mutants/catalog.ts';
-import { ALL_WORKLOADS } from '../../../../src/sim/run.ts';
+import { findMutant, MUTANTS } from '../../../sim/catalog.ts';
+import { ALL_WORKLOADS } from '../../../sim/run.ts';
 import { scriptIn } from '../../../../src/sim/steered/link.ts';
 import { SteeredRun } from '../../../../src/sim/steered/steered-run.ts';
 import { sweep } from '../../../../src/sim/sweep.ts';

@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
-import { GUEST_KEYS_KEY } from '../../../../src/library/contract/room-keys.ts';
-import { runTask } from '../../../../src/cli/keeper-commands/room-tasks.ts';
-import { roomIdOf, withSecret } from '../../../../src/cli/keeper/links.ts';
+import { GUEST_KEYS_KEY } from '../../../../src/rooms/library/contract/room-keys.ts';
+import { runTask } from '../../../../src/rooms/keeper/commands/room-tasks.ts';
+import { roomIdOf, withSecret } from '../../../../src/rooms/keeper/links.ts';
 import { FakeMachine } from '../../../support/fake-keeper.ts';
 import { LINK, OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
 

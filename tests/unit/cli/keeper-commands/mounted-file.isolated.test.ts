@@ -1,7 +1,7 @@
 import { mkdirSync, rmSync, statSync } from 'node:fs';
 import type * as Files from 'node:fs/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { runTask } from '../../../../src/cli/keeper-commands/room-tasks.ts';
+import { runTask } from '../../../../src/rooms/keeper/commands/room-tasks.ts';
 import { FakeMachine } from '../../../support/fake-keeper.ts';
 import { LINK, SECRET } from '../../../support/kept-room.ts';
 

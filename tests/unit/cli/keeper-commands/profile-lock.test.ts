@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expect, test } from 'vitest';
-import { askHolder, lockProfile } from '../../../../src/cli/keeper-commands/profile-lock.ts';
+import { askHolder, lockProfile } from '../../../../src/rooms/keeper/commands/profile-lock.ts';
 import { keepersFolder } from '../../../support/kept-room.ts';
 
 test('the profile lock is exclusive, and its holder answers requests until it closes', async () => {

@@ -1,10 +1,10 @@
 import { appendFileSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test, vi } from 'vitest';
-import type { Keeper } from '../../../../src/cli/keeper-commands/keeper.ts';
-import { parseLinks, roomIdOf } from '../../../../src/cli/keeper/links.ts';
-import { runTask, type RoomTask } from '../../../../src/cli/keeper-commands/room-tasks.ts';
-import { answer, isHealthy } from '../../../../src/cli/keeper-commands/serve.ts';
+import type { Keeper } from '../../../../src/rooms/keeper/commands/keeper.ts';
+import { parseLinks, roomIdOf } from '../../../../src/rooms/keeper/links.ts';
+import { runTask, type RoomTask } from '../../../../src/rooms/keeper/commands/room-tasks.ts';
+import { answer, isHealthy } from '../../../../src/rooms/keeper/commands/serve.ts';
 import { BACKUP, FakeMachine } from '../../../support/fake-keeper.ts';
 import { LINK, OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
 

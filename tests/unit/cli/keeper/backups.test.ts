@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { ACTIONS_VERSION_KEY } from '../../../../src/core/kv/reserved.ts';
-import { RoomBackups } from '../../../../src/cli/keeper/backups.ts';
+import { RoomBackups } from '../../../../src/rooms/keeper/backups.ts';
 import { keepersFolder } from '../../../support/kept-room.ts';
 
 const backupOf = (key: string) =>

@@ -4,7 +4,7 @@ import {
   digestsOf,
   type CodeFile,
   type ServedFile,
-} from '../../../../src/cli/keeper/page/deploys.ts';
+} from '../../../../src/rooms/keeper/page/deploys.ts';
 
 const fileOf = (kind: CodeFile['kind'], text: string): CodeFile => ({
   url: `https://app.test/${kind}?token=secret`,

@@ -1,7 +1,7 @@
 import { tmpdir } from 'node:os';
 import { statfsSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { diskSpaceAt, diskSpaceOf, withDiskSpace } from '../../../../src/cli/keeper/disk-space.ts';
+import { diskSpaceAt, diskSpaceOf, withDiskSpace } from '../../../../src/rooms/keeper/disk-space.ts';
 
 test.each([
   [63e6, 500e9, 'full'],

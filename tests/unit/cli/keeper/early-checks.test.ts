@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { sleep } from '../../../../src/shared/base/clock.ts';
-import { KeptRoom } from '../../../../src/cli/keeper/kept-room.ts';
-import { TrialSlots } from '../../../../src/cli/keeper/trial.ts';
+import { KeptRoom } from '../../../../src/rooms/keeper/kept-room.ts';
+import { TrialSlots } from '../../../../src/rooms/keeper/trial.ts';
 import { keptRoomRig, LINK, openRoom } from '../../../support/kept-room.ts';
 
 /** Regular checks are an hour apart. As in a real page, a poll waits until `show` changes something. */

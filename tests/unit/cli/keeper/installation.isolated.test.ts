@@ -1,7 +1,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
-import { findInstallation, NO_SANDBOX } from '../../../../src/cli/keeper/browser/installation.ts';
+import { findInstallation, NO_SANDBOX } from '../../../../src/rooms/keeper/browser/installation.ts';
 import { keepersFolder } from '../../../support/kept-room.ts';
 
 const textOf = (path: string): string =>
@@ -9,7 +9,7 @@ const textOf = (path: string): string =>
 
 afterEach(() => vi.unstubAllEnvs());
 
-test.each(['docs/tutorial.md', 'docs/keepers.md', 'src/cli/keeper/browser/installation.ts'])(
+test.each(['docs/tutorial.md', 'docs/keepers.md', 'src/rooms/keeper/browser/installation.ts'])(
   '%s saves playwright-core as an ordinary dependency, and downloads no browser',
   (path) => {
     expect(textOf(path)).toContain('npm install playwright-core');

@@ -5,8 +5,8 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import { systemClock, type Clock } from '../../../../src/shared/base/clock.ts';
-import { endFormerBrowser } from '../../../../src/cli/keeper/browser/former-browser.ts';
-import { KeptBrowser, type KeptBrowserSetup } from '../../../../src/cli/keeper/kept-browser.ts';
+import { endFormerBrowser } from '../../../../src/rooms/keeper/browser/former-browser.ts';
+import { KeptBrowser, type KeptBrowserSetup } from '../../../../src/rooms/keeper/kept-browser.ts';
 import { keepersFolder } from '../../../support/kept-room.ts';
 
 const SITE = 'https://app.test';

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { SILENT_NODE } from '../../../../src/library/keep.ts';
-import { KeptRoom } from '../../../../src/cli/keeper/kept-room.ts';
-import type { PageState } from '../../../../src/cli/keeper/page/page-agent.ts';
-import type { RoomPage } from '../../../../src/cli/keeper/room-page.ts';
+import { SILENT_NODE } from '../../../../src/rooms/library/keep.ts';
+import { KeptRoom } from '../../../../src/rooms/keeper/kept-room.ts';
+import type { PageState } from '../../../../src/rooms/keeper/page/page-agent.ts';
+import type { RoomPage } from '../../../../src/rooms/keeper/room-page.ts';
 import { keptRoomRig, LINK, openRoom, OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
 
 function start() {

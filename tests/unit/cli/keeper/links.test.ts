@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { applyLimits, parseLinks, roomIdOf } from '../../../../src/cli/keeper/links.ts';
+import { applyLimits, parseLinks, roomIdOf } from '../../../../src/rooms/keeper/links.ts';
 import { LINK, OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
 
 const OTHER_URL = LINK.url.replace(SECRET, OTHER_SECRET);

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { RoomBackups } from '../../../../src/cli/keeper/backups.ts';
-import { KeptRoom } from '../../../../src/cli/keeper/kept-room.ts';
+import { RoomBackups } from '../../../../src/rooms/keeper/backups.ts';
+import { KeptRoom } from '../../../../src/rooms/keeper/kept-room.ts';
 import { keepersFolder, keptRoomRig, openRoom } from '../../../support/kept-room.ts';
 
 const EMPTY = { phase: 'joining', message: 'Waiting.', node: { lastIndex: 0 }, links: [{}], outage: null };

@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import { expect, test, vi } from 'vitest';
-import type { Diagnosis } from '../../../../src/library/index.ts';
-import { installActionsAgent } from '../../../../src/cli/keeper/page/page-actions.ts';
+import type { Diagnosis } from '../../../../src/rooms/library/index.ts';
+import { installActionsAgent } from '../../../../src/rooms/keeper/page/page-actions.ts';
 
 function pageWithRoom() {
   const scope = {} as typeof globalThis;

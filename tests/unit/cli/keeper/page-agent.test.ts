@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { KEEPER_HOOK, type KeeperHook } from '../../../../src/library/keep.ts';
-import { installAgent } from '../../../../src/cli/keeper/page/page-agent.ts';
+import { KEEPER_HOOK, type KeeperHook } from '../../../../src/rooms/library/keep.ts';
+import { installAgent } from '../../../../src/rooms/keeper/page/page-agent.ts';
 import { OTHER_SECRET, SECRET } from '../../../support/kept-room.ts';
 
 const origin = 'https://app.test';

@@ -1,7 +1,7 @@
 import { runInNewContext } from 'node:vm';
 import type { CDPSession } from 'playwright';
 import { expect, test } from 'vitest';
-import { collectGarbageIfDue } from '../../../../src/cli/keeper/page/page-memory.ts';
+import { collectGarbageIfDue } from '../../../../src/rooms/keeper/page/page-memory.ts';
 
 test.each([
   [0, 0],

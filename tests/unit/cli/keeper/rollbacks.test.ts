@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
-import { RoomBackups, roomOfBackup } from '../../../../src/cli/keeper/backups.ts';
-import { KeptRoom } from '../../../../src/cli/keeper/kept-room.ts';
+import { RoomBackups, roomOfBackup } from '../../../../src/rooms/keeper/backups.ts';
+import { KeptRoom } from '../../../../src/rooms/keeper/kept-room.ts';
 import { BACKUP } from '../../../support/fake-keeper.ts';
 import { fakePage, keepersFolder, keptRoomRig, LINK, openRoom } from '../../../support/kept-room.ts';
 

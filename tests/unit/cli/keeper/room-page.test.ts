@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import type { Page } from 'playwright';
 import { expect, test, vi } from 'vitest';
-import { ChromiumPage } from '../../../../src/cli/keeper/room-page.ts';
+import { ChromiumPage } from '../../../../src/rooms/keeper/room-page.ts';
 import { LINK } from '../../../support/kept-room.ts';
 
 async function loadPage() {

@@ -1,7 +1,7 @@
 import { open, type FileHandle } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { RoomBackups } from '../../../../src/cli/keeper/backups.ts';
+import { RoomBackups } from '../../../../src/rooms/keeper/backups.ts';
 import { keepersFolder } from '../../../support/kept-room.ts';
 
 type Read = (

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { KeptRoom } from '../../../../src/cli/keeper/kept-room.ts';
-import type { PageState } from '../../../../src/cli/keeper/page/page-agent.ts';
-import { TrialSlots } from '../../../../src/cli/keeper/trial.ts';
+import { KeptRoom } from '../../../../src/rooms/keeper/kept-room.ts';
+import type { PageState } from '../../../../src/rooms/keeper/page/page-agent.ts';
+import { TrialSlots } from '../../../../src/rooms/keeper/trial.ts';
 import { fakePage, keptRoomRig, LINK, openRoom } from '../../../support/kept-room.ts';
 
 const withActions = (version: number, highestVersion: number | null = 1, changes: object = {}): PageState =>

@@ -16,7 +16,7 @@ import type { Operation, OperationResult } from '../../../../src/core/raft/messa
 import { RULES } from '../../../../src/core/raft/rules.ts';
 import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { SessionMachine } from '../../../../src/core/session/machine.ts';
-import { run } from '../../../../src/sim/run.ts';
+import { run } from '../../../sim/run.ts';
 import { bytes, configuration, CoreCluster, id, logOf } from '../../../support/core-cluster.ts';
 import { captured, restore } from '../../../support/captured.ts';
 

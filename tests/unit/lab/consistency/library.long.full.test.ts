@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import { operationsOf } from '../../../../src/instruments/check/history/history.ts';
 import { checkOperations } from '../../../../src/instruments/check/linearizability.ts';
 import type { Shared } from '../../../../src/tab/api/types.ts';
-import type { Cluster } from '../../../../src/library/index.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { createRandom } from '../../../../src/core/common/random.ts';
 import type { ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
 import { createAgent, type Agent } from '../../../../src/lab/consistency/library/agent.ts';

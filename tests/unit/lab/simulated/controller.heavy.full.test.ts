@@ -8,7 +8,7 @@ import { SimulatedController } from '../../../../src/lab/simulated/controller.ts
 import { keep, restore } from '../../../../src/lab/simulated/kept-run.ts';
 import { FIRST_SETUP } from '../../../../src/lab/simulated/player.ts';
 import { SAFETY_RULES } from '../../../../src/lab/simulated/safety-rules.ts';
-import { findMutant } from '../../../../src/sim/mutants/catalog.ts';
+import { findMutant } from '../../../sim/catalog.ts';
 import { linkOf, scriptIn } from '../../../../src/sim/steered/link.ts';
 import type { Act, Script, Setup } from '../../../../src/sim/steered/script.ts';
 import { elected, linkOfNow, opened, responseOf, runFor, runUntil, shownBy } from './support.ts';

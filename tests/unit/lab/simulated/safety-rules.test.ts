@@ -6,7 +6,7 @@ import { CHALLENGES } from '../../../../src/lab/simulated/challenges/catalog.ts'
 import { challenges } from '../../../../src/lab/play/texts/challenges.ts';
 import { SAFETY_RULES, type SafetyRule } from '../../../../src/lab/simulated/safety-rules.ts';
 import { STORIES } from '../../../../src/lab/stories/catalog.ts';
-import { findMutant } from '../../../../src/sim/mutants/catalog.ts';
+import { findMutant } from '../../../sim/catalog.ts';
 import { id } from '../../../support/core-cluster.ts';
 
 type Name = SafetyRule['mutant'];

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { encodeCall, type CallRequest } from '../../../../src/library/seam/action-protocol.ts';
+import { encodeCall, type CallRequest } from '../../../../src/rooms/library/seam/action-protocol.ts';
 import { openWith, type Tx } from '../../../support/sim-actions.ts';
 import { rawGuest } from '../../../support/sim-guests.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';

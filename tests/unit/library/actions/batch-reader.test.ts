@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { BatchReader } from '../../../../src/library/actions/executor/batch-reader.ts';
-import { PAGE_LIMITS } from '../../../../src/library/platform.ts';
+import { BatchReader } from '../../../../src/rooms/library/actions/executor/batch-reader.ts';
+import { PAGE_LIMITS } from '../../../../src/rooms/library/platform.ts';
 import { isWithin, rangeOfPrefix, type KeyRange } from '../../../../src/core/kv/range.ts';
 
 /** Each read of the worker takes `tripMs`. */

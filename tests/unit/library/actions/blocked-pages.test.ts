@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { SimTab } from '../../../../src/sim/platform/tab.ts';
+import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import { add, openWith, type Tx } from '../../../support/sim-actions.ts';
 import { visitWith } from '../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import { TRIALS_KEY } from '../../../../src/library/actions/common/stored-state.ts';
-import { ClusterError, type Cluster } from '../../../../src/library/index.ts';
-import { partsOf } from '../../../../src/sim/workload/tab-parts.ts';
-import type { SimTab } from '../../../../src/sim/platform/tab.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import { TRIALS_KEY } from '../../../../src/rooms/library/actions/common/stored-state.ts';
+import { ClusterError, type Cluster } from '../../../../src/rooms/library/index.ts';
+import { partsOf } from '../../../sim/workload/tab-parts.ts';
+import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import { add, openWith, type Tx } from '../../../support/sim-actions.ts';
 import { visitWith } from '../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { CallerQueue } from '../../../../src/library/actions/executor/caller-queue.ts';
-import { encodeCall } from '../../../../src/library/seam/action-protocol.ts';
+import { CallerQueue } from '../../../../src/rooms/library/actions/executor/caller-queue.ts';
+import { encodeCall } from '../../../../src/rooms/library/seam/action-protocol.ts';
 
 function requestOf(first: number, ...numbers: number[]) {
   const calls = numbers.map((number) => encodeCall({ number, action: 'add', args: '[]' }));

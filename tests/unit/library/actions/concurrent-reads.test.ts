@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import type { ClusterError } from '../../../../src/library/index.ts';
+import type { ClusterError } from '../../../../src/rooms/library/index.ts';
 import { add, threeWith, type Tx } from '../../../support/sim-actions.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withActions, type ActionView } from '../../../../src/library/actions/index.ts';
+import { withActions, type ActionView } from '../../../../src/rooms/library/actions/index.ts';
 import { add, openWith, threeWith, type Tx } from '../../../support/sim-actions.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 

@@ -1,7 +1,7 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { stateOf } from '../../../../src/cli/keeper/room-state.ts';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import { NEWER_GUEST_TOPIC } from '../../../../src/library/addon.ts';
+import { stateOf } from '../../../../src/rooms/keeper/room-state.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import { NEWER_GUEST_TOPIC } from '../../../../src/rooms/library/addon.ts';
 import { Topics } from '../../../../src/tab/supervisor/topics.ts';
 import { add, openWith } from '../../../support/sim-actions.ts';
 import { visitWith } from '../../../support/sim-guests.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
-import { SEAM } from '../../../../src/library/addon.ts';
+import { withActions, type ActionScope } from '../../../../src/rooms/library/actions/index.ts';
+import { SEAM } from '../../../../src/rooms/library/addon.ts';
 import { COUNTER } from '../../../support/counter-action.ts';
 import { hasReleases } from '../../../support/release-sources.ts';
 import { loadRelease } from '../../../support/release-tabs.ts';

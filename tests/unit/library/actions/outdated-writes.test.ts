@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import type { Cluster } from '../../../../src/library/index.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
 /** A room of two, whose follower knows that the other tab has a higher version. */

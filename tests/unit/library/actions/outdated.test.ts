@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { Executor } from '../../../../src/library/actions/executor/executor.ts';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import { GuestServer } from '../../../../src/library/guests/server/guest-server.ts';
+import { Executor } from '../../../../src/rooms/library/actions/executor/executor.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import { GuestServer } from '../../../../src/rooms/library/guests/server/guest-server.ts';
 import { add, openWith, threeWith, type Tx } from '../../../support/sim-actions.ts';
 import { visitWith } from '../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';

@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { ActionBatch } from '../../../../src/library/actions/executor/batch.ts';
-import type { SimTab } from '../../../../src/sim/platform/tab.ts';
-import { patch } from '../../../../src/sim/scenarios/tabs/patch.ts';
+import { ActionBatch } from '../../../../src/rooms/library/actions/executor/batch.ts';
+import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
+import { patch } from '../../../sim/scenarios/tabs/patch.ts';
 import { openWith, type Tx } from '../../../support/sim-actions.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { codeBlocksOf } from '../../../../scripts/testing/code-blocks.mjs';
-import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
-import type { Cluster } from '../../../../src/library/index.ts';
+import { withActions, type ActionScope } from '../../../../src/rooms/library/actions/index.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { play } from '../../../support/play-block.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import { MessageStream } from '../../../../src/library/guests/protocol/message-stream.ts';
-import type { SimTab } from '../../../../src/sim/platform/tab.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import { MessageStream } from '../../../../src/rooms/library/guests/protocol/message-stream.ts';
+import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import { add, openWith } from '../../../support/sim-actions.ts';
 import { visit, visitWith } from '../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';

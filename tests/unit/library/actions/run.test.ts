@@ -1,8 +1,8 @@
 import * as v from 'valibot';
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
-import { withActions, type Actions } from '../../../../src/library/actions/index.ts';
-import { partsOf } from '../../../../src/sim/workload/tab-parts.ts';
-import { ClusterError } from '../../../../src/library/index.ts';
+import { withActions, type Actions } from '../../../../src/rooms/library/actions/index.ts';
+import { partsOf } from '../../../sim/workload/tab-parts.ts';
+import { ClusterError } from '../../../../src/rooms/library/index.ts';
 import { add, openWith, threeWith, type Tx } from '../../../support/sim-actions.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { ClusterError } from '../../../../src/library/index.ts';
-import { partsOf } from '../../../../src/sim/workload/tab-parts.ts';
+import { ClusterError } from '../../../../src/rooms/library/index.ts';
+import { partsOf } from '../../../sim/workload/tab-parts.ts';
 import { add, openWith, threeWith, type Tx } from '../../../support/sim-actions.ts';
 import { visitWith } from '../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';

@@ -8,8 +8,8 @@ import {
   versionIn,
   writeOfFailures,
   writeOfTimer,
-} from '../../../../src/library/actions/common/stored-state.ts';
-import { decodeCall, encodeCall } from '../../../../src/library/seam/action-protocol.ts';
+} from '../../../../src/rooms/library/actions/common/stored-state.ts';
+import { decodeCall, encodeCall } from '../../../../src/rooms/library/seam/action-protocol.ts';
 
 // Release 0.3.0 writes and reads these texts.
 

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import { createTestNetwork } from '../../../../src/test-kits/index.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import { createTestNetwork } from '../../../../src/rooms/test-kits/index.ts';
 
 it('an unhandled rejection names the actions that were running, and no others', async () => {
   const page = new EventTarget();

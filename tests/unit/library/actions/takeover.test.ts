@@ -1,11 +1,11 @@
 import { describe, expect, it, vi } from 'vitest';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import { VERSION_KEY } from '../../../../src/library/addon.ts';
-import { partsOf } from '../../../../src/sim/workload/tab-parts.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import { VERSION_KEY } from '../../../../src/rooms/library/addon.ts';
+import { partsOf } from '../../../sim/workload/tab-parts.ts';
 import { add, openWith, threeWith, type Tx } from '../../../support/sim-actions.ts';
 import { FORBIDDEN, visitWith } from '../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
-import type { Cluster } from '../../../../src/library/index.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
 
 const where = (at: number) => ({
   version: 1,

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import { ClusterError, type Cluster } from '../../../../src/library/index.ts';
-import { partsOf } from '../../../../src/sim/workload/tab-parts.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import { ClusterError, type Cluster } from '../../../../src/rooms/library/index.ts';
+import { partsOf } from '../../../sim/workload/tab-parts.ts';
 import { add, openWith, threeWith, type Tx } from '../../../support/sim-actions.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 

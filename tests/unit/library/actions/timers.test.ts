@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withActions } from '../../../../src/library/actions/index.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
 import { add, openWith, threeWith, type Tx } from '../../../support/sim-actions.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 

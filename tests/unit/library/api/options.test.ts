@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ClusterError } from '../../../../src/tab/api/cluster-error.ts';
-import { parseOptions } from '../../../../src/library/api/options.ts';
+import { parseOptions } from '../../../../src/rooms/library/api/options.ts';
 
 const PAGE = 'https://example.org/app/index.html';
 const SECRET = 'AAECAwQFBgcICQoLDA0ODw';

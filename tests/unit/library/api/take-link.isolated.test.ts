@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { forgetTakenLink, onLinkOpened } from '../../../../src/library/api/taken-link.ts';
-import * as guest from '../../../../src/library/guest.ts';
-import { redactLinks, takeLink } from '../../../../src/library/index.ts';
-import { hintStorage } from '../../../../src/sim/platform/device/browser.ts';
+import { forgetTakenLink, onLinkOpened } from '../../../../src/rooms/library/api/taken-link.ts';
+import * as guest from '../../../../src/rooms/library/guest.ts';
+import { redactLinks, takeLink } from '../../../../src/rooms/library/index.ts';
+import { hintStorage } from '../../../../src/rooms/simulated-browser/device/browser.ts';
 
 const SECRET = 'Ab-dEfGh_jKlMnOpQrStUA';
 const MEMBER = `#c=${SECRET}`;

@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
-import type { Cluster } from '../../../../src/library/index.ts';
+import { withActions, type ActionScope } from '../../../../src/rooms/library/actions/index.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { RESERVED, TRANSIENT } from '../../../../src/core/kv/reserved.ts';
 import { isAccepted } from '../../../support/accepted.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { SimTab } from '../../../../src/sim/platform/tab.ts';
+import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import { APP, backupWith, Scene } from '../../../support/interrupted/scene.ts';
 import { expectSignedOut, signOut } from '../../../support/interrupted/sign-out.ts';
 

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { codeBlocksOf } from '../../../../scripts/testing/code-blocks.mjs';
-import type { Cluster } from '../../../../src/library/index.ts';
-import { createTestNetwork, explore } from '../../../../src/test-kits/index.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
+import { createTestNetwork, explore } from '../../../../src/rooms/test-kits/index.ts';
 import { play } from '../../../support/play-block.ts';
 
 const recipe = (await codeBlocksOf('docs/recipes.md')).find(({ heading }) => heading === 'An ordered list');

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { PageLife } from '../../../../src/library/app/page-life.ts';
+import { PageLife } from '../../../../src/rooms/library/app/page-life.ts';
 import { inTabs, votersIn, type OpenTab } from '../../../support/sim-tabs.ts';
 
 const SUSPENDED_MS = 1000;

@@ -1,6 +1,6 @@
 import { assert, describe, expect, it } from 'vitest';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import type { Cluster } from '../../../../src/library/index.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { APP_DEFAULTS } from '../../../../src/shared/config/node-config.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { RoomEraser } from '../../../../src/library/app/room-eraser.ts';
-import { DeletionLocks } from '../../../../src/library/member/deletion-locks.ts';
-import type { SimTab } from '../../../../src/sim/platform/tab.ts';
+import { RoomEraser } from '../../../../src/rooms/library/app/room-eraser.ts';
+import { DeletionLocks } from '../../../../src/rooms/library/member/deletion-locks.ts';
+import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
 const APP = { app: 'test', signaling: '/signaling' };

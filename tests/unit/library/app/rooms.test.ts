@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { SimTab } from '../../../../src/sim/platform/tab.ts';
+import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
 const APP = { app: 'test', signaling: '/signaling' };

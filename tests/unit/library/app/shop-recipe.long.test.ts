@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { createRandom, nextInteger } from '../../../../src/core/common/random.ts';
-import type { Cluster } from '../../../../src/library/index.ts';
-import type { SimBrowser } from '../../../../src/sim/platform/device/browser.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
+import type { SimBrowser } from '../../../../src/rooms/simulated-browser/device/browser.ts';
 import { openShop, type ShopPage } from '../../../support/shop-recipe.ts';
 import { inTabs, SimTabs } from '../../../support/sim-tabs.ts';
 

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { SimTab } from '../../../../src/sim/platform/tab.ts';
+import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import { APP } from '../../../support/interrupted/scene.ts';
 import { expectSignedOut, signOut } from '../../../support/interrupted/sign-out.ts';
 import { hasReleases } from '../../../support/release-sources.ts';

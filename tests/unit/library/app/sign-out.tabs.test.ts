@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Cluster } from '../../../../src/library/index.ts';
-import type { SimTab } from '../../../../src/sim/platform/tab.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
+import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import { StorageSteps } from '../../../support/interrupted/storage-steps.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 

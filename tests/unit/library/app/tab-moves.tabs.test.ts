@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { TAKEN_LINK_KEY } from '../../../../src/library/api/taken-link.ts';
-import type { Cluster, ClusterOptions } from '../../../../src/library/index.ts';
-import type { SimTab } from '../../../../src/sim/platform/tab.ts';
+import { TAKEN_LINK_KEY } from '../../../../src/rooms/library/api/taken-link.ts';
+import type { Cluster, ClusterOptions } from '../../../../src/rooms/library/index.ts';
+import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import { OPERATIONS } from '../../../support/interrupted/operations.ts';
 import { Scene } from '../../../support/interrupted/scene.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';

@@ -1,11 +1,11 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { TabRoom } from '../../../../src/library/app/tab-room.ts';
-import { TAKEN_LINK_KEY } from '../../../../src/library/api/taken-link.ts';
-import type { ClusterOptions, ClusterError } from '../../../../src/library/index.ts';
+import { TabRoom } from '../../../../src/rooms/library/app/tab-room.ts';
+import { TAKEN_LINK_KEY } from '../../../../src/rooms/library/api/taken-link.ts';
+import type { ClusterOptions, ClusterError } from '../../../../src/rooms/library/index.ts';
 import { createSecret, deriveKeys } from '../../../../src/tab/net/secret.ts';
-import type { RoomPlatform } from '../../../../src/library/platform.ts';
-import type { SimTab } from '../../../../src/sim/platform/tab.ts';
-import { roomIdOf } from '../../../../src/cli/keeper/links.ts';
+import type { RoomPlatform } from '../../../../src/rooms/library/platform.ts';
+import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
+import { roomIdOf } from '../../../../src/rooms/keeper/links.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };

@@ -1,7 +1,11 @@
 // @vitest-environment jsdom
 import { Activity, createElement as h, useState } from 'react';
 import { expect, test } from 'vitest';
-import { createHooks, useCluster, type BoundProviderProps } from '../../../../src/library/bindings/react.ts';
+import {
+  createHooks,
+  useCluster,
+  type BoundProviderProps,
+} from '../../../../src/rooms/library/bindings/react.ts';
 import { createNetwork, createScreen, probe } from './support.ts';
 
 const options = { app: 'a' };

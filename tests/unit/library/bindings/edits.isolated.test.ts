@@ -5,11 +5,11 @@ import { flushSync } from 'react-dom';
 import * as v from 'valibot';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { z } from 'zod';
-import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
-import { ClusterProvider, useField } from '../../../../src/library/bindings/react.ts';
+import { withActions, type ActionScope } from '../../../../src/rooms/library/actions/index.ts';
+import { ClusterProvider, useField } from '../../../../src/rooms/library/bindings/react.ts';
 import type { PredictingView } from '../../../../src/tab/api/types.ts';
-import type { Cluster, ClusterError } from '../../../../src/library/index.ts';
-import { createTestNetwork, type TestNetwork } from '../../../../src/test-kits/index.ts';
+import type { Cluster, ClusterError } from '../../../../src/rooms/library/index.ts';
+import { createTestNetwork, type TestNetwork } from '../../../../src/rooms/test-kits/index.ts';
 import { createScreen, probe } from './support.ts';
 
 // Tabs of two deploys edit one card with every kind of write. Each edit appends a unique word to one property, so the

@@ -3,8 +3,8 @@ import { createElement as h } from 'react';
 import { flushSync } from 'react-dom';
 import { expect, test, vi } from 'vitest';
 import { z } from 'zod';
-import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
-import * as forGuests from '../../../../src/library/bindings/guest-react.ts';
+import { withActions, type ActionScope } from '../../../../src/rooms/library/actions/index.ts';
+import * as forGuests from '../../../../src/rooms/library/bindings/guest-react.ts';
 import {
   ClusterProvider,
   createHooks,
@@ -14,9 +14,14 @@ import {
   usePredictedEntries,
   usePredictedKey,
   type FieldState,
-} from '../../../../src/library/bindings/react.ts';
-import { openGuest } from '../../../../src/library/guest.ts';
-import { ClusterError, deleteAllClusters, type Cluster, type Json } from '../../../../src/library/index.ts';
+} from '../../../../src/rooms/library/bindings/react.ts';
+import { openGuest } from '../../../../src/rooms/library/guest.ts';
+import {
+  ClusterError,
+  deleteAllClusters,
+  type Cluster,
+  type Json,
+} from '../../../../src/rooms/library/index.ts';
 import { createNetwork, createScreen, probe } from './support.ts';
 
 const options = { app: 'a', signaling: '/signaling' };

@@ -1,8 +1,8 @@
 // @vitest-environment jsdom
 import { createElement as h } from 'react';
 import { expect, test } from 'vitest';
-import { createHooks } from '../../../../src/library/bindings/guest-react.ts';
-import type { GuestStatus } from '../../../../src/library/guest.ts';
+import { createHooks } from '../../../../src/rooms/library/bindings/guest-react.ts';
+import type { GuestStatus } from '../../../../src/rooms/library/guest.ts';
 import { createNetwork, createScreen, probe } from './support.ts';
 
 const options = { app: 'a', signaling: '/signaling', codec: 'json' } as const;

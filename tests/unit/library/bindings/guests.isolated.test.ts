@@ -1,12 +1,16 @@
 // @vitest-environment jsdom
 import { createElement as h } from 'react';
 import { expect, test, vi } from 'vitest';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import { ClusterProvider, createHooks, useClient } from '../../../../src/library/bindings/guest-react.ts';
-import * as forMembers from '../../../../src/library/bindings/react.ts';
-import { openGuest, takeLink } from '../../../../src/library/guest.ts';
-import * as library from '../../../../src/library/index.ts';
-import { testHook } from '../../../../src/library/open/test-hook.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import {
+  ClusterProvider,
+  createHooks,
+  useClient,
+} from '../../../../src/rooms/library/bindings/guest-react.ts';
+import * as forMembers from '../../../../src/rooms/library/bindings/react.ts';
+import { openGuest, takeLink } from '../../../../src/rooms/library/guest.ts';
+import * as library from '../../../../src/rooms/library/index.ts';
+import { testHook } from '../../../../src/rooms/library/open/test-hook.ts';
 import { FORBIDDEN } from '../../../support/sim-guests.ts';
 import { frameOf } from '../../../support/view-frames.ts';
 import { createNetwork, createScreen, probe } from './support.ts';

@@ -2,16 +2,16 @@
 import { createElement as h } from 'react';
 import { expect, test } from 'vitest';
 import { z } from 'zod';
-import { withActions } from '../../../../src/library/actions/index.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
 import {
   ClusterProvider,
   createHooks,
   useAction,
   useCountdown,
   useNow,
-} from '../../../../src/library/bindings/react.ts';
+} from '../../../../src/rooms/library/bindings/react.ts';
 import type { ChannelMessage } from '../../../../src/tab/api/types.ts';
-import type { Cluster } from '../../../../src/library/index.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { createNetwork, createScreen, probe } from './support.ts';
 
 const options = { app: 'a', codec: 'json', schemas: { price: z.number() } } as const;

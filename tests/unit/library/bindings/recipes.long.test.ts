@@ -1,8 +1,8 @@
 import { createRequire } from 'node:module';
 import { build, type Plugin } from 'esbuild';
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import { ClusterError, type Cluster } from '../../../../src/library/index.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import { ClusterError, type Cluster } from '../../../../src/rooms/library/index.ts';
 import { compileBoard, FRAMEWORKS } from '../../../support/board-recipe.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';

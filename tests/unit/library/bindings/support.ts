@@ -2,7 +2,7 @@ import { createElement as h, StrictMode, useEffect, type ReactNode } from 'react
 import { flushSync } from 'react-dom';
 import { createRoot } from 'react-dom/client';
 import { onTestFinished, vi } from 'vitest';
-import { createTestNetwork, type TestNetwork } from '../../../../src/test-kits/index.ts';
+import { createTestNetwork, type TestNetwork } from '../../../../src/rooms/test-kits/index.ts';
 
 /** A network whose virtual time also drives the timeouts of the hooks. */
 export function createNetwork(): TestNetwork {

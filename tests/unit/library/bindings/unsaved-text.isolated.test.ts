@@ -4,8 +4,8 @@ import ts from 'typescript';
 import { createElement as h } from 'react';
 import { flushSync } from 'react-dom';
 import { expect, test } from 'vitest';
-import { ClusterProvider, useField } from '../../../../src/library/bindings/guest-react.ts';
-import { openGuest } from '../../../../src/library/guest.ts';
+import { ClusterProvider, useField } from '../../../../src/rooms/library/bindings/guest-react.ts';
+import { openGuest } from '../../../../src/rooms/library/guest.ts';
 import { play } from '../../../support/play-block.ts';
 import { createNetwork, createScreen, probe } from './support.ts';
 

@@ -4,10 +4,10 @@ import { dirname, join } from 'node:path';
 import { compileFunction, runInNewContext } from 'node:vm';
 import { build, type InlineConfig } from 'vite';
 import { afterAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import tabraft, { type PluginOptions } from '../../../../src/library/bindings/vite.ts';
-import { TAKEN_LINK_KEY } from '../../../../src/library/api/taken-link.ts';
-import { withEarlySocket } from '../../../../src/library/browser/early-socket.ts';
-import * as hints from '../../../../src/library/bindings/vite-hints.ts';
+import tabraft, { type PluginOptions } from '../../../../src/rooms/library/bindings/vite.ts';
+import { TAKEN_LINK_KEY } from '../../../../src/rooms/library/api/taken-link.ts';
+import { withEarlySocket } from '../../../../src/rooms/library/browser/early-socket.ts';
+import * as hints from '../../../../src/rooms/library/bindings/vite-hints.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'tabraft-hints-'));
 afterAll(() => rmSync(root, { recursive: true }));

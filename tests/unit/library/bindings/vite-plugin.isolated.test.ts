@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createLogger, createServer, type InlineConfig, preview } from 'vite';
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import tabraft, { type PluginOptions } from '../../../../src/library/bindings/vite.ts';
+import tabraft, { type PluginOptions } from '../../../../src/rooms/library/bindings/vite.ts';
 import { adviceIn } from '../../../support/advice.ts';
 import { sendJoin } from '../../../support/signaling-site.ts';
 

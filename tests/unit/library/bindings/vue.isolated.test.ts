@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { isProxy, reactive, readonly, ref, toRaw } from 'vue';
-import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
-import { ClusterError } from '../../../../src/library/index.ts';
-import { createTestNetwork } from '../../../../src/test-kits/index.ts';
+import { withActions, type ActionScope } from '../../../../src/rooms/library/actions/index.ts';
+import { ClusterError } from '../../../../src/rooms/library/index.ts';
+import { createTestNetwork } from '../../../../src/rooms/test-kits/index.ts';
 
 // The rule: a public object is plain data and closures, or it has a tag, as the browser's own objects do. Vue makes no proxy of
 // a tagged object. A proxy of any other instance could not reach its private fields.

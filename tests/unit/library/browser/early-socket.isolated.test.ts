@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { withEarlySocket } from '../../../../src/library/browser/early-socket.ts';
+import { withEarlySocket } from '../../../../src/rooms/library/browser/early-socket.ts';
 import type { Web } from '../../../../src/tab/net/web.ts';
 
 const NAME = 'tabraft/early-socket';

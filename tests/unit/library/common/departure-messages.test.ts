@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { MAX_PAGES } from '../../../../src/tab/mesh/messages/messages.ts';
-import { parseDeparture } from '../../../../src/library/common/departure-messages.ts';
+import { parseDeparture } from '../../../../src/rooms/library/common/departure-messages.ts';
 
 const ID = 'a'.repeat(16);
 const voters = (count: number, name = 'A') => Array.from({ length: count }, () => ({ id: ID, name }));

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { narrowedBy } from '../../../../src/library/contract/invitation-updates.ts';
+import { narrowedBy } from '../../../../src/rooms/library/contract/invitation-updates.ts';
 
 const TERMS = {
   id: 'id',

@@ -1,8 +1,8 @@
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import type { Cluster, Json, Schema } from '../../../../src/library/index.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import type { Cluster, Json, Schema } from '../../../../src/rooms/library/index.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling', codec: 'json' } as const;

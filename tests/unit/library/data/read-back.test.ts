@@ -1,8 +1,8 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import type { Cluster, Codec, Schema } from '../../../../src/library/index.ts';
-import { createTestNetwork } from '../../../../src/test-kits/index.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import type { Cluster, Codec, Schema } from '../../../../src/rooms/library/index.ts';
+import { createTestNetwork } from '../../../../src/rooms/test-kits/index.ts';
 
 async function roomWith(
   schema?: Schema,

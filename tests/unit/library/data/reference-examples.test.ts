@@ -1,7 +1,7 @@
 import { transformSync } from 'esbuild';
 import { expect, it } from 'vitest';
 import { codeBlocksOf } from '../../../../scripts/testing/code-blocks.mjs';
-import type { Cluster } from '../../../../src/library/index.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { play } from '../../../support/play-block.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 import { inSlowRoom, MOBILE, noise } from '../../../support/slow-room.ts';

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Mesh } from '../../../../src/tab/mesh/mesh.ts';
-import { ReplicaTransfer } from '../../../../src/library/member/replica-transfer.ts';
-import { Adoption } from '../../../../src/library/worker/copies/adoption.ts';
-import type { SimProfile } from '../../../../src/sim/platform/device/browser.ts';
+import { ReplicaTransfer } from '../../../../src/rooms/library/member/replica-transfer.ts';
+import { Adoption } from '../../../../src/rooms/library/worker/copies/adoption.ts';
+import type { SimProfile } from '../../../../src/rooms/simulated-browser/device/browser.ts';
 import { add, openWith } from '../../../support/sim-actions.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs, votersIn, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';

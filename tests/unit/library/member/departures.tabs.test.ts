@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { configurationInForce } from '../../../../src/core/raft/state.ts';
-import { Roster } from '../../../../src/library/worker/voters/roster.ts';
+import { Roster } from '../../../../src/rooms/library/worker/voters/roster.ts';
 import { inTabs, votersIn, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
 /** The calls of several tabs are a little further apart with each seed. */

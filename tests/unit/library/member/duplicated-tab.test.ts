@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import { AppHandle } from '../../../../src/library/member/app-handle.ts';
-import type { SimTab } from '../../../../src/sim/platform/tab.ts';
+import { AppHandle } from '../../../../src/rooms/library/member/app-handle.ts';
+import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
 const isOpenTabLock = (name: string): boolean => name.startsWith('open-tab/');

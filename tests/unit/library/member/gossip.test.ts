@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { Lineage } from '../../../../src/library/successors/lineage.ts';
-import { Survivors } from '../../../../src/library/successors/survivors.ts';
+import { Lineage } from '../../../../src/rooms/library/successors/lineage.ts';
+import { Survivors } from '../../../../src/rooms/library/successors/survivors.ts';
 
 type Message = Parameters<Survivors['onMessage']>[1];
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Identity } from '../../../../src/library/member/identity.ts';
+import { Identity } from '../../../../src/rooms/library/member/identity.ts';
 import type { PageMesh } from '../../../../src/tab/supervisor/platform.ts';
 import { Topics } from '../../../../src/tab/supervisor/topics.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { APP_DEFAULTS } from '../../../../src/shared/config/node-config.ts';
-import { KEEPERS_KEY } from '../../../../src/library/contract/room-keys.ts';
+import { KEEPERS_KEY } from '../../../../src/rooms/library/contract/room-keys.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs, keepersIn, votersIn, type OpenTab } from '../../../support/sim-tabs.ts';
 

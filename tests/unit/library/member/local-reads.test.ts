@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Cluster } from '../../../../src/library/index.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { inTabs, SimTabs, type OpenTab } from '../../../support/sim-tabs.ts';
 import { DSL, noise, ROW_BYTES } from '../../../support/slow-room.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { REVISION_GAP } from '../../../../src/library/contract/fingerprint.ts';
-import type { RoomStatus } from '../../../../src/library/contract/room-contract.ts';
-import { MemberRevisions } from '../../../../src/library/member/member-revisions.ts';
+import { REVISION_GAP } from '../../../../src/rooms/library/contract/fingerprint.ts';
+import type { RoomStatus } from '../../../../src/rooms/library/contract/room-contract.ts';
+import { MemberRevisions } from '../../../../src/rooms/library/member/member-revisions.ts';
 import type { ClusterKeys } from '../../../../src/tab/net/secret.ts';
 
 /** Returns a function that runs a member in one browser. Each letter of `path` is a room, and the last is the member's. */

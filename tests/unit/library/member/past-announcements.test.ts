@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { Roster } from '../../../../src/library/worker/voters/roster.ts';
+import { Roster } from '../../../../src/rooms/library/worker/voters/roster.ts';
 import { inTabs, keepersIn, votersIn, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
 /** Opens two tabs without the option, so that one of them runs the closed copy. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Cluster } from '../../../../src/library/index.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { APP, Scene } from '../../../support/interrupted/scene.ts';
 
 const read = (room: Cluster) => room.get('first');

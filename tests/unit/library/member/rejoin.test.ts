@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { withActions } from '../../../../src/library/actions/index.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
 import type { TransactionScope } from '../../../../src/tab/api/types.ts';
-import type { Cluster, ClusterError } from '../../../../src/library/index.ts';
+import type { Cluster, ClusterError } from '../../../../src/rooms/library/index.ts';
 import { APP_DEFAULTS } from '../../../../src/shared/config/node-config.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 

@@ -1,8 +1,8 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import type { Cluster } from '../../../../src/library/index.ts';
-import { SeenWrites } from '../../../../src/library/member/seen-writes.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
+import { SeenWrites } from '../../../../src/rooms/library/member/seen-writes.ts';
 import { SimDisk } from '../../../../src/sim/disk/disk.ts';
-import { createTestNetwork, type TestBrowser } from '../../../../src/test-kits/index.ts';
+import { createTestNetwork, type TestBrowser } from '../../../../src/rooms/test-kits/index.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };

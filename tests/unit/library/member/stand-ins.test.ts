@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { StandIns } from '../../../../src/library/member/stand-ins.ts';
-import type { VotingStatus } from '../../../../src/library/contract/room-contract.ts';
+import { StandIns } from '../../../../src/rooms/library/member/stand-ins.ts';
+import type { VotingStatus } from '../../../../src/rooms/library/contract/room-contract.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { nodeStatus } from '../../../support/node-status.ts';
 import { inTabs, votersIn, type OpenTab } from '../../../support/sim-tabs.ts';

@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { SimTab } from '../../../../src/sim/platform/tab.ts';
+import { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import type { Mesh } from '../../../../src/tab/mesh/mesh.ts';
 import { CAPABILITIES } from '../../../../src/tab/mesh/messages/messages.ts';
 import { ControlChannel } from '../../../../src/tab/mesh/remote/control-channel.ts';
-import { SimBrowser } from '../../../../src/sim/platform/device/browser.ts';
+import { SimBrowser } from '../../../../src/rooms/simulated-browser/device/browser.ts';
 import { rawGuest } from '../../../support/sim-guests.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { Rollbacks } from '../../../../src/library/rollbacks/rollbacks.ts';
+import { Rollbacks } from '../../../../src/rooms/library/rollbacks/rollbacks.ts';
 import { APP, backupWith, Scene } from '../../../support/interrupted/scene.ts';
 
 function inScene(body: (scene: Scene) => Promise<void>): () => Promise<void> {

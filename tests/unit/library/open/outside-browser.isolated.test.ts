@@ -6,7 +6,7 @@ import {
   deleteCluster,
   listClusters,
   openCluster,
-} from '../../../../src/library/index.ts';
+} from '../../../../src/rooms/library/index.ts';
 
 const PAGE = { document: {}, location: { origin: 'http://localhost:3000' } };
 const JSDOM = { ...PAGE, navigator: { userAgent: 'Mozilla/5.0 (linux) AppleWebKit/537.36 jsdom/26.1.0' } };

@@ -1,8 +1,8 @@
 import { expect, test, vi } from 'vitest';
 import { RANGE_VERSION } from '../../../../src/core/common/cluster-version.ts';
-import { ANCESTORS_KEY } from '../../../../src/library/contract/room-keys.ts';
-import { REVISION_GAP } from '../../../../src/library/contract/fingerprint.ts';
-import { AncestorMigration } from '../../../../src/library/recovery/ancestor-migration.ts';
+import { ANCESTORS_KEY } from '../../../../src/rooms/library/contract/room-keys.ts';
+import { REVISION_GAP } from '../../../../src/rooms/library/contract/fingerprint.ts';
+import { AncestorMigration } from '../../../../src/rooms/library/recovery/ancestor-migration.ts';
 import { BASE, fakeRun, NEXT, OLD, TWIN, type StatusChanges } from '../successors/support.ts';
 
 const listOf = (...secrets: string[]) => JSON.stringify(secrets.map((secret) => ({ secret, base: BASE })));

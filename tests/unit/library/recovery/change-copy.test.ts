@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { changeCopy, OTHER_SIDE_GONE } from '../../../../src/library/recovery/change-copy.ts';
+import { changeCopy, OTHER_SIDE_GONE } from '../../../../src/rooms/library/recovery/change-copy.ts';
 import { fakeTab } from './support.ts';
 
 test('a tab keeps its replica unless the caller agrees to drop writes', async () => {

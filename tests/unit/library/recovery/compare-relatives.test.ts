@@ -1,9 +1,9 @@
 import { describe, expect, test, vi } from 'vitest';
-import type { DiscardResult } from '../../../../src/library/contract/discard-terms.ts';
-import { historyIdOf } from '../../../../src/library/member/member-revisions.ts';
-import { compareRelatives } from '../../../../src/library/recovery/compare-relatives.ts';
-import { listRelatives } from '../../../../src/library/recovery/relatives.ts';
-import { Lineage } from '../../../../src/library/successors/lineage.ts';
+import type { DiscardResult } from '../../../../src/rooms/library/contract/discard-terms.ts';
+import { historyIdOf } from '../../../../src/rooms/library/member/member-revisions.ts';
+import { compareRelatives } from '../../../../src/rooms/library/recovery/compare-relatives.ts';
+import { listRelatives } from '../../../../src/rooms/library/recovery/relatives.ts';
+import { Lineage } from '../../../../src/rooms/library/successors/lineage.ts';
 import { memberLock } from '../../../../src/node/platform/claim.ts';
 import { STORAGE_KEYS } from '../../../../src/shared/base/storage-keys.ts';
 import { entryOf } from '../rollbacks/support.ts';

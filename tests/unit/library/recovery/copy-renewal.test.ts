@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { CopyRenewal } from '../../../../src/library/recovery/copy-renewal.ts';
+import { CopyRenewal } from '../../../../src/rooms/library/recovery/copy-renewal.ts';
 import { RELOAD } from '../../../../src/tab/supervisor/stop-advice.ts';
 import { fakeTab } from './support.ts';
 

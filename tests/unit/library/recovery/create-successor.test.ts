@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
 import { DEPARTURE_INTENTS } from '../../../../src/core/session/voting.ts';
-import { createSuccessor } from '../../../../src/library/recovery/create-successor.ts';
-import { NO_LINK } from '../../../../src/library/recovery/join-other-side.ts';
-import { Lineage, NO_BASE } from '../../../../src/library/successors/lineage.ts';
+import { createSuccessor } from '../../../../src/rooms/library/recovery/create-successor.ts';
+import { NO_LINK } from '../../../../src/rooms/library/recovery/join-other-side.ts';
+import { Lineage, NO_BASE } from '../../../../src/rooms/library/successors/lineage.ts';
 import { entryOf } from '../rollbacks/support.ts';
 import { BASE, NEXT, OLD, OWN, stateOf, TWIN, type FakePeer } from '../successors/support.ts';
 import { CREATED, fakeTab, sideOf } from './support.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { dismissFork } from '../../../../src/library/recovery/dismiss-fork.ts';
+import { dismissFork } from '../../../../src/rooms/library/recovery/dismiss-fork.ts';
 import { fakeTab, sideOf } from './support.ts';
 
 test('dismissing does nothing without a fork report', async () => {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { catchUp, fetchSuccessor } from '../../../../src/library/recovery/fetch-successor.ts';
-import { NO_BASE } from '../../../../src/library/successors/lineage.ts';
+import { catchUp, fetchSuccessor } from '../../../../src/rooms/library/recovery/fetch-successor.ts';
+import { NO_BASE } from '../../../../src/rooms/library/successors/lineage.ts';
 import { BASE, fingerprintOf, keysOf, NEXT, OWN, TWIN } from '../successors/support.ts';
 import { fakeTab, sideOf, type FakeHandle, type FakeTab } from './support.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { forkSourcesOf } from '../../../../src/library/recovery/fork-sources.ts';
+import { forkSourcesOf } from '../../../../src/rooms/library/recovery/fork-sources.ts';
 import { BASE, NEXT } from '../successors/support.ts';
 import { fakeTab, sideOf, type Arrange } from './support.ts';
 

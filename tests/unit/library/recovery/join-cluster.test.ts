@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { joinCluster } from '../../../../src/library/recovery/join-cluster.ts';
-import { Lineage, NO_BASE } from '../../../../src/library/successors/lineage.ts';
+import { joinCluster } from '../../../../src/rooms/library/recovery/join-cluster.ts';
+import { Lineage, NO_BASE } from '../../../../src/rooms/library/successors/lineage.ts';
 import { entryOf } from '../rollbacks/support.ts';
 import { BASE, DATE, fingerprintOf, NEXT, OLD, OWN, TWIN } from '../successors/support.ts';
 import { fakeTab, type Arrange, type FakeHandle } from './support.ts';

@@ -1,6 +1,10 @@
 import { expect, test } from 'vitest';
-import { OTHER_SIDE_GONE } from '../../../../src/library/recovery/change-copy.ts';
-import { dropsWritesOf, joinOtherSide, NO_LINK } from '../../../../src/library/recovery/join-other-side.ts';
+import { OTHER_SIDE_GONE } from '../../../../src/rooms/library/recovery/change-copy.ts';
+import {
+  dropsWritesOf,
+  joinOtherSide,
+  NO_LINK,
+} from '../../../../src/rooms/library/recovery/join-other-side.ts';
 import { BASE, NEXT, TWIN } from '../successors/support.ts';
 import { fakeTab, sideOf, type Arrange } from './support.ts';
 

@@ -1,8 +1,8 @@
 // The missing voter returns while a tab is moving to a successor. The spies only make one step slow, as a large state would.
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { ReplicaSweep } from '../../../../src/library/recovery/replica-sweep.ts';
-import { Rollbacks } from '../../../../src/library/rollbacks/rollbacks.ts';
-import { RoomHooks } from '../../../../src/library/worker/room-hooks.ts';
+import { ReplicaSweep } from '../../../../src/rooms/library/recovery/replica-sweep.ts';
+import { Rollbacks } from '../../../../src/rooms/library/rollbacks/rollbacks.ts';
+import { RoomHooks } from '../../../../src/rooms/library/worker/room-hooks.ts';
 import { AppliedWrites } from '../../../../src/node/calls/applied-writes.ts';
 import { UNRECEIVED_MUTANT } from '../../../support/interrupted/mutants.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { Reconciler } from '../../../../src/library/recovery/reconciler.ts';
+import { Reconciler } from '../../../../src/rooms/library/recovery/reconciler.ts';
 import { memberLock } from '../../../../src/node/platform/claim.ts';
 import { ClusterError } from '../../../../src/tab/api/cluster-error.ts';
 import { keysOf, OLD, OWN, type StatusChanges } from '../successors/support.ts';

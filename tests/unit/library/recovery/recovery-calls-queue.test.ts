@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { RecoveryCalls, type CallName } from '../../../../src/library/recovery/recovery-calls.ts';
-import type { Advice } from '../../../../src/library/status/advice.ts';
+import { RecoveryCalls, type CallName } from '../../../../src/rooms/library/recovery/recovery-calls.ts';
+import type { Advice } from '../../../../src/rooms/library/status/advice.ts';
 import { ClusterError } from '../../../../src/tab/api/cluster-error.ts';
 import { AsyncClock } from '../successors/support.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { RecoveryCalls } from '../../../../src/library/recovery/recovery-calls.ts';
+import { RecoveryCalls } from '../../../../src/rooms/library/recovery/recovery-calls.ts';
 
 test('the pause after a failed call leaves no timer behind when the tab closes', async () => {
   const cancel = vi.fn();

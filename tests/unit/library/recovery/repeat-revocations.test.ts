@@ -1,10 +1,10 @@
 import { expect, test, vi } from 'vitest';
-import { GUEST_KEYS_KEY } from '../../../../src/library/contract/room-keys.ts';
-import { invitationKeyOf } from '../../../../src/library/guests/protocol/grants.ts';
-import { existenceOf } from '../../../../src/library/guests/protocol/invitation-writes.ts';
-import { KnownRevocations } from '../../../../src/library/member/known-revocations.ts';
-import { KnownUpdates } from '../../../../src/library/member/known-updates.ts';
-import { repeatRevocations } from '../../../../src/library/recovery/repeat-revocations.ts';
+import { GUEST_KEYS_KEY } from '../../../../src/rooms/library/contract/room-keys.ts';
+import { invitationKeyOf } from '../../../../src/rooms/library/guests/protocol/grants.ts';
+import { existenceOf } from '../../../../src/rooms/library/guests/protocol/invitation-writes.ts';
+import { KnownRevocations } from '../../../../src/rooms/library/member/known-revocations.ts';
+import { KnownUpdates } from '../../../../src/rooms/library/member/known-updates.ts';
+import { repeatRevocations } from '../../../../src/rooms/library/recovery/repeat-revocations.ts';
 import type { ItemView } from '../../../../src/node/contract/item-view.ts';
 import { entryOf } from '../rollbacks/support.ts';
 import { OLD } from '../successors/support.ts';

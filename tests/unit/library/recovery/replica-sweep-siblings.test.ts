@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { ReplicaSweep } from '../../../../src/library/recovery/replica-sweep.ts';
+import { ReplicaSweep } from '../../../../src/rooms/library/recovery/replica-sweep.ts';
 import { memberLock } from '../../../../src/node/platform/claim.ts';
 import { STORAGE_KEYS } from '../../../../src/shared/base/storage-keys.ts';
 import { fingerprintOf, stateOf } from '../successors/support.ts';

@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { ReplicaSweep } from '../../../../src/library/recovery/replica-sweep.ts';
-import type { DiscardResult } from '../../../../src/library/contract/discard-terms.ts';
+import { ReplicaSweep } from '../../../../src/rooms/library/recovery/replica-sweep.ts';
+import type { DiscardResult } from '../../../../src/rooms/library/contract/discard-terms.ts';
 import { settled } from '../../../support/held-storage.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 

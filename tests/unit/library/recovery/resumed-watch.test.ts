@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import type { Cluster } from '../../../../src/library/index.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { replicaOf } from '../../../support/resting-room.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';

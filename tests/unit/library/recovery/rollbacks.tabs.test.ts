@@ -1,8 +1,8 @@
 import { assert, describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { Cluster } from '../../../../src/library/index.ts';
-import { StandIns } from '../../../../src/library/member/stand-ins.ts';
-import { ReplicaSweep } from '../../../../src/library/recovery/replica-sweep.ts';
-import { ANCESTORS_KEY } from '../../../../src/library/contract/room-keys.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
+import { StandIns } from '../../../../src/rooms/library/member/stand-ins.ts';
+import { ReplicaSweep } from '../../../../src/rooms/library/recovery/replica-sweep.ts';
+import { ANCESTORS_KEY } from '../../../../src/rooms/library/contract/room-keys.ts';
 import { newerVersion } from '../../../../src/node/storage/common/errors.ts';
 import { UNREADABLE_MUTANT } from '../../../support/interrupted/mutants.ts';
 import { visit } from '../../../support/sim-guests.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { choiceOf, startAnew } from '../../../../src/library/recovery/start-anew.ts';
+import { choiceOf, startAnew } from '../../../../src/rooms/library/recovery/start-anew.ts';
 import { BASE, NEXT, TWIN } from '../successors/support.ts';
 import { CREATED, fakeTab, sideOf, type Arrange } from './support.ts';
 

@@ -1,10 +1,10 @@
 import { vi } from 'vitest';
 import type { Instruction } from '../../../../src/core/kv/instruction.ts';
-import type { DiscardResult, DiscardTerms } from '../../../../src/library/contract/discard-terms.ts';
-import type { AppHandle } from '../../../../src/library/member/app-handle.ts';
-import type { RecoveryDeps } from '../../../../src/library/recovery/recovery-deps.ts';
-import type { OtherSide } from '../../../../src/library/successors/forks.ts';
-import type { Successor } from '../../../../src/library/successors/lineage.ts';
+import type { DiscardResult, DiscardTerms } from '../../../../src/rooms/library/contract/discard-terms.ts';
+import type { AppHandle } from '../../../../src/rooms/library/member/app-handle.ts';
+import type { RecoveryDeps } from '../../../../src/rooms/library/recovery/recovery-deps.ts';
+import type { OtherSide } from '../../../../src/rooms/library/successors/forks.ts';
+import type { Successor } from '../../../../src/rooms/library/successors/lineage.ts';
 import type { ItemView } from '../../../../src/node/contract/item-view.ts';
 import type { BootstrapState } from '../../../../src/node/replica/bootstrap-state.ts';
 import { ClusterError } from '../../../../src/tab/api/cluster-error.ts';

@@ -1,5 +1,5 @@
 import { afterEach, expect, test, vi } from 'vitest';
-import { rollbackDatabase } from '../../../../src/library/rollbacks/rollback-database.ts';
+import { rollbackDatabase } from '../../../../src/rooms/library/rollbacks/rollback-database.ts';
 import { settled } from '../../../support/held-storage.ts';
 import { entryOf } from './support.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { Rollbacks, type RollbackEntry } from '../../../../src/library/rollbacks/rollbacks.ts';
+import { Rollbacks, type RollbackEntry } from '../../../../src/rooms/library/rollbacks/rollbacks.ts';
 import { settled } from '../../../support/held-storage.ts';
 import { fingerprintOf } from '../successors/support.ts';
 import { entryOf, fakeStore } from './support.ts';

@@ -3,7 +3,7 @@ import {
   Rollbacks,
   type RollbackEntry,
   type RollbackStore,
-} from '../../../../src/library/rollbacks/rollbacks.ts';
+} from '../../../../src/rooms/library/rollbacks/rollbacks.ts';
 
 function entryOf(id: string, ...clusters: string[]): RollbackEntry {
   return { id, savedAt: 0, clusters, fingerprint: { digest: id, lastWrite: 1, leaders: [], bases: [] } };

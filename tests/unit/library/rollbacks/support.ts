@@ -1,5 +1,5 @@
 import { vi } from 'vitest';
-import type { RollbackEntry, RollbackStore } from '../../../../src/library/rollbacks/rollbacks.ts';
+import type { RollbackEntry, RollbackStore } from '../../../../src/rooms/library/rollbacks/rollbacks.ts';
 import { fingerprintOf } from '../successors/support.ts';
 
 export function entryOf(id: string, ...clusters: string[]): RollbackEntry {

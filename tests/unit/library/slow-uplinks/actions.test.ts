@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
-import { CallRouter } from '../../../../src/library/guests/server/call-router.ts';
+import { withActions, type ActionScope } from '../../../../src/rooms/library/actions/index.ts';
+import { CallRouter } from '../../../../src/rooms/library/guests/server/call-router.ts';
 import { Topics } from '../../../../src/tab/supervisor/topics.ts';
 import { transactionOf } from '../../../support/large-transaction.ts';
 import {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
+import { withActions, type ActionScope } from '../../../../src/rooms/library/actions/index.ts';
 import { transactionOf } from '../../../support/large-transaction.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 import { MOBILE } from '../../../support/slow-room.ts';

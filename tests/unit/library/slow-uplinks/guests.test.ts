@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Guest } from '../../../../src/library/guest.ts';
-import type { SimTab } from '../../../../src/sim/platform/tab.ts';
+import type { Guest } from '../../../../src/rooms/library/guest.ts';
+import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import {
   fillRows,
   inSlowRoom,

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { SimBrowser } from '../../../../src/sim/platform/device/browser.ts';
+import type { SimBrowser } from '../../../../src/rooms/simulated-browser/device/browser.ts';
 import { hold } from '../../../support/resting-room.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 import { fillRows, noise } from '../../../support/slow-room.ts';

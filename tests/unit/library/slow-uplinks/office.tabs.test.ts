@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { bytesPerMs } from '../../../../src/sim/platform/device/uplink.ts';
+import { bytesPerMs } from '../../../../src/rooms/simulated-browser/device/uplink.ts';
 import { transactionOf } from '../../../support/large-transaction.ts';
 import { hold } from '../../../support/resting-room.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';

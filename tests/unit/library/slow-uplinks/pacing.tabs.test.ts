@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
-import { bytesPerMs } from '../../../../src/sim/platform/device/uplink.ts';
+import { withActions, type ActionScope } from '../../../../src/rooms/library/actions/index.ts';
+import { bytesPerMs } from '../../../../src/rooms/simulated-browser/device/uplink.ts';
 import { transactionOf } from '../../../support/large-transaction.ts';
 import { hold } from '../../../support/resting-room.ts';
 import { inTabs, type OpenTab } from '../../../support/sim-tabs.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { codeBlocksOf } from '../../../../scripts/testing/code-blocks.mjs';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import type { Cluster } from '../../../../src/library/index.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { blobOf, filesOf, summaryOf } from '../../../support/file-recipe.ts';
 import { play } from '../../../support/play-block.ts';
 import { openShop } from '../../../support/shop-recipe.ts';

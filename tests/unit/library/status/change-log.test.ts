@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { ChangeLog } from '../../../../src/library/status/change-log.ts';
-import { CLOSED, type ClusterStatus } from '../../../../src/library/status/status.ts';
-import type { RoomRun } from '../../../../src/library/common/room-run.ts';
+import { ChangeLog } from '../../../../src/rooms/library/status/change-log.ts';
+import { CLOSED, type ClusterStatus } from '../../../../src/rooms/library/status/status.ts';
+import type { RoomRun } from '../../../../src/rooms/library/common/room-run.ts';
 import { nodeStatus } from '../../../support/node-status.ts';
 
 const IDLE = { status: null, signaling: { state: 'none' }, peers: () => [], hasBadBackup: false };

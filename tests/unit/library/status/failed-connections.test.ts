@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { FailedConnections } from '../../../../src/library/status/failed-connections.ts';
+import { FailedConnections } from '../../../../src/rooms/library/status/failed-connections.ts';
 import type { PeerView } from '../../../../src/tab/mesh/mesh.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 

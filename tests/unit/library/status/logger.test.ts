@@ -1,9 +1,9 @@
 import { expect, it, vi } from 'vitest';
-import { ChangeLog } from '../../../../src/library/status/change-log.ts';
-import type { LogEvent, Logger } from '../../../../src/library/index.ts';
-import { parseLogger, redact } from '../../../../src/library/status/logger.ts';
-import { CLOSED } from '../../../../src/library/status/status.ts';
-import type { RoomRun } from '../../../../src/library/common/room-run.ts';
+import { ChangeLog } from '../../../../src/rooms/library/status/change-log.ts';
+import type { LogEvent, Logger } from '../../../../src/rooms/library/index.ts';
+import { parseLogger, redact } from '../../../../src/rooms/library/status/logger.ts';
+import { CLOSED } from '../../../../src/rooms/library/status/status.ts';
+import type { RoomRun } from '../../../../src/rooms/library/common/room-run.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
 /** Opens three voters. The first one leads. */

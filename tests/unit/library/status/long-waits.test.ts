@@ -1,6 +1,6 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import { createTestNetwork } from '../../../../src/test-kits/index.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import { createTestNetwork } from '../../../../src/rooms/test-kits/index.ts';
 import { COUNTER } from '../../../support/counter-action.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' } as const;

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { createTestNetwork } from '../../../../src/test-kits/index.ts';
+import { createTestNetwork } from '../../../../src/rooms/test-kits/index.ts';
 
 test('a guest, a new member and a returning member all report that they have no signaling server', async () => {
   const network = createTestNetwork();

@@ -1,8 +1,8 @@
 import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { describe, expect, it } from 'vitest';
 import { phaseOf } from '../../../../src/tab/supervisor/phase.ts';
-import { clusterStatus, type ClusterStatus } from '../../../../src/library/status/status.ts';
-import type { StatusSources } from '../../../../src/library/status/status-sources.ts';
+import { clusterStatus, type ClusterStatus } from '../../../../src/rooms/library/status/status.ts';
+import type { StatusSources } from '../../../../src/rooms/library/status/status-sources.ts';
 import type { MemberView, NodeStatus } from '../../../../src/node/contract/contract.ts';
 
 const LOST = { state: 'lost', detail: 'wss://example.org does not answer', refusal: null } as const;

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { COPY_CHUNK_BYTES, type MessageOf } from '../../../../src/library/common/departure-messages.ts';
-import { Survivors } from '../../../../src/library/successors/survivors.ts';
+import { COPY_CHUNK_BYTES, type MessageOf } from '../../../../src/rooms/library/common/departure-messages.ts';
+import { Survivors } from '../../../../src/rooms/library/successors/survivors.ts';
 import { fakeBrowser, fakeRun, stateOf } from './support.ts';
 
 type Part = MessageOf<'copy-part'>;

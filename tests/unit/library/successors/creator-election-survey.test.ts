@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import type { MessageOf } from '../../../../src/library/common/departure-messages.ts';
-import { Survivors } from '../../../../src/library/successors/survivors.ts';
+import type { MessageOf } from '../../../../src/rooms/library/common/departure-messages.ts';
+import { Survivors } from '../../../../src/rooms/library/successors/survivors.ts';
 import { BASE, fakeRun, NEXT, stateOf, type FakePeer } from './support.ts';
 
 const SUCCESSOR = { secret: NEXT, base: BASE };

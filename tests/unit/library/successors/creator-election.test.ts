@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { CreatorElection } from '../../../../src/library/successors/creator-election.ts';
+import { CreatorElection } from '../../../../src/rooms/library/successors/creator-election.ts';
 
 /** The tab `m` has no quorum, and no other tab to ask. */
 function lonelyTab() {

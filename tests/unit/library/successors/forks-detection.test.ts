@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import { REVISION_GAP } from '../../../../src/library/contract/fingerprint.ts';
-import { Forks, type OtherSide } from '../../../../src/library/successors/forks.ts';
-import { NO_BASE } from '../../../../src/library/successors/lineage.ts';
-import type { OpenSide } from '../../../../src/library/successors/open-sides.ts';
+import { REVISION_GAP } from '../../../../src/rooms/library/contract/fingerprint.ts';
+import { Forks, type OtherSide } from '../../../../src/rooms/library/successors/forks.ts';
+import { NO_BASE } from '../../../../src/rooms/library/successors/lineage.ts';
+import type { OpenSide } from '../../../../src/rooms/library/successors/open-sides.ts';
 import { BASE, fakeRun, fingerprintOf, NEXT, OLD, OWN, TWIN } from './support.ts';
 
 const IDLE = fingerprintOf('idle', 5);

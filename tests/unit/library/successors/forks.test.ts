@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { Forks } from '../../../../src/library/successors/forks.ts';
-import type { Fingerprint } from '../../../../src/library/contract/fingerprint.ts';
+import { Forks } from '../../../../src/rooms/library/successors/forks.ts';
+import type { Fingerprint } from '../../../../src/rooms/library/contract/fingerprint.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
 const OWN: Fingerprint = {

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { OwnFingerprint } from '../../../../src/library/successors/own-fingerprint.ts';
+import { OwnFingerprint } from '../../../../src/rooms/library/successors/own-fingerprint.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 
 it(

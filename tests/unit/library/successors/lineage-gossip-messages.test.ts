@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import { NO_BASE } from '../../../../src/library/successors/lineage.ts';
-import { Survivors } from '../../../../src/library/successors/survivors.ts';
+import { NO_BASE } from '../../../../src/rooms/library/successors/lineage.ts';
+import { Survivors } from '../../../../src/rooms/library/successors/survivors.ts';
 import { BASE, fakeRun, fingerprintOf, NEXT, OLD, OWN } from './support.ts';
 
 const NEWS = { type: 'successor', secret: NEXT, base: BASE, isLive: false } as const;

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { LineageGossip } from '../../../../src/library/successors/lineage-gossip.ts';
+import { LineageGossip } from '../../../../src/rooms/library/successors/lineage-gossip.ts';
 
 test('only a live successor replaces a second-hand one, and both are forwarded as second-hand', () => {
   const send = vi.fn<(page: string, message: object) => boolean>(() => true);

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { NO_BASE } from '../../../../src/library/successors/lineage.ts';
+import { NO_BASE } from '../../../../src/rooms/library/successors/lineage.ts';
 import { STORAGE_KEYS } from '../../../../src/shared/base/storage-keys.ts';
 import { BASE, DATE, fakeRun, NEXT, OLD, secretOf, TWIN, WEEK_MS } from './support.ts';
 

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { hintStorage } from '../../../../src/tab/browser/hint-storage.ts';
-import { Lineage, NO_BASE } from '../../../../src/library/successors/lineage.ts';
+import { Lineage, NO_BASE } from '../../../../src/rooms/library/successors/lineage.ts';
 import type { HintStorage } from '../../../../src/tab/supervisor/platform.ts';
-import { hintStorage as storageOf } from '../../../../src/sim/platform/device/browser.ts';
+import { hintStorage as storageOf } from '../../../../src/rooms/simulated-browser/device/browser.ts';
 import { interruptEveryStep } from '../../../support/interrupt.ts';
 
 const NOW = 1e12;

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { OpenSides, survivorOf, type OpenSide } from '../../../../src/library/successors/open-sides.ts';
+import { OpenSides, survivorOf, type OpenSide } from '../../../../src/rooms/library/successors/open-sides.ts';
 import { BASE, fingerprintOf } from './support.ts';
 
 const SIDE: OpenSide = { secret: 'm', base: null, generation: 1, isSuccessor: false };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { OpenSides } from '../../../../src/library/successors/open-sides.ts';
+import { OpenSides } from '../../../../src/rooms/library/successors/open-sides.ts';
 
 it('the list of sides keeps an open page’s announcement and prunes those of closed pages', () => {
   const sides = new OpenSides();

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { OwnFingerprint } from '../../../../src/library/successors/own-fingerprint.ts';
+import { OwnFingerprint } from '../../../../src/rooms/library/successors/own-fingerprint.ts';
 import { NodeGone } from '../../../../src/tab/supervisor/operation-calls.ts';
 import { fakeRun, fingerprintOf, OWN } from './support.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { RoomVisit } from '../../../../src/library/successors/room-visit.ts';
+import { RoomVisit } from '../../../../src/rooms/library/successors/room-visit.ts';
 import { fakeBrowser, keysOf, OLD } from './support.ts';
 
 const SURVEY = { type: 'survey' } as const;

@@ -1,8 +1,8 @@
 import { describe, expect, test } from 'vitest';
-import type { Fingerprint } from '../../../../src/library/contract/fingerprint.ts';
-import { Forks } from '../../../../src/library/successors/forks.ts';
-import { Lineage } from '../../../../src/library/successors/lineage.ts';
-import { SuccessorAnnouncer } from '../../../../src/library/successors/successor-announcer.ts';
+import type { Fingerprint } from '../../../../src/rooms/library/contract/fingerprint.ts';
+import { Forks } from '../../../../src/rooms/library/successors/forks.ts';
+import { Lineage } from '../../../../src/rooms/library/successors/lineage.ts';
+import { SuccessorAnnouncer } from '../../../../src/rooms/library/successors/successor-announcer.ts';
 import { NodeGone } from '../../../../src/tab/supervisor/operation-calls.ts';
 import { BASE, fakeRun, fingerprintOf, NEXT, OLD, OWN, TWIN } from './support.ts';
 

@@ -1,10 +1,10 @@
 import { vi } from 'vitest';
-import type { DepartureMessage } from '../../../../src/library/common/departure-messages.ts';
-import type { Fingerprint } from '../../../../src/library/contract/fingerprint.ts';
-import type { RoomStatus } from '../../../../src/library/contract/room-contract.ts';
-import { Lineage, type Successor } from '../../../../src/library/successors/lineage.ts';
-import type { VisitDeps } from '../../../../src/library/successors/room-visit.ts';
-import type { SurvivorDeps } from '../../../../src/library/successors/surviving-run.ts';
+import type { DepartureMessage } from '../../../../src/rooms/library/common/departure-messages.ts';
+import type { Fingerprint } from '../../../../src/rooms/library/contract/fingerprint.ts';
+import type { RoomStatus } from '../../../../src/rooms/library/contract/room-contract.ts';
+import { Lineage, type Successor } from '../../../../src/rooms/library/successors/lineage.ts';
+import type { VisitDeps } from '../../../../src/rooms/library/successors/room-visit.ts';
+import type { SurvivorDeps } from '../../../../src/rooms/library/successors/surviving-run.ts';
 import type { BootstrapState } from '../../../../src/node/replica/bootstrap-state.ts';
 import { nodeStatus } from '../../../support/node-status.ts';
 

@@ -2,7 +2,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { expect, it } from 'vitest';
 import type { ChannelMessage } from '../../../../src/tab/api/types.ts';
-import { Channels } from '../../../../src/library/topics/channels.ts';
+import { Channels } from '../../../../src/rooms/library/topics/channels.ts';
 import { Topics } from '../../../../src/tab/supervisor/topics.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { inTabs, type OpenTab } from '../../../support/sim-tabs.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
-import { withActions, type ActionScope } from '../../../../src/library/actions/index.ts';
-import { CLOCK_TOPIC } from '../../../../src/library/topics/shared-clock.ts';
-import { partsOf } from '../../../../src/sim/workload/tab-parts.ts';
+import { withActions, type ActionScope } from '../../../../src/rooms/library/actions/index.ts';
+import { CLOCK_TOPIC } from '../../../../src/rooms/library/topics/shared-clock.ts';
+import { partsOf } from '../../../sim/workload/tab-parts.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
 const HOUR_MS = 3_600_000;

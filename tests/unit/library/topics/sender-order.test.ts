@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SenderOrder } from '../../../../src/library/topics/sender-order.ts';
+import { SenderOrder } from '../../../../src/rooms/library/topics/sender-order.ts';
 
 const GUEST = `guest-${'a'.repeat(22)}`;
 const MEMBER = 'b'.repeat(22);

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { partsOf } from '../../../../src/sim/workload/tab-parts.ts';
+import { partsOf } from '../../../sim/workload/tab-parts.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 
 const HOUR = 3_600_000;

@@ -1,9 +1,9 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import { createRoomWorker } from '../../../../src/library/worker/app-node.ts';
-import type { RoomWorkerPlatform } from '../../../../src/library/worker/platform/platform.ts';
-import { SimBrowser } from '../../../../src/sim/platform/device/browser.ts';
-import { SimTab } from '../../../../src/sim/platform/tab.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import { createRoomWorker } from '../../../../src/rooms/library/worker/app-node.ts';
+import type { RoomWorkerPlatform } from '../../../../src/rooms/library/worker/platform/platform.ts';
+import { SimBrowser } from '../../../../src/rooms/simulated-browser/device/browser.ts';
+import { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import { hasReleases } from '../../../support/release-sources.ts';
 import { loadRelease, ReleaseTab, type ReleaseCode } from '../../../support/release-tabs.ts';
 import { inTabs, keepersIn, type SimTabs } from '../../../support/sim-tabs.ts';

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { VotePlacer } from '../../../../src/library/worker/voters/vote-placer.ts';
+import { VotePlacer } from '../../../../src/rooms/library/worker/voters/vote-placer.ts';
 import { replicaOf, restsWithin } from '../../../support/resting-room.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';
 

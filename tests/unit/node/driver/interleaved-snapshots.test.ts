@@ -12,7 +12,7 @@ import {
   SnapshotReceiver,
   type SnapshotReceiverDeps,
 } from '../../../../src/node/driver/snapshot-receiver.ts';
-import { patch } from '../../../../src/sim/scenarios/tabs/patch.ts';
+import { patch } from '../../../sim/scenarios/tabs/patch.ts';
 import type { StagingStorage, WriteBatch } from '../../../../src/node/storage/common/storage.ts';
 import { configuration, id, logOf, options } from '../../../support/core-cluster.ts';
 import { HeldStorage, settled } from '../../../support/held-storage.ts';

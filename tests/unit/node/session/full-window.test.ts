@@ -3,7 +3,7 @@ import { createRandom, nextInteger } from '../../../../src/core/common/random.ts
 import { decodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { CommandQueue } from '../../../../src/node/session/command-queue.ts';
 import { SendWindow } from '../../../../src/node/session/send-window.ts';
-import { patch } from '../../../../src/sim/scenarios/tabs/patch.ts';
+import { patch } from '../../../sim/scenarios/tabs/patch.ts';
 import { Rig } from '../../../support/session-rig.ts';
 
 /** Three of these fill the send window. */

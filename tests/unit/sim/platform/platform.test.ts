@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { SimBrowser } from '../../../../src/sim/platform/device/browser.ts';
+import { SimBrowser } from '../../../../src/rooms/simulated-browser/device/browser.ts';
 import { Thread } from '../../../../src/sim/threads/thread.ts';
 import { VirtualTime } from '../../../../src/sim/threads/virtual-time.ts';
 import { inTabs } from '../../../support/sim-tabs.ts';

@@ -1,7 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { withActions } from '../../../../src/library/actions/index.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
 import { toJson } from '../../../../src/tab/api/to-json.ts';
-import { createTestNetwork } from '../../../../src/test-kits/index.ts';
+import { createTestNetwork } from '../../../../src/rooms/test-kits/index.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling', codec: 'json' } as const;
 const TOO_DEEP = 'it is nested deeper than 4000 objects or 2000 arrays';

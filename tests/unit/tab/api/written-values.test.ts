@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { computed, reactive, ref } from 'vue';
 import { z } from 'zod';
-import { withActions } from '../../../../src/library/actions/index.ts';
-import type { Cluster, Json } from '../../../../src/library/index.ts';
-import { createTestNetwork } from '../../../../src/test-kits/index.ts';
+import { withActions } from '../../../../src/rooms/library/actions/index.ts';
+import type { Cluster, Json } from '../../../../src/rooms/library/index.ts';
+import { createTestNetwork } from '../../../../src/rooms/test-kits/index.ts';
 
 async function setUp() {
   const network = createTestNetwork({ seed: 1 });

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { RELOAD } from '../../../../src/tab/supervisor/stop-advice.ts';
-import { workerStarter } from '../../../../src/library/browser/find-worker.ts';
+import { workerStarter } from '../../../../src/rooms/library/browser/find-worker.ts';
 import { findMissingNeed } from '../../../../src/tab/net/needs.ts';
 
 afterEach(() => void vi.unstubAllGlobals());

@@ -1,5 +1,5 @@
 import { afterEach, expect, it, vi } from 'vitest';
-import { browserRoomPlatform } from '../../../../src/library/browser/platform.ts';
+import { browserRoomPlatform } from '../../../../src/rooms/library/browser/platform.ts';
 import type { HintStorage } from '../../../../src/tab/supervisor/platform.ts';
 
 afterEach(() => void vi.unstubAllGlobals());

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { LogSummary } from '../../../../../src/lab/node/contract.ts';
 import { LastSeen } from '../../../../../src/lab/real/tabs/last-seen.ts';
 import { committedUpTo, withSeenCommits } from '../../../../../src/lab/model/seen-commits.ts';
-import { hintStorage } from '../../../../../src/sim/platform/device/browser.ts';
+import { hintStorage } from '../../../../../src/rooms/simulated-browser/device/browser.ts';
 import { logOf, momentWith } from '../../diagram/support.ts';
 
 const NOTHING = { nodes: [], entries: [] };

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { EntryWriter } from '../../../../../src/library/data/presence/entry-writer.ts';
+import { EntryWriter } from '../../../../../src/rooms/library/data/presence/entry-writer.ts';
 import { sleep } from '../../../../../src/shared/base/clock.ts';
 import { observe, ScriptedData } from '../../../../support/scripted-data.ts';
 

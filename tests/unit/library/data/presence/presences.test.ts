@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import type { QuorumState } from '../../../../../src/library/data/presence/absent-entries.ts';
-import { Presences } from '../../../../../src/library/data/presence/presence.ts';
+import type { QuorumState } from '../../../../../src/rooms/library/data/presence/absent-entries.ts';
+import { Presences } from '../../../../../src/rooms/library/data/presence/presence.ts';
 import { sleep } from '../../../../../src/shared/base/clock.ts';
 import { ClusterError } from '../../../../../src/tab/api/cluster-error.ts';
 import type { DataDeps } from '../../../../../src/tab/data/writes/shared-data.ts';

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
+import { createTestNetwork } from '../../../../../src/rooms/test-kits/index.ts';
 
 it('an update preserves an ephemeral key’s owner, unless the key was deleted first', async () => {
   const network = createTestNetwork({ seed: 1 });

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
-import { withActions, type ActionScope } from '../../../../../src/library/actions/index.ts';
-import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
+import { withActions, type ActionScope } from '../../../../../src/rooms/library/actions/index.ts';
+import { createTestNetwork } from '../../../../../src/rooms/test-kits/index.ts';
 
 type Tx = Pick<ActionScope<string>, 'get' | 'entries' | 'put' | 'delete'>;
 /** Starts work without awaiting it. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { PendingReads } from '../../../../../src/library/data/transactions/pending-reads.ts';
+import { PendingReads } from '../../../../../src/rooms/library/data/transactions/pending-reads.ts';
 import { pageClock } from '../../../../../src/tab/browser/page-clock.ts';
 
 it('a page waits for late reads without a timer, which a hidden tab would throttle', async () => {

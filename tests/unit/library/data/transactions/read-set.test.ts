@@ -1,7 +1,10 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { WriteOverlay, type Write } from '../../../../../src/library/data/transactions/write-overlay.ts';
-import { ReadSet } from '../../../../../src/library/data/transactions/read-set.ts';
+import {
+  WriteOverlay,
+  type Write,
+} from '../../../../../src/rooms/library/data/transactions/write-overlay.ts';
+import { ReadSet } from '../../../../../src/rooms/library/data/transactions/read-set.ts';
 import { NotYetError, RANGE_VERSION } from '../../../../../src/core/common/cluster-version.ts';
 import {
   checkTransaction,

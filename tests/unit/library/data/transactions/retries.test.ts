@@ -1,6 +1,6 @@
 import { getEventListeners } from 'node:events';
 import { describe, expect, it, vi } from 'vitest';
-import { Transactions } from '../../../../../src/library/data/transactions/transactions.ts';
+import { Transactions } from '../../../../../src/rooms/library/data/transactions/transactions.ts';
 import { sleep } from '../../../../../src/shared/base/clock.ts';
 import { ClusterError } from '../../../../../src/tab/api/cluster-error.ts';
 import type { RetryOptions } from '../../../../../src/tab/api/types.ts';

@@ -1,10 +1,13 @@
 import { describe, expect, it, vi } from 'vitest';
-import { ReadSet } from '../../../../../src/library/data/transactions/read-set.ts';
+import { ReadSet } from '../../../../../src/rooms/library/data/transactions/read-set.ts';
 import {
   openScope,
   type ScopeOptions,
-} from '../../../../../src/library/data/transactions/transaction-scope.ts';
-import { WriteOverlay, type Source } from '../../../../../src/library/data/transactions/write-overlay.ts';
+} from '../../../../../src/rooms/library/data/transactions/transaction-scope.ts';
+import {
+  WriteOverlay,
+  type Source,
+} from '../../../../../src/rooms/library/data/transactions/write-overlay.ts';
 import { rangeOfPrefix } from '../../../../../src/core/kv/range.ts';
 import { sleep } from '../../../../../src/shared/base/clock.ts';
 import type { ClusterError } from '../../../../../src/tab/api/cluster-error.ts';

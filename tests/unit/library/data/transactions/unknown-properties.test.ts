@@ -2,10 +2,10 @@ import fc from 'fast-check';
 import * as v from 'valibot';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
-import { withActions } from '../../../../../src/library/actions/index.ts';
-import type { Cluster, Json, Schemas } from '../../../../../src/library/index.ts';
-import { SEAM, type Seam } from '../../../../../src/library/seam/seam.ts';
-import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
+import { withActions } from '../../../../../src/rooms/library/actions/index.ts';
+import type { Cluster, Json, Schemas } from '../../../../../src/rooms/library/index.ts';
+import { SEAM, type Seam } from '../../../../../src/rooms/library/seam/seam.ts';
+import { createTestNetwork } from '../../../../../src/rooms/test-kits/index.ts';
 import { JSON_CODEC, type Codec } from '../../../../../src/tab/api/codec.ts';
 import { findUnknownProperty } from '../../../../../src/tab/api/unknown-properties.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { Transactions } from '../../../../../src/library/data/transactions/transactions.ts';
+import { Transactions } from '../../../../../src/rooms/library/data/transactions/transactions.ts';
 import { sleep } from '../../../../../src/shared/base/clock.ts';
 import type { RetryOptions } from '../../../../../src/tab/api/types.ts';
 import { observe, ScriptedData } from '../../../../support/scripted-data.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { withActions } from '../../../../../src/library/actions/index.ts';
-import type { Range } from '../../../../../src/library/index.ts';
+import { withActions } from '../../../../../src/rooms/library/actions/index.ts';
+import type { Range } from '../../../../../src/rooms/library/index.ts';
 import { openWith, type Tx } from '../../../../support/sim-actions.ts';
 import { visit } from '../../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';

@@ -1,9 +1,9 @@
 import { expect, it, vi } from 'vitest';
-import { withActions } from '../../../../../src/library/actions/index.ts';
+import { withActions } from '../../../../../src/rooms/library/actions/index.ts';
 import { Watch } from '../../../../../src/tab/data/reads/watch.ts';
-import { PredictedItems } from '../../../../../src/library/data/views/predicted-items.ts';
+import { PredictedItems } from '../../../../../src/rooms/library/data/views/predicted-items.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';
-import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
+import { createTestNetwork } from '../../../../../src/rooms/test-kits/index.ts';
 
 // These tests count the work, because its time would depend on the machine.
 

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { rangeOfPrefix, type KeyRange } from '../../../../../src/core/kv/range.ts';
-import { Mirror, type MirrorListener } from '../../../../../src/library/data/views/mirror.ts';
+import { Mirror, type MirrorListener } from '../../../../../src/rooms/library/data/views/mirror.ts';
 import type { WatchMessage, WatchScope } from '../../../../../src/node/contract/contract.ts';
 import type { ItemView } from '../../../../../src/node/contract/item-view.ts';
 import { sleep } from '../../../../../src/shared/base/clock.ts';

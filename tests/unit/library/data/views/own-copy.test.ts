@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Cluster } from '../../../../../src/library/index.ts';
+import type { Cluster } from '../../../../../src/rooms/library/index.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../../support/sim-tabs.ts';
 
 const LOCAL = { consistency: 'local' } as const;

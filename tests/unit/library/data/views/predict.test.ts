@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { withActions, type ActionScope } from '../../../../../src/library/actions/index.ts';
+import { withActions, type ActionScope } from '../../../../../src/rooms/library/actions/index.ts';
 import type { PredictedSnapshot, PredictingView } from '../../../../../src/tab/api/types.ts';
-import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
+import { createTestNetwork } from '../../../../../src/rooms/test-kits/index.ts';
 
 const increment = (count = '0') => String(Number(count) + 1);
 

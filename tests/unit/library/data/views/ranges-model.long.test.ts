@@ -1,11 +1,11 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import { createRandom, nextInteger, type Random } from '../../../../../src/core/common/random.ts';
-import { withActions } from '../../../../../src/library/actions/index.ts';
-import type { Cluster, LiveView, Range, Snapshot } from '../../../../../src/library/index.ts';
-import { createRoomWorker } from '../../../../../src/library/worker/app-node.ts';
-import type { RoomWorkerPlatform } from '../../../../../src/library/worker/platform/platform.ts';
-import { SimBrowser } from '../../../../../src/sim/platform/device/browser.ts';
-import { SimTab } from '../../../../../src/sim/platform/tab.ts';
+import { withActions } from '../../../../../src/rooms/library/actions/index.ts';
+import type { Cluster, LiveView, Range, Snapshot } from '../../../../../src/rooms/library/index.ts';
+import { createRoomWorker } from '../../../../../src/rooms/library/worker/app-node.ts';
+import type { RoomWorkerPlatform } from '../../../../../src/rooms/library/worker/platform/platform.ts';
+import { SimBrowser } from '../../../../../src/rooms/simulated-browser/device/browser.ts';
+import { SimTab } from '../../../../../src/rooms/simulated-browser/tab.ts';
 import { hasReleases } from '../../../../support/release-sources.ts';
 import { loadRelease, ReleaseTab, type ReleaseCode } from '../../../../support/release-tabs.ts';
 import { openWith, type Tx } from '../../../../support/sim-actions.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { rangeOfPrefix } from '../../../../../src/core/kv/range.ts';
 import { RESERVED } from '../../../../../src/core/kv/reserved.ts';
-import type { Cluster, LiveView } from '../../../../../src/library/index.ts';
-import type { SimTab } from '../../../../../src/sim/platform/tab.ts';
+import type { Cluster, LiveView } from '../../../../../src/rooms/library/index.ts';
+import type { SimTab } from '../../../../../src/rooms/simulated-browser/tab.ts';
 import { add, openWith, type Tx } from '../../../../support/sim-actions.ts';
 import { rawGuest, visit, visitWith } from '../../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';

@@ -1,10 +1,10 @@
 import { describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { RESERVED } from '../../../../../src/core/kv/reserved.ts';
-import { createLiveView } from '../../../../../src/library/data/views/live.ts';
-import { createPredictingView } from '../../../../../src/library/data/views/predicting-view.ts';
-import type { ViewCache } from '../../../../../src/library/data/views/view-cache.ts';
-import { viewScopeOf, withSpareKeys } from '../../../../../src/library/data/views/view-scope.ts';
+import { createLiveView } from '../../../../../src/rooms/library/data/views/live.ts';
+import { createPredictingView } from '../../../../../src/rooms/library/data/views/predicting-view.ts';
+import type { ViewCache } from '../../../../../src/rooms/library/data/views/view-cache.ts';
+import { viewScopeOf, withSpareKeys } from '../../../../../src/rooms/library/data/views/view-scope.ts';
 import type { CopyStanding } from '../../../../../src/node/contract/contract.ts';
 import type { ItemView } from '../../../../../src/node/contract/item-view.ts';
 import { ClusterError } from '../../../../../src/tab/api/cluster-error.ts';

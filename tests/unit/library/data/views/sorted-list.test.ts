@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SortedList, sortKeyOf } from '../../../../../src/library/data/views/sorted-list.ts';
+import { SortedList, sortKeyOf } from '../../../../../src/rooms/library/data/views/sorted-list.ts';
 import { rangeOfPrefix } from '../../../../../src/core/kv/range.ts';
 import { RESERVED } from '../../../../../src/core/kv/reserved.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { withActions } from '../../../../../src/library/actions/index.ts';
+import { withActions } from '../../../../../src/rooms/library/actions/index.ts';
 import { OrderedCalls } from '../../../../../src/node/calls/ordered-calls.ts';
-import { patch } from '../../../../../src/sim/scenarios/tabs/patch.ts';
+import { patch } from '../../../../sim/scenarios/tabs/patch.ts';
 import { visit } from '../../../../support/sim-guests.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../../support/sim-tabs.ts';
 import { frameOf, framesIn, VIEW_KINDS } from '../../../../support/view-frames.ts';

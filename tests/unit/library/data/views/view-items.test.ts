@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { isWithin, rangeOfPrefix, type KeyRange } from '../../../../../src/core/kv/range.ts';
-import { createViewItems } from '../../../../../src/library/data/views/view-items.ts';
+import { createViewItems } from '../../../../../src/rooms/library/data/views/view-items.ts';
 import { byKey, inRangeOrder, type ItemView } from '../../../../../src/node/contract/item-view.ts';
 import { itemOf } from '../../../../support/scripted-data.ts';
 

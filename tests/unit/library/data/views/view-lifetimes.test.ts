@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { PredictingView } from '../../../../../src/tab/api/types.ts';
-import type { Cluster } from '../../../../../src/library/index.ts';
+import type { Cluster } from '../../../../../src/rooms/library/index.ts';
 import { SimTabs } from '../../../../support/sim-tabs.ts';
 
 const key = fc.constantFrom('a/1', 'a/2', 'b/1');

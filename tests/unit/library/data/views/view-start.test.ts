@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { startView } from '../../../../../src/library/data/views/view-start.ts';
+import { startView } from '../../../../../src/rooms/library/data/views/view-start.ts';
 import type { ItemView } from '../../../../../src/node/contract/item-view.ts';
 import type { LiveOptions } from '../../../../../src/tab/api/types.ts';
 import { itemOf, ScriptedData } from '../../../../support/scripted-data.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { createStore, createViewStore } from '../../../../../src/library/data/views/view-store.ts';
+import { createStore, createViewStore } from '../../../../../src/rooms/library/data/views/view-store.ts';
 import { ClusterError } from '../../../../../src/tab/api/cluster-error.ts';
 import type { PredictedSnapshot } from '../../../../../src/tab/api/types.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';

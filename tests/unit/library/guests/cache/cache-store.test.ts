@@ -1,8 +1,8 @@
 import { expect, it, vi } from 'vitest';
-import { CacheStore } from '../../../../../src/library/guests/cache/cache-store.ts';
-import { Permit } from '../../../../../src/library/guests/protocol/rights.ts';
-import type { HintStorage } from '../../../../../src/library/platform.ts';
-import { hintStorage } from '../../../../../src/sim/platform/device/browser.ts';
+import { CacheStore } from '../../../../../src/rooms/library/guests/cache/cache-store.ts';
+import { Permit } from '../../../../../src/rooms/library/guests/protocol/rights.ts';
+import type { HintStorage } from '../../../../../src/rooms/library/platform.ts';
+import { hintStorage } from '../../../../../src/rooms/simulated-browser/device/browser.ts';
 
 const RIGHTS = { read: [], readOwn: [], actions: [], channels: [], presence: [] };
 const TERMS = { ...RIGHTS, id: 'invitation', name: null, label: null, expiresAt: null };

@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
-import { withActions } from '../../../../../src/library/actions/index.ts';
+import { withActions } from '../../../../../src/rooms/library/actions/index.ts';
 import type { LiveScope } from '../../../../../src/tab/api/types.ts';
-import type { Guest } from '../../../../../src/library/guest.ts';
-import type { Cluster } from '../../../../../src/library/index.ts';
-import type { SimTab } from '../../../../../src/sim/platform/tab.ts';
+import type { Guest } from '../../../../../src/rooms/library/guest.ts';
+import type { Cluster } from '../../../../../src/rooms/library/index.ts';
+import type { SimTab } from '../../../../../src/rooms/simulated-browser/tab.ts';
 import { visit } from '../../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
 import { frameOf, framesIn, VIEW_KINDS } from '../../../../support/view-frames.ts';

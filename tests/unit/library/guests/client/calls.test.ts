@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { withActions } from '../../../../../src/library/actions/index.ts';
+import { withActions } from '../../../../../src/rooms/library/actions/index.ts';
 import type { ChannelMessage, LiveView } from '../../../../../src/tab/api/types.ts';
 import { add, openWith, threeWith, type Tx } from '../../../../support/sim-actions.ts';
 import { FORBIDDEN, visit, visitWith } from '../../../../support/sim-guests.ts';

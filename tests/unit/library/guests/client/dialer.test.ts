@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { Dialer } from '../../../../../src/library/guests/client/dialer.ts';
-import type { Wire } from '../../../../../src/library/guests/network/network.ts';
+import { Dialer } from '../../../../../src/rooms/library/guests/client/dialer.ts';
+import type { Wire } from '../../../../../src/rooms/library/guests/network/network.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
 
 const WELCOME = `.${JSON.stringify({ type: 'welcome', problems: [], roundTripMs: 0, sighting: {} })}`;

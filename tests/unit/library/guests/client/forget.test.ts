@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { withActions, type ActionScope } from '../../../../../src/library/actions/index.ts';
+import { withActions, type ActionScope } from '../../../../../src/rooms/library/actions/index.ts';
 import { visit } from '../../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
 

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Dialer } from '../../../../../src/library/guests/client/dialer.ts';
-import { PROBLEMS, statusOf } from '../../../../../src/library/guests/client/guest-status.ts';
+import type { Dialer } from '../../../../../src/rooms/library/guests/client/dialer.ts';
+import { PROBLEMS, statusOf } from '../../../../../src/rooms/library/guests/client/guest-status.ts';
 
 const ALONE = { stream: null, hasFreshAttempt: false, knowsMembers: false, refusals: [], aloneSince: 1000 };
 

@@ -1,6 +1,6 @@
 import { expect, test, vi } from 'vitest';
-import { GuestTopics } from '../../../../../src/library/guests/client/guest-topics.ts';
-import type { MessageStream } from '../../../../../src/library/guests/protocol/message-stream.ts';
+import { GuestTopics } from '../../../../../src/rooms/library/guests/client/guest-topics.ts';
+import type { MessageStream } from '../../../../../src/rooms/library/guests/protocol/message-stream.ts';
 
 test('a guest has a page id and a peer only while connected, and drops messages if its send queue is full', () => {
   const stream = { queuedChars: 256 * 1024 - 1, send: vi.fn() };

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import type { Guest } from '../../../../../src/library/guest.ts';
+import type { Guest } from '../../../../../src/rooms/library/guest.ts';
 import { visit } from '../../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { isBetter, mayBeBetter } from '../../../../../src/library/guests/client/preference.ts';
+import { isBetter, mayBeBetter } from '../../../../../src/rooms/library/guests/client/preference.ts';
 
 const SERVING = { member: { isLocal: false }, rank: 0.5, admissionMs: 1000, clusterTripMs: 500 };
 

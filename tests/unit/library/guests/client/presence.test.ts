@@ -1,7 +1,7 @@
 import { expect, it, vi } from 'vitest';
 import * as v from 'valibot';
 import { SharedData } from '../../../../../src/tab/data/writes/shared-data.ts';
-import { GuestPresence } from '../../../../../src/library/guests/client/guest-presence.ts';
+import { GuestPresence } from '../../../../../src/rooms/library/guests/client/guest-presence.ts';
 import { openWith } from '../../../../support/sim-actions.ts';
 import { FORBIDDEN, rawGuest, visit } from '../../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';

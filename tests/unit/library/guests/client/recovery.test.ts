@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { SimTab } from '../../../../../src/sim/platform/tab.ts';
+import type { SimTab } from '../../../../../src/rooms/simulated-browser/tab.ts';
 import { visit } from '../../../../support/sim-guests.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../../support/sim-tabs.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { ResponseMonitor } from '../../../../../src/library/guests/client/response-monitor.ts';
+import { ResponseMonitor } from '../../../../../src/rooms/library/guests/client/response-monitor.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
 
 /** `events` lists the monitor's pings and changes, each with its time. */

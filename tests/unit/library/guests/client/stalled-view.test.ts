@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { withActions, type ActionScope } from '../../../../../src/library/actions/index.ts';
-import { openGuest } from '../../../../../src/library/guest.ts';
-import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
+import { withActions, type ActionScope } from '../../../../../src/rooms/library/actions/index.ts';
+import { openGuest } from '../../../../../src/rooms/library/guest.ts';
+import { createTestNetwork } from '../../../../../src/rooms/test-kits/index.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };
 const RULES = { version: 1, actions: { bid: (tx: ActionScope<string>) => tx.put('board/bid', '7') } };

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { JobLimiter } from '../../../../../src/library/guests/network/job-limiter.ts';
+import { JobLimiter } from '../../../../../src/rooms/library/guests/network/job-limiter.ts';
 import { systemClock } from '../../../../../src/shared/base/clock.ts';
 
 test('jobs start in order, within the concurrency and rate limits', () => {

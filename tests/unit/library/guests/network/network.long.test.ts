@@ -3,22 +3,22 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 
 import WebSocket from 'ws';
 import type { SignalingOptions } from '../../../../../signaling/index.ts';
 import { browserWeb } from '../../../../../src/tab/browser/web.ts';
-import { guestNetworkOf } from '../../../../../src/library/guests/network/guest-network.ts';
+import { guestNetworkOf } from '../../../../../src/rooms/library/guests/network/guest-network.ts';
 import {
   createKeyPair,
   prologueOf,
   publicKeyOf,
   roomOf,
-} from '../../../../../src/library/guests/network/guest-keys.ts';
-import { MAX_STRANGERS } from '../../../../../src/library/guests/network/listen.ts';
+} from '../../../../../src/rooms/library/guests/network/guest-keys.ts';
+import { MAX_STRANGERS } from '../../../../../src/rooms/library/guests/network/listen.ts';
 import {
   ADDRESS_LENGTH,
   MAX_WIRE_CHARS,
   type GuestNetworkOptions,
   type Wire,
-} from '../../../../../src/library/guests/network/network.ts';
-import { initiate } from '../../../../../src/library/guests/network/noise.ts';
-import { PayloadType } from '../../../../../src/library/guests/network/secure-wire.ts';
+} from '../../../../../src/rooms/library/guests/network/network.ts';
+import { initiate } from '../../../../../src/rooms/library/guests/network/noise.ts';
+import { PayloadType } from '../../../../../src/rooms/library/guests/network/secure-wire.ts';
 import { IceServers } from '../../../../../src/tab/webrtc/ice-servers.ts';
 import { joinRoom, startSite } from '../../../../support/signaling-site.ts';
 

@@ -5,7 +5,7 @@ import {
   respond,
   type Bytes,
   type KeyPair,
-} from '../../../../../src/library/guests/network/noise.ts';
+} from '../../../../../src/rooms/library/guests/network/noise.ts';
 
 /** Noise_NK_25519_AESGCM_SHA256 from the test vectors of Cacophony, as in tests/vectors/cacophony.txt of mcginty/snow. */
 const VECTOR = {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { SocketBacklog } from '../../../../../src/library/guests/network/socket-backlog.ts';
+import { SocketBacklog } from '../../../../../src/rooms/library/guests/network/socket-backlog.ts';
 
 test.each([
   { buffered: 60, left: [40, 20] },

@@ -1,5 +1,5 @@
 import { assert, describe, expect, test } from 'vitest';
-import { MAX_WIRE_CHARS, type Wire } from '../../../../../src/library/guests/network/network.ts';
+import { MAX_WIRE_CHARS, type Wire } from '../../../../../src/rooms/library/guests/network/network.ts';
 import { IceServers } from '../../../../../src/tab/webrtc/ice-servers.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
 

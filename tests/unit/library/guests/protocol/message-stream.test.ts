@@ -3,8 +3,8 @@ import { Budget } from '../../../../../src/shared/base/budget.ts';
 import {
   MessageStream,
   type StreamLimits,
-} from '../../../../../src/library/guests/protocol/message-stream.ts';
-import { MAX_WIRE_CHARS, type Wire } from '../../../../../src/library/guests/network/network.ts';
+} from '../../../../../src/rooms/library/guests/protocol/message-stream.ts';
+import { MAX_WIRE_CHARS, type Wire } from '../../../../../src/rooms/library/guests/network/network.ts';
 
 /** A stream whose peer is the test. Time passes only by `pass`. */
 function open(limitsOf?: (clock: { now(): number }) => StreamLimits) {

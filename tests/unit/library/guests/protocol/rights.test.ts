@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { Permit, type Want } from '../../../../../src/library/guests/protocol/rights.ts';
+import { Permit, type Want } from '../../../../../src/rooms/library/guests/protocol/rights.ts';
 import {
   EXECUTOR_KEY,
   RECEIPTS_PREFIX,
   VERSION_KEY,
-} from '../../../../../src/library/seam/action-protocol.ts';
+} from '../../../../../src/rooms/library/seam/action-protocol.ts';
 import { GUESTS } from '../../../../../src/core/kv/reserved.ts';
 
 const permitOf = (...read: string[]) =>

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import * as v from 'valibot';
-import { withActions } from '../../../../../src/library/actions/index.ts';
+import { withActions } from '../../../../../src/rooms/library/actions/index.ts';
 import { GUESTS } from '../../../../../src/core/kv/reserved.ts';
-import { GUEST_KEYS_KEY } from '../../../../../src/library/contract/room-keys.ts';
-import { partsOf } from '../../../../../src/sim/workload/tab-parts.ts';
+import { GUEST_KEYS_KEY } from '../../../../../src/rooms/library/contract/room-keys.ts';
+import { partsOf } from '../../../../sim/workload/tab-parts.ts';
 import { add, openWith, threeWith, type Tx } from '../../../../support/sim-actions.ts';
 import { visit, visitWith } from '../../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';

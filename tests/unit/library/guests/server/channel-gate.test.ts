@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { ChannelGate } from '../../../../../src/library/guests/server/channel-gate.ts';
+import { ChannelGate } from '../../../../../src/rooms/library/guests/server/channel-gate.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';
 
 const PACKET = { channel: 'chat', from: 'ada', tab: 'page', json: '0', count: 1 };

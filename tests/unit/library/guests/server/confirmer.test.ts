@@ -1,6 +1,6 @@
 import { expect, it, vi } from 'vitest';
-import { invitationKeyOf } from '../../../../../src/library/guests/protocol/grants.ts';
-import { Confirmer } from '../../../../../src/library/guests/server/session/confirmer.ts';
+import { invitationKeyOf } from '../../../../../src/rooms/library/guests/protocol/grants.ts';
+import { Confirmer } from '../../../../../src/rooms/library/guests/server/session/confirmer.ts';
 import type { ItemView } from '../../../../../src/node/contract/item-view.ts';
 
 const GRANT = { invitation: 'invitation', guest: 'guest', revision: 1 };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { parseGuestLink } from '../../../../../src/library/api/guest-link.ts';
+import { parseGuestLink } from '../../../../../src/rooms/library/api/guest-link.ts';
 import { rawGuest } from '../../../../support/sim-guests.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';
 

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { invitationIn } from '../../../../../src/library/guests/protocol/grants.ts';
+import { invitationIn } from '../../../../../src/rooms/library/guests/protocol/grants.ts';
 import { withInvitation } from './fake-member.ts';
 
 test('the index returns the invitations that have expired, earliest first, up to a limit', async () => {

@@ -1,18 +1,28 @@
 import { createHash } from 'node:crypto';
 import { expect, vi } from 'vitest';
-import { parseGuestLink } from '../../../../../src/library/api/guest-link.ts';
-import type { InviteOptions } from '../../../../../src/library/api/types.ts';
+import { parseGuestLink } from '../../../../../src/rooms/library/api/guest-link.ts';
+import type { InviteOptions } from '../../../../../src/rooms/library/api/types.ts';
 import type {
   GuestNetwork,
   ListeningMember,
   Wire,
-} from '../../../../../src/library/guests/network/network.ts';
-import { guestIdOf, invitationKeyOf, tabOf } from '../../../../../src/library/guests/protocol/grants.ts';
-import { GUEST_PROTOCOL, type MemberMessage } from '../../../../../src/library/guests/protocol/messages.ts';
-import { GuestServer, type GuestServerSetup } from '../../../../../src/library/guests/server/guest-server.ts';
-import { Invitations } from '../../../../../src/library/guests/server/invitations.ts';
-import type { ChannelPacket } from '../../../../../src/library/topics/channel-packet.ts';
-import { PAGE_LIMITS } from '../../../../../src/library/contract/page-limits.ts';
+} from '../../../../../src/rooms/library/guests/network/network.ts';
+import {
+  guestIdOf,
+  invitationKeyOf,
+  tabOf,
+} from '../../../../../src/rooms/library/guests/protocol/grants.ts';
+import {
+  GUEST_PROTOCOL,
+  type MemberMessage,
+} from '../../../../../src/rooms/library/guests/protocol/messages.ts';
+import {
+  GuestServer,
+  type GuestServerSetup,
+} from '../../../../../src/rooms/library/guests/server/guest-server.ts';
+import { Invitations } from '../../../../../src/rooms/library/guests/server/invitations.ts';
+import type { ChannelPacket } from '../../../../../src/rooms/library/topics/channel-packet.ts';
+import { PAGE_LIMITS } from '../../../../../src/rooms/library/contract/page-limits.ts';
 import { FakeData, settle } from './fake-data.ts';
 
 export const KEYS = { address: 'a'.repeat(65), secret: 'secret' };

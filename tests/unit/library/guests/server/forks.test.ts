@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { MessageStream } from '../../../../../src/library/guests/protocol/message-stream.ts';
-import { GuestServer } from '../../../../../src/library/guests/server/guest-server.ts';
-import { Forks } from '../../../../../src/library/successors/forks.ts';
-import { patch } from '../../../../../src/sim/scenarios/tabs/patch.ts';
+import { MessageStream } from '../../../../../src/rooms/library/guests/protocol/message-stream.ts';
+import { GuestServer } from '../../../../../src/rooms/library/guests/server/guest-server.ts';
+import { Forks } from '../../../../../src/rooms/library/successors/forks.ts';
+import { patch } from '../../../../sim/scenarios/tabs/patch.ts';
 import { add, openWith, threeWith } from '../../../../support/sim-actions.ts';
 import { visit, visitWith } from '../../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
-import { ORIGIN_KEY } from '../../../../../src/library/contract/room-keys.ts';
-import { keysOfGrant } from '../../../../../src/library/guests/protocol/grants.ts';
-import type { Welcome } from '../../../../../src/library/guests/protocol/messages.ts';
+import { ORIGIN_KEY } from '../../../../../src/rooms/library/contract/room-keys.ts';
+import { keysOfGrant } from '../../../../../src/rooms/library/guests/protocol/grants.ts';
+import type { Welcome } from '../../../../../src/rooms/library/guests/protocol/messages.ts';
 import type { ReadCounters } from '../../../../../src/shared/base/clock.ts';
 import { hold, OWN_TIMEOUT_MS, settle } from './fake-data.ts';
 import {

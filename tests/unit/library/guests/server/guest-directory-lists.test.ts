@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { GuestDirectory } from '../../../../../src/library/guests/server/guest-directory.ts';
+import { GuestDirectory } from '../../../../../src/rooms/library/guests/server/guest-directory.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';
 import { FakeTopics, times } from './fake-member.ts';
 

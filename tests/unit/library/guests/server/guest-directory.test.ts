@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { partsOf } from '../../../../../src/sim/workload/tab-parts.ts';
+import { partsOf } from '../../../../sim/workload/tab-parts.ts';
 import { add, openWith } from '../../../../support/sim-actions.ts';
 import { visitWith } from '../../../../support/sim-guests.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';

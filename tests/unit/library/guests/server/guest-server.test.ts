@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { GUEST_KEYS_KEY, ORIGIN_KEY } from '../../../../../src/library/contract/room-keys.ts';
-import { RECEIPTS_PREFIX } from '../../../../../src/library/seam/action-protocol.ts';
+import { GUEST_KEYS_KEY, ORIGIN_KEY } from '../../../../../src/rooms/library/contract/room-keys.ts';
+import { RECEIPTS_PREFIX } from '../../../../../src/rooms/library/seam/action-protocol.ts';
 import { hold, OWN_TIMEOUT_MS, settle } from './fake-data.ts';
 import {
   digestOf,

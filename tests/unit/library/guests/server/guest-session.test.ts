@@ -1,8 +1,8 @@
 import { describe, expect, test, vi } from 'vitest';
-import { PAGE_LIMITS } from '../../../../../src/library/platform.ts';
+import { PAGE_LIMITS } from '../../../../../src/rooms/library/platform.ts';
 import { APP_DEFAULTS } from '../../../../../src/shared/config/node-config.ts';
-import { GuestSession } from '../../../../../src/library/guests/server/session/guest-session.ts';
-import { parseRequest } from '../../../../../src/library/guests/server/session/requests.ts';
+import { GuestSession } from '../../../../../src/rooms/library/guests/server/session/guest-session.ts';
+import { parseRequest } from '../../../../../src/rooms/library/guests/server/session/requests.ts';
 
 const RIGHTS = { read: ['public/'], actions: ['add'], channels: ['chat'], presence: ['people'] };
 const RANGE = { from: 'public/', to: 'public0', limit: 9, isReversed: false };

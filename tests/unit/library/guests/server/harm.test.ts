@@ -1,11 +1,11 @@
 import { describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import type { Cluster } from '../../../../../src/library/index.ts';
-import { RECEIPTS_PREFIX } from '../../../../../src/library/seam/action-protocol.ts';
+import type { Cluster } from '../../../../../src/rooms/library/index.ts';
+import { RECEIPTS_PREFIX } from '../../../../../src/rooms/library/seam/action-protocol.ts';
 import { ClusterError } from '../../../../../src/tab/api/cluster-error.ts';
 import { Watch } from '../../../../../src/tab/data/reads/watch.ts';
 import { SharedData } from '../../../../../src/tab/data/writes/shared-data.ts';
-import { MemberWire } from '../../../../../src/library/guests/network/member-wire.ts';
+import { MemberWire } from '../../../../../src/rooms/library/guests/network/member-wire.ts';
 import { KeyValueMachine } from '../../../../../src/core/kv/machine.ts';
 import { add, openWith, threeWith, type Tx } from '../../../../support/sim-actions.ts';
 import { rawGuest, visit, visitWith } from '../../../../support/sim-guests.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test, vi } from 'vitest';
-import type { InviteOptions } from '../../../../../src/library/api/types.ts';
+import type { InviteOptions } from '../../../../../src/rooms/library/api/types.ts';
 import { settle } from './fake-data.ts';
 import { fakeMember, idOf, keyOf, times, withInvitation } from './fake-member.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { GUEST_KEYS_KEY, NAMES_PREFIX } from '../../../../../src/library/contract/room-keys.ts';
-import type { InviteOptions } from '../../../../../src/library/api/types.ts';
+import { GUEST_KEYS_KEY, NAMES_PREFIX } from '../../../../../src/rooms/library/contract/room-keys.ts';
+import type { InviteOptions } from '../../../../../src/rooms/library/api/types.ts';
 import { hold, settle } from './fake-data.ts';
 import { digestOf, fakeMember, idOf, keyOf, times, withGuest, withInvitation } from './fake-member.ts';
 

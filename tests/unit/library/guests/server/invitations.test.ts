@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { ClusterError, isGuestLink, type InviteOptions } from '../../../../../src/library/index.ts';
+import { ClusterError, isGuestLink, type InviteOptions } from '../../../../../src/rooms/library/index.ts';
 import { OperationCalls } from '../../../../../src/tab/supervisor/operation-calls.ts';
 import { Topics } from '../../../../../src/tab/supervisor/topics.ts';
 import { add, openWith, threeWith, type Tx } from '../../../../support/sim-actions.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseTerms } from '../../../../../src/library/guests/server/invite-options.ts';
+import { parseTerms } from '../../../../../src/rooms/library/guests/server/invite-options.ts';
 
 const names = (count: number) => Array.from({ length: count }, (_, at) => `name ${at}`);
 

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { createTestNetwork } from '../../../../../src/test-kits/index.ts';
+import { createTestNetwork } from '../../../../../src/rooms/test-kits/index.ts';
 
 const NARROW = { name: 'audience', read: ['public/'], update: true };
 const WIDE = { ...NARROW, read: ['public/', 'secret/'] };

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { compileFunction } from 'node:vm';
 import { describe, expect, it } from 'vitest';
-import { withActions } from '../../../../../src/library/actions/index.ts';
-import { deleteCluster, type Cluster } from '../../../../../src/library/index.ts';
+import { withActions } from '../../../../../src/rooms/library/actions/index.ts';
+import { deleteCluster, type Cluster } from '../../../../../src/rooms/library/index.ts';
 import { add, openWith } from '../../../../support/sim-actions.ts';
 import { FORBIDDEN, visit, visitWith } from '../../../../support/sim-guests.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';

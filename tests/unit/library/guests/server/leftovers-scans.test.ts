@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
-import { NAMES_PREFIX } from '../../../../../src/library/contract/room-keys.ts';
-import { LeftoverCollector } from '../../../../../src/library/guests/server/leftovers.ts';
-import { RECEIPTS_PREFIX } from '../../../../../src/library/seam/action-protocol.ts';
+import { NAMES_PREFIX } from '../../../../../src/rooms/library/contract/room-keys.ts';
+import { LeftoverCollector } from '../../../../../src/rooms/library/guests/server/leftovers.ts';
+import { RECEIPTS_PREFIX } from '../../../../../src/rooms/library/seam/action-protocol.ts';
 import { hold } from './fake-data.ts';
 import { fakeMember, idOf, keyOf, withGuest, withInvitation } from './fake-member.ts';
 

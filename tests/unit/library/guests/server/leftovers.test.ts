@@ -1,7 +1,7 @@
 import { expect, test, vi } from 'vitest';
-import { invitationKeyOf } from '../../../../../src/library/guests/protocol/grants.ts';
-import { LeftoverCollector } from '../../../../../src/library/guests/server/leftovers.ts';
-import { RECEIPTS_PREFIX } from '../../../../../src/library/seam/action-protocol.ts';
+import { invitationKeyOf } from '../../../../../src/rooms/library/guests/protocol/grants.ts';
+import { LeftoverCollector } from '../../../../../src/rooms/library/guests/server/leftovers.ts';
+import { RECEIPTS_PREFIX } from '../../../../../src/rooms/library/seam/action-protocol.ts';
 import type { Instruction } from '../../../../../src/core/kv/instruction.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { RECEIPTS_PREFIX } from '../../../../../src/library/seam/action-protocol.ts';
+import { RECEIPTS_PREFIX } from '../../../../../src/rooms/library/seam/action-protocol.ts';
 import { GUESTS } from '../../../../../src/core/kv/reserved.ts';
-import { GUEST_KEYS_KEY } from '../../../../../src/library/contract/room-keys.ts';
+import { GUEST_KEYS_KEY } from '../../../../../src/rooms/library/contract/room-keys.ts';
 import { add, openWith } from '../../../../support/sim-actions.ts';
 import { rawGuest, visit, visitWith } from '../../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { OriginProbe } from '../../../../../src/library/guests/server/origin-probe.ts';
+import { OriginProbe } from '../../../../../src/rooms/library/guests/server/origin-probe.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';
 import { FakeSearch } from './fake-member.ts';
 

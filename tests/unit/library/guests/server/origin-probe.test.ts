@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
-import { MessageStream } from '../../../../../src/library/guests/protocol/message-stream.ts';
-import { OriginProbe } from '../../../../../src/library/guests/server/origin-probe.ts';
-import { IceServers } from '../../../../../src/library/platform.ts';
+import { MessageStream } from '../../../../../src/rooms/library/guests/protocol/message-stream.ts';
+import { OriginProbe } from '../../../../../src/rooms/library/guests/server/origin-probe.ts';
+import { IceServers } from '../../../../../src/rooms/library/platform.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';
 
 const OPTIONS = {

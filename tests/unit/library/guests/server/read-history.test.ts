@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import type { Guest } from '../../../../../src/library/guest.ts';
-import { readSinceAfter, readSinceOf } from '../../../../../src/library/guests/protocol/read-since.ts';
+import type { Guest } from '../../../../../src/rooms/library/guest.ts';
+import { readSinceAfter, readSinceOf } from '../../../../../src/rooms/library/guests/protocol/read-since.ts';
 import { FORBIDDEN, rawGuest, visit } from '../../../../support/sim-guests.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { LiveView } from '../../../../../src/library/index.ts';
+import type { LiveView } from '../../../../../src/rooms/library/index.ts';
 import { openWith, type Tx } from '../../../../support/sim-actions.ts';
 import { FORBIDDEN, rawGuest, visit, visitWith } from '../../../../support/sim-guests.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it, vi } from 'vitest';
-import { withActions } from '../../../../../src/library/actions/index.ts';
-import { GuestSession } from '../../../../../src/library/guests/server/session/guest-session.ts';
-import type { Cluster } from '../../../../../src/library/index.ts';
-import type { SimTab } from '../../../../../src/sim/platform/tab.ts';
+import { withActions } from '../../../../../src/rooms/library/actions/index.ts';
+import { GuestSession } from '../../../../../src/rooms/library/guests/server/session/guest-session.ts';
+import type { Cluster } from '../../../../../src/rooms/library/index.ts';
+import type { SimTab } from '../../../../../src/rooms/simulated-browser/tab.ts';
 import { add, openWith, type Tx } from '../../../../support/sim-actions.ts';
 import { FORBIDDEN, rawGuest, visit, visitWith } from '../../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';

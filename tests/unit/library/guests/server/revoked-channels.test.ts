@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { ChannelGate } from '../../../../../src/library/guests/server/channel-gate.ts';
+import { ChannelGate } from '../../../../../src/rooms/library/guests/server/channel-gate.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';
 import { hasReleases } from '../../../../support/release-sources.ts';
 import { loadRelease, ReleaseTab } from '../../../../support/release-tabs.ts';

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { Sightings } from '../../../../../src/library/guests/server/sightings.ts';
+import { Sightings } from '../../../../../src/rooms/library/guests/server/sightings.ts';
 import { settle } from './fake-data.ts';
 import { fakeMember } from './fake-member.ts';
 

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { Guest } from '../../../../../src/library/guest.ts';
-import type { Welcome } from '../../../../../src/library/guests/protocol/messages.ts';
-import type { SimTab } from '../../../../../src/sim/platform/tab.ts';
+import type { Guest } from '../../../../../src/rooms/library/guest.ts';
+import type { Welcome } from '../../../../../src/rooms/library/guests/protocol/messages.ts';
+import type { SimTab } from '../../../../../src/rooms/simulated-browser/tab.ts';
 import { SIGHTING_MUTANTS } from '../../../../support/sighting-mutants.ts';
 import { rawGuest, visit } from '../../../../support/sim-guests.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../../support/sim-tabs.ts';

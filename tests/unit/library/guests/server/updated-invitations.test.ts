@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import type { Guest } from '../../../../../src/library/guest.ts';
-import { ExpiryIndex } from '../../../../../src/library/guests/server/expiry-index.ts';
+import type { Guest } from '../../../../../src/rooms/library/guest.ts';
+import { ExpiryIndex } from '../../../../../src/rooms/library/guests/server/expiry-index.ts';
 import { hasReleases } from '../../../../support/release-sources.ts';
 import { loadRelease, ReleaseTab } from '../../../../support/release-tabs.ts';
 import { add, openWith, threeWith, type Tx } from '../../../../support/sim-actions.ts';

@@ -5,10 +5,10 @@ import {
   INVITATIONS_PREFIX,
   NAMES_PREFIX,
   ORIGIN_KEY,
-} from '../../../../../src/library/contract/room-keys.ts';
-import { checksumOfInvitations } from '../../../../../src/library/worker/backups/backup-invitations.ts';
-import { readBackup } from '../../../../../src/library/worker/backups/backup.ts';
-import { stateOfBootstrap } from '../../../../../src/library/worker/copies/replica-state.ts';
+} from '../../../../../src/rooms/library/contract/room-keys.ts';
+import { checksumOfInvitations } from '../../../../../src/rooms/library/worker/backups/backup-invitations.ts';
+import { readBackup } from '../../../../../src/rooms/library/worker/backups/backup.ts';
+import { stateOfBootstrap } from '../../../../../src/rooms/library/worker/copies/replica-state.ts';
 
 const ID = 'i'.repeat(22);
 const KEY = INVITATIONS_PREFIX + ID;

@@ -1,8 +1,8 @@
 import { describe, expect, it, vi } from 'vitest';
 import { storedConfigurations } from '../../../../../src/core/raft/state.ts';
-import { Adoption } from '../../../../../src/library/worker/copies/adoption.ts';
-import type { LogCopy } from '../../../../../src/library/worker/copies/log-copy.ts';
-import { StoredCopies } from '../../../../../src/library/worker/copies/stored-copies.ts';
+import { Adoption } from '../../../../../src/rooms/library/worker/copies/adoption.ts';
+import type { LogCopy } from '../../../../../src/rooms/library/worker/copies/log-copy.ts';
+import { StoredCopies } from '../../../../../src/rooms/library/worker/copies/stored-copies.ts';
 import { createState } from '../../../../../src/node/replica/replica.ts';
 import { StorageError } from '../../../../../src/node/storage/common/storage.ts';
 import { MemoryStorage } from '../../../../../src/node/storage/memory.ts';

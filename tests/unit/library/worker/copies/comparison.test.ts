@@ -4,9 +4,12 @@ import {
   differenceOf,
   judgeCopy,
   type CopySummary,
-} from '../../../../../src/library/worker/copies/comparison.ts';
-import { MARKED_TERMS, marksInState } from '../../../../../src/library/worker/copies/marks.ts';
-import { decodeSummary, encodeSummary } from '../../../../../src/library/worker/copies/summary-codec.ts';
+} from '../../../../../src/rooms/library/worker/copies/comparison.ts';
+import { MARKED_TERMS, marksInState } from '../../../../../src/rooms/library/worker/copies/marks.ts';
+import {
+  decodeSummary,
+  encodeSummary,
+} from '../../../../../src/rooms/library/worker/copies/summary-codec.ts';
 
 type Mark = readonly [index: number, term: number, run: number];
 

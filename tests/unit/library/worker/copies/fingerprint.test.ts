@@ -3,14 +3,17 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { CLUSTER_VERSION } from '../../../../../src/core/common/cluster-version.ts';
 import { encodeTransaction, type Instruction } from '../../../../../src/core/kv/instruction.ts';
-import { ANCESTORS_KEY, MARKS } from '../../../../../src/library/contract/room-keys.ts';
+import { ANCESTORS_KEY, MARKS } from '../../../../../src/rooms/library/contract/room-keys.ts';
 import { encodeEnvelope } from '../../../../../src/core/session/envelope.ts';
-import { parseAncestors } from '../../../../../src/library/contract/ancestors.ts';
-import { hasOwnWrites, isBehind } from '../../../../../src/library/contract/fingerprint.ts';
-import { Fingerprinter } from '../../../../../src/library/worker/copies/fingerprinter.ts';
-import { lastWriteIn, MARKED_TERMS } from '../../../../../src/library/worker/copies/marks.ts';
-import { stateOfBootstrap, stateOfStored } from '../../../../../src/library/worker/copies/replica-state.ts';
-import { successorStateOf } from '../../../../../src/library/worker/copies/successor-state.ts';
+import { parseAncestors } from '../../../../../src/rooms/library/contract/ancestors.ts';
+import { hasOwnWrites, isBehind } from '../../../../../src/rooms/library/contract/fingerprint.ts';
+import { Fingerprinter } from '../../../../../src/rooms/library/worker/copies/fingerprinter.ts';
+import { lastWriteIn, MARKED_TERMS } from '../../../../../src/rooms/library/worker/copies/marks.ts';
+import {
+  stateOfBootstrap,
+  stateOfStored,
+} from '../../../../../src/rooms/library/worker/copies/replica-state.ts';
+import { successorStateOf } from '../../../../../src/rooms/library/worker/copies/successor-state.ts';
 import { createState } from '../../../../../src/node/replica/replica.ts';
 
 const fingerprinter = new Fingerprinter({

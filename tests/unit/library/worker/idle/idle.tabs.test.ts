@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { withActions } from '../../../../../src/library/actions/index.ts';
+import { withActions } from '../../../../../src/rooms/library/actions/index.ts';
 import { APP_DEFAULTS } from '../../../../../src/shared/config/node-config.ts';
 import { LinkTable } from '../../../../../src/node/network/links.ts';
 import { Disk } from '../../../../../src/node/driver/disk.ts';

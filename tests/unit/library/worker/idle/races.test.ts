@@ -1,9 +1,9 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { PingMessage } from '../../../../../src/core/message.ts';
 import type { Raft } from '../../../../../src/core/raft/state.ts';
-import { QUIET_MS, type RoundsDeps } from '../../../../../src/library/worker/idle/idle-rounds.ts';
-import { Quiescence } from '../../../../../src/library/worker/idle/quiescence.ts';
-import { WAKE_NONCE } from '../../../../../src/library/worker/idle/idle-node.ts';
+import { QUIET_MS, type RoundsDeps } from '../../../../../src/rooms/library/worker/idle/idle-rounds.ts';
+import { Quiescence } from '../../../../../src/rooms/library/worker/idle/quiescence.ts';
+import { WAKE_NONCE } from '../../../../../src/rooms/library/worker/idle/idle-node.ts';
 import { command, id } from '../../../../support/core-cluster.ts';
 import { idleCluster } from '../../../../support/idle-cluster.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';

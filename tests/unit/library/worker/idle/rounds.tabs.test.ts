@@ -1,8 +1,8 @@
 import { afterEach, assert, describe, expect, it, vi } from 'vitest';
 import type { Message } from '../../../../../src/core/message.ts';
 import { LinkTable } from '../../../../../src/node/network/links.ts';
-import type { IdleMessage } from '../../../../../src/library/worker/idle/idle-deps.ts';
-import { ROUND_MS, WAKE_NONCE } from '../../../../../src/library/worker/idle/idle-node.ts';
+import type { IdleMessage } from '../../../../../src/rooms/library/worker/idle/idle-deps.ts';
+import { ROUND_MS, WAKE_NONCE } from '../../../../../src/rooms/library/worker/idle/idle-node.ts';
 import { isQuiescent, replicaOf, restsWithin, untilResting } from '../../../../support/resting-room.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../../support/sim-tabs.ts';
 

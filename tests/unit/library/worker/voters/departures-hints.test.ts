@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { VotingPolicy } from '../../../../../src/core/session/voting.ts';
-import type { TabAnnouncement } from '../../../../../src/library/contract/room-contract.ts';
-import { Departures } from '../../../../../src/library/worker/voters/departures.ts';
+import type { TabAnnouncement } from '../../../../../src/rooms/library/contract/room-contract.ts';
+import { Departures } from '../../../../../src/rooms/library/worker/voters/departures.ts';
 import { memberLock } from '../../../../../src/node/platform/claim.ts';
 import { configuration, id } from '../../../../support/core-cluster.ts';
 import { ids, STAYS, VotingNode, watch } from '../../../../support/voting-node.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Departures } from '../../../../../src/library/worker/voters/departures.ts';
+import { Departures } from '../../../../../src/rooms/library/worker/voters/departures.ts';
 import type { WorkerPlatform } from '../../../../../src/node/platform/platform.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';

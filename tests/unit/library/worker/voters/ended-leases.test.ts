@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { MemberId } from '../../../../../src/core/common/ids.ts';
-import { EndedLeases } from '../../../../../src/library/worker/voters/ended-leases.ts';
+import { EndedLeases } from '../../../../../src/rooms/library/worker/voters/ended-leases.ts';
 import { id } from '../../../../support/core-cluster.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';
 

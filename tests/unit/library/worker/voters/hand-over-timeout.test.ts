@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { HandOverTimeout } from '../../../../../src/library/worker/voters/hand-over-timeout.ts';
+import { HandOverTimeout } from '../../../../../src/rooms/library/worker/voters/hand-over-timeout.ts';
 import { id } from '../../../../support/core-cluster.ts';
 import { VotingNode } from '../../../../support/voting-node.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import { HandOver } from '../../../../../src/library/worker/voters/hand-over.ts';
-import { VotePlacer } from '../../../../../src/library/worker/voters/vote-placer.ts';
+import { HandOver } from '../../../../../src/rooms/library/worker/voters/hand-over.ts';
+import { VotePlacer } from '../../../../../src/rooms/library/worker/voters/vote-placer.ts';
 import { TransferProgress } from '../../../../../src/shared/base/deadline.ts';
 import { configuration, id } from '../../../../support/core-cluster.ts';
 import { ids, VotingNode, watch } from '../../../../support/voting-node.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { RANGE_VERSION } from '../../../../../src/core/common/cluster-version.ts';
 import { encodeTransaction } from '../../../../../src/core/kv/instruction.ts';
-import { KEEPERS_KEY } from '../../../../../src/library/contract/room-keys.ts';
+import { KEEPERS_KEY } from '../../../../../src/rooms/library/contract/room-keys.ts';
 import { encodeEnvelope } from '../../../../../src/core/session/envelope.ts';
-import { Keepers } from '../../../../../src/library/worker/voters/keepers.ts';
+import { Keepers } from '../../../../../src/rooms/library/worker/voters/keepers.ts';
 import { id } from '../../../../support/core-cluster.ts';
 import { ids, VotingNode } from '../../../../support/voting-node.ts';
 

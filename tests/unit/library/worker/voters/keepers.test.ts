@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { Keepers } from '../../../../../src/library/worker/voters/keepers.ts';
-import { Roster } from '../../../../../src/library/worker/voters/roster.ts';
+import { Keepers } from '../../../../../src/rooms/library/worker/voters/keepers.ts';
+import { Roster } from '../../../../../src/rooms/library/worker/voters/roster.ts';
 import type { Request } from '../../../../../src/node/session/session.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import type { TabAnnouncement } from '../../../../../src/library/contract/room-contract.ts';
-import { Roster } from '../../../../../src/library/worker/voters/roster.ts';
+import type { TabAnnouncement } from '../../../../../src/rooms/library/contract/room-contract.ts';
+import { Roster } from '../../../../../src/rooms/library/worker/voters/roster.ts';
 import { id } from '../../../../support/core-cluster.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { MemberId } from '../../../../../src/core/common/ids.ts';
-import type { CopyHistory } from '../../../../../src/library/worker/copies/comparison.ts';
-import { Siblings } from '../../../../../src/library/worker/voters/siblings.ts';
+import type { CopyHistory } from '../../../../../src/rooms/library/worker/copies/comparison.ts';
+import { Siblings } from '../../../../../src/rooms/library/worker/voters/siblings.ts';
 import { memberLock } from '../../../../../src/node/platform/claim.ts';
 import type { Request } from '../../../../../src/node/session/session.ts';
 import { id, nameOf } from '../../../../support/core-cluster.ts';

@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { Siblings } from '../../../../../src/library/worker/voters/siblings.ts';
+import { Siblings } from '../../../../../src/rooms/library/worker/voters/siblings.ts';
 import { memberLock } from '../../../../../src/node/platform/claim.ts';
 import { id } from '../../../../support/core-cluster.ts';
 import { GuardedNode } from '../../../../support/marked-log.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
-import { VotePlacer } from '../../../../../src/library/worker/voters/vote-placer.ts';
+import { VotePlacer } from '../../../../../src/rooms/library/worker/voters/vote-placer.ts';
 import { configuration, id, nameOf } from '../../../../support/core-cluster.ts';
 import { ids, VotingNode } from '../../../../support/voting-node.ts';
 

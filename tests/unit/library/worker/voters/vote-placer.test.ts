@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { LeaderOperation } from '../../../../../src/core/raft/message.ts';
-import { Roster } from '../../../../../src/library/worker/voters/roster.ts';
-import { VotePlacer } from '../../../../../src/library/worker/voters/vote-placer.ts';
+import { Roster } from '../../../../../src/rooms/library/worker/voters/roster.ts';
+import { VotePlacer } from '../../../../../src/rooms/library/worker/voters/vote-placer.ts';
 import type { Request } from '../../../../../src/node/session/session.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { BlockedHolders } from '../../../../../src/node/operations/blocked-holders.ts';
 import type { Lock } from '../../../../../src/tab/api/types.ts';
-import { partsOf } from '../../../../../src/sim/workload/tab-parts.ts';
+import { partsOf } from '../../../../sim/workload/tab-parts.ts';
 import { Holder } from '../../../../support/lock-holder.ts';
 import { ManualClock } from '../../../../support/manual-clock.ts';
 import { inTabs, type OpenTab } from '../../../../support/sim-tabs.ts';

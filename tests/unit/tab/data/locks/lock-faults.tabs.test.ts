@@ -1,7 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import { NODE_DEFAULTS } from '../../../../../src/shared/config/node-config.ts';
 import { LEASE_TTL_MS } from '../../../../../src/node/session/lease.ts';
-import type { SimTab } from '../../../../../src/sim/platform/tab.ts';
+import type { SimTab } from '../../../../../src/rooms/simulated-browser/tab.ts';
 import { Holder } from '../../../../support/lock-holder.ts';
 import { inTabs, type OpenTab } from '../../../../support/sim-tabs.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { withActions, type ActionScope } from '../../../../../src/library/actions/index.ts';
-import type { Cluster, ClusterError } from '../../../../../src/library/index.ts';
-import { createTestNetwork, type TestNetwork } from '../../../../../src/test-kits/index.ts';
+import { withActions, type ActionScope } from '../../../../../src/rooms/library/actions/index.ts';
+import type { Cluster, ClusterError } from '../../../../../src/rooms/library/index.ts';
+import { createTestNetwork, type TestNetwork } from '../../../../../src/rooms/test-kits/index.ts';
 
 const APP = { app: 'test', signaling: '/signaling' };
 const RULES = {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Cluster, ClusterError } from '../../../../../src/library/index.ts';
+import type { Cluster, ClusterError } from '../../../../../src/rooms/library/index.ts';
 import { createRandom, nextInteger } from '../../../../../src/core/common/random.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../../support/sim-tabs.ts';
 

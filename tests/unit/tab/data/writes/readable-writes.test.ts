@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import * as v from 'valibot';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
-import { targetOf } from '../../../../../src/devtools/room/target.ts';
-import { withActions, type ActionScope } from '../../../../../src/library/actions/index.ts';
-import type { Codec, Schema } from '../../../../../src/library/index.ts';
+import { targetOf } from '../../../../../src/rooms/devtools/room/target.ts';
+import { withActions, type ActionScope } from '../../../../../src/rooms/library/actions/index.ts';
+import type { Codec, Schema } from '../../../../../src/rooms/library/index.ts';
 import { isAccepted } from '../../../../support/accepted.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
 

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import { CONNECTIONS_PREFIX } from '../../../../../../src/library/contract/room-keys.ts';
-import { writeOfEntry } from '../../../../../../src/library/data/presence/own-entry.ts';
-import { ConnectionFence } from '../../../../../../src/library/guests/server/session/connection-fence.ts';
+import { CONNECTIONS_PREFIX } from '../../../../../../src/rooms/library/contract/room-keys.ts';
+import { writeOfEntry } from '../../../../../../src/rooms/library/data/presence/own-entry.ts';
+import { ConnectionFence } from '../../../../../../src/rooms/library/guests/server/session/connection-fence.ts';
 import { ClusterError } from '../../../../../../src/tab/api/cluster-error.ts';
 import { ownNextRead } from '../fake-data.ts';
 import { keyOf, refusal, withInvitation } from '../fake-member.ts';

@@ -1,9 +1,9 @@
 import { expect, test, vi } from 'vitest';
-import { Permit } from '../../../../../../src/library/guests/protocol/rights.ts';
+import { Permit } from '../../../../../../src/rooms/library/guests/protocol/rights.ts';
 import {
   withWindow,
   withWindows,
-} from '../../../../../../src/library/guests/server/session/granted-windows.ts';
+} from '../../../../../../src/rooms/library/guests/server/session/granted-windows.ts';
 import { RANGE, RIGHTS, times } from '../fake-member.ts';
 
 const permit = new Permit(RIGHTS, 'guest.invitation.tab');

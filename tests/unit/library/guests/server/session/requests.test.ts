@@ -3,7 +3,7 @@ import {
   isOriginQuestion,
   parseHello,
   parseRequest,
-} from '../../../../../../src/library/guests/server/session/requests.ts';
+} from '../../../../../../src/rooms/library/guests/server/session/requests.ts';
 import { RANGE, read, times } from '../fake-member.ts';
 
 const SCOPE = { prefix: 'a' };

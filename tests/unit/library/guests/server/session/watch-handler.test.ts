@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { RECEIPTS_PREFIX } from '../../../../../../src/library/seam/action-protocol.ts';
+import { RECEIPTS_PREFIX } from '../../../../../../src/rooms/library/seam/action-protocol.ts';
 import { hold } from '../fake-data.ts';
 import { RANGE, read, times, withGuest } from '../fake-member.ts';
 

@@ -1,0 +1,380 @@
+import { messageOf } from '../../../core/common/error-text.ts';
+import { STORAGE_KEYS } from '../../../shared/base/storage-keys.ts';
+import { ClusterError } from '../../../tab/api/cluster-error.ts';
+import { forgetGuests } from '../common/guest-identities.ts';
+import type { AppHandle } from '../member/app-handle.ts';
+import { DeletionLocks } from '../member/deletion-locks.ts';
+import { giveUp, giveUpStored } from '../member/give-up.ts';
+import { PendingRooms } from '../member/pending-rooms.ts';
+import { UnlistedRooms } from '../member/unlisted-rooms.ts';
+import type { ClusterKeys } from '../../../tab/net/secret.ts';
+import type { RunOptions } from '../../../tab/supervisor/node-handle.ts';
+import { lastSuccessor, type CatalogEntry } from '../../../tab/supervisor/platform.ts';
+import { Lineage } from '../successors/lineage.ts';
+import type { RoomPlatform } from '../common/room-platform.ts';
+import { announceAndWait, noticeOf } from './deletion-notices.ts';
+import { DeletionRecord, type DeletionRequest } from './deletion-record.ts';
+import { RoomEraser } from './room-eraser.ts';
+import { catalogOf, currentRooms, isHidden, keysOf, type Room } from './rooms.ts';
+import { TabRoom } from './tab-room.ts';
+
+/** How many rooms a page hands over at once. Each replica needs a worker, with the room's whole state in memory. */
+const MAX_HAND_OVERS = 4;
+
+const STILL_NEEDED = 'Other members may need this browser’s vote, and none took it over in time.';
+const HIDDEN = 'The copy is hidden, and its link opens it again.';
+const NOT_HIDDEN = 'The copy is still listed, because the storage is too full to hide it.';
+const REPEAT_ONLINE =
+  'Repeat the call while they are online, with the signaling option of openCluster, or pass force: true.';
+const BLOCKED = 'Another tab of this browser is not responding.';
+const REPEAT =
+  'Close the site’s other tabs, and repeat the call with the options of openCluster, or pass force: true.';
+
+/** A room with its predecessors, which also contain its data and can reveal its secret. Only `head` is handed over. */
+interface Family {
+  readonly head: Room;
+  /** Ends with `head`. */
+  readonly rooms: readonly Room[];
+}
+
+/**
+ * Deletes an app's rooms from this browser in three steps: it *records* the request in the task of the call, *hides* the
+ * rooms, and *finishes* each by handing it over and erasing it. Any page can take over from the previous step's result
+ * (docs/decisions/deletion.md).
+ */
+export class RoomDeletion {
+  readonly locks: DeletionLocks;
+  readonly eraser: RoomEraser;
+  readonly record: DeletionRecord;
+
+  /** `createRun` creates a node for a stored member, which only hands over. */
+  constructor(
+    private readonly platform: RoomPlatform,
+    private readonly app: string,
+    private readonly createRun: (options: RunOptions) => AppHandle,
+  ) {
+    this.locks = new DeletionLocks(platform, app);
+    this.eraser = new RoomEraser(platform, app, this.locks);
+    this.record = new DeletionRecord(platform.browserStorage, app);
+  }
+
+  /** Implements `deleteCluster` and `deleteAllClusters`. */
+  async delete(request: DeletionRequest): Promise<void> {
+    const { platform, app } = this;
+    // A page that has closed may have left a request for the same rooms, which contains a secret.
+    const earlier = this.record.requests.filter(({ secret }) => (request.secret ?? secret) === secret);
+    // Lock all rooms until the affected ones are hidden and locked. Other rooms need not wait for the rest.
+    const hiding = this.locks.whileDeleting('all', async () => {
+      await announced;
+      for (const each of earlier) await this.#hide(each);
+      const families = await this.#hide(request);
+      if (families.length === 0 && request.secret !== null)
+        throw new TypeError('deleteCluster: invitation and roomId name different clusters');
+      const strays = request.secret === null ? [] : await this.#strayRooms();
+      return { families, strays, release: await this.locks.lock(idsOf(families)) };
+    });
+    if (request.secret === null) forgetGuests(platform, app);
+    this.record.add(request);
+    // Send the notice in the task of the call, so that it closes exactly the openings that began earlier.
+    const announced = announceAndWait(platform, noticeOf(app, request));
+    const { families, strays, release } = await hiding;
+    await this.#finishAll(families, request.force).finally(release);
+    if (strays.length === 0 || (await currentRooms(platform, app)).length > 0) return;
+    for (const room of strays) await this.eraser.eraseIf(room, () => this.#isAbandoned(room));
+  }
+
+  /** Waits until the rooms of all earlier requests are hidden, and hides them if the requesting page has closed. */
+  async hideRequested(): Promise<void> {
+    if (this.record.requests.length === 0) return;
+    await this.locks.untilDeleted(() => false);
+    if (this.record.requests.length === 0) return;
+    await this.locks.whileDeleting('all', async () => {
+      for (const request of this.record.requests)
+        // A failure leaves the room hidden, for `resume`.
+        for (const { head } of await this.#hide(request)) this.#finishIfErased(head).catch(() => undefined);
+    });
+  }
+
+  /** Hiding a room stores its entry again if another page has just erased it. That page's call may have resolved. */
+  async #finishIfErased(room: Room): Promise<void> {
+    if (!(await this.platform.hasReplica(room.clusterId))) await this.finishIfHidden(room);
+  }
+
+  /** Finishes the deletions whose pages have closed. */
+  async resume(): Promise<void> {
+    const known = await catalogOf(this.platform, this.app);
+    const hidden = known.flatMap(({ secret, successor }) => (successor === secret ? secret : []));
+    const unlisted = this.#unlistedRooms().filter(({ clusterId }) => this.record.stateOf(clusterId) !== null);
+    for (const { head } of await this.#familiesOf(hidden, known, unlisted)) {
+      if (this.record.stateOf(head.clusterId) === 'kept') continue;
+      // A failure leaves the room hidden, and the next request reports it.
+      if (!(await this.locks.isDeleting((id) => id === head.clusterId)))
+        await this.finishIfHidden(head).catch(() => undefined);
+    }
+  }
+
+  /** Before a link opens a room, finishes its deletion. If the browser must keep the room, it is listed again. */
+  async reopen(keys: ClusterKeys, isWanted: () => boolean): Promise<void> {
+    const { platform, app } = this;
+    const family = await this.#hiddenFamilyOf(keys);
+    if (family === null) return;
+    const { head, rooms } = family;
+    if (this.record.stateOf(head.clusterId) !== 'kept')
+      await this.finishIfHidden(head).catch(() => undefined);
+    const reveal = async (): Promise<void> => {
+      if ('secret' in head) await platform.openCatalog(app).undoRedirect(head.secret);
+      for (const { clusterId } of rooms) this.record.setState(clusterId, null);
+    };
+    await this.locks.whileStarting(head.clusterId, reveal, isWanted);
+  }
+
+  /**
+   * Ends the run of a tab that has got a deletion notice. The caller holds the room's deletion lock. If the room is not
+   * hidden, the notice is late or from an earlier release, and the member leaves only if it has a quorum.
+   */
+  async giveUpOwn(run: AppHandle, keys: ClusterKeys): Promise<void> {
+    const { clusterId } = keys;
+    await this.eraser.whileHandingOver(clusterId, async () => {
+      await this.hideRequested();
+      const isDue = (await this.#hiddenFamilyOf(keys)) !== null;
+      // The status of a run without a worker is outdated, because another worker may have run its member since.
+      if (!run.hasNode || (!isDue && run.status?.hasQuorum !== true)) return;
+      const verdict = await giveUp([run], await this.platform.listReplicas(clusterId));
+      if (isDue && verdict !== null && !this.locks.isLost) this.record.settle(clusterId, verdict);
+    });
+  }
+
+  /** Finishes the room's deletion. Resolves with false if it is not being deleted. */
+  async finishIfHidden(room: Room): Promise<boolean> {
+    const found = await this.#hiddenFamilyOf(room);
+    if (found === null) return false;
+    const ids = idsOf([found]);
+    return this.locks.whileDeleting(ids, async () => {
+      // A page that is revealing the room counts as open, so look again after the wait.
+      if ((await this.#hiddenFamilyOf(room)) !== null) await this.#untilClosed(found);
+      const family = await this.#hiddenFamilyOf(room);
+      if (family === null) return false;
+      await this.#finish({ ...family, rooms: family.rooms.filter((each) => ids.includes(each.clusterId)) });
+      return true;
+    });
+  }
+
+  /** Replaces a request by the rooms that it covers, and tells their tabs to close. The caller has locked all rooms. */
+  async #hide(request: DeletionRequest): Promise<Family[]> {
+    const { platform, app, record } = this;
+    const { secret, roomId, force } = request;
+    const isVoid = secret !== null && roomId !== undefined && roomId !== (await platform.roomIdOf(secret));
+    // A room goes from unlisted to pending and then listed, so reading in that order cannot miss it.
+    const unlisted = secret === null ? this.#unlistedRooms() : [];
+    const pending = new PendingRooms(platform, app).secrets;
+    const known = await catalogOf(platform, app);
+    const secrets = secret === null ? [...pending, ...known.map((entry) => entry.secret)] : [secret];
+    const families = isVoid ? [] : await this.#familiesOf(secrets, known, unlisted);
+    for (const family of families) {
+      const { head } = family;
+      this.locks.assertHeld();
+      const isDecided =
+        'secret' in head ? isHidden(known, head.secret) && record.mayErase(head.clusterId) : false;
+      // A room that was never listed has never had a leader with other members, so it needs no handover.
+      const isUnused =
+        !('secret' in head) && (record.stateOf(head.clusterId) === null || record.mayErase(head.clusterId));
+      const state = force || isUnused ? 'forced' : 'requested';
+      if (!isDecided) for (const { clusterId } of family.rooms) record.setState(clusterId, state);
+      await this.#hideFamily(family);
+    }
+    this.locks.assertHeld();
+    // A room that was never listed can have set this flag. The next new room would be reported as lost data.
+    if (secret === null) platform.browserStorage.removeItem(STORAGE_KEYS.appCopyFlag.key(app));
+    await Promise.all(idsOf(families).map((clusterId) => announceAndWait(platform, clusterId)));
+    record.remove(request);
+    return families;
+  }
+
+  async #hideFamily({ head, rooms }: Family): Promise<void> {
+    const { platform, app } = this;
+    const catalog = platform.openCatalog(app);
+    if ('secret' in head)
+      await catalog.redirect(head.secret, head.secret).catch(async () => {
+        // A full disk can still delete the entry. It must stay if nothing else can record the room for a later call.
+        if (!platform.canShareHints()) return;
+        platform.browserStorage.removeItem(STORAGE_KEYS.roomCopyFlag.key(head.clusterId));
+        new UnlistedRooms(platform.browserStorage, app).add(head.clusterId);
+        await catalog.forget(head.secret);
+      });
+    // If the page was cached during that call, it may have hidden the next user's room.
+    const isInUse = platform.browserStorage.getItem(STORAGE_KEYS.roomCopyFlag.key(head.clusterId)) !== null;
+    if (this.locks.isLost && isInUse && 'secret' in head) await catalog.undoRedirect(head.secret);
+    this.locks.assertHeld();
+    for (const room of rooms) {
+      if ('secret' in room) new TabRoom(platform, app).forget(room);
+      // This invalidates the link that other tabs have saved. IndexedDB still has the id.
+      platform.browserStorage.removeItem(STORAGE_KEYS.selfId.key(room.clusterId));
+    }
+  }
+
+  /** Finishes every family, and then throws one error if any has failed. */
+  async #finishAll(families: readonly Family[], force: boolean): Promise<void> {
+    const queue = families.values();
+    const errors: ClusterError[] = [];
+    const work = async (): Promise<void> => {
+      for (const family of queue)
+        await this.#untilClosed(family)
+          .then(() => this.#finish(family, force))
+          .catch((error: unknown) => errors.push(deletionErrorOf(error)));
+    };
+    await Promise.all(Array.from({ length: MAX_HAND_OVERS }, work));
+    const error = errors.find(({ code }) => code !== 'not-handed-over') ?? errors[0];
+    if (error === undefined) return;
+    const count = families.length === 1 ? 'The room is' : `${errors.length} of ${families.length} rooms are`;
+    const reasons = [...new Set(errors.map(({ message }) => message))].join(' ');
+    throw new ClusterError(error.code, error.outcome, `${count} still stored. ${reasons}`, { cause: error });
+  }
+
+  /** Hands over and erases a hidden family. The caller holds its deletion locks, and has waited for its tabs. */
+  async #finish({ head, rooms }: Family, force = false): Promise<void> {
+    const { platform, record } = this;
+    const { clusterId } = head;
+    const mayErase = (): boolean => force || record.mayErase(clusterId);
+    // The verdict is also returned, because `localStorage` may be full.
+    const isSpare =
+      'secret' in head
+        ? await this.#giveUpClosed(head).catch((error: unknown) => {
+            if (mayErase()) return true;
+            const message = `It could not be handed over: ${messageOf(error)} ${REPEAT}`;
+            throw new ClusterError('not-running', 'failed', message, { cause: error });
+          })
+        : record.stateOf(clusterId) === null;
+    this.locks.assertHeld();
+    if (!isSpare && !mayErase() && (await platform.hasReplica(clusterId))) {
+      const copy = (await this.#hiddenFamilyOf(head)) === null ? NOT_HIDDEN : HIDDEN;
+      throw new ClusterError('not-handed-over', 'failed', `${STILL_NEEDED} ${copy} ${REPEAT_ONLINE}`);
+    }
+    await this.eraser.erase(rooms);
+  }
+
+  /**
+   * Hands over the replicas that no tab has judged, and resolves with true if they are spare. Pages take turns, because
+   * a verdict needs all replicas.
+   */
+  async #giveUpClosed(keys: ClusterKeys): Promise<boolean> {
+    const { platform, record, eraser } = this;
+    const { clusterId } = keys;
+    const isSettled = (): boolean => ['spare', 'kept'].includes(record.stateOf(clusterId) ?? '');
+    if (isSettled() || !(await platform.hasReplica(clusterId))) return false;
+    let isSpare = false;
+    const handOver = async (): Promise<void> => {
+      const stored = await platform.listReplicas(clusterId);
+      this.locks.assertHeld();
+      const verdict = await giveUpStored(stored, (options) => this.createRun({ ...options, keys }));
+      this.locks.assertHeld();
+      record.settle(clusterId, verdict);
+      isSpare = verdict === 'spare';
+    };
+    let turn: 'awaited' | 'taken' | 'missed' = 'awaited';
+    const working = platform.withLock(`tabraft/finishing/${clusterId}`, undefined, async () => {
+      if (turn === 'missed') return;
+      turn = 'taken';
+      if (!isSettled()) await eraser.whileHandingOver(clusterId, handOver);
+    });
+    working.catch(() => undefined); // It is awaited below, if it runs.
+    if (await eraser.until(clusterId, () => turn === 'taken')) return working.then(() => isSpare);
+    turn = 'missed';
+    throw new Error(BLOCKED);
+  }
+
+  async #untilClosed({ rooms }: Family): Promise<void> {
+    await Promise.all(rooms.map(({ clusterId }) => this.eraser.untilClosed(clusterId)));
+  }
+
+  /** Returns the room's family if that is being deleted. The state counts only for a room outside the catalog. */
+  async #hiddenFamilyOf(room: Room): Promise<Family | null> {
+    const { platform, app } = this;
+    const known = await catalogOf(platform, app);
+    const hasState = ({ clusterId }: Room): boolean => this.record.stateOf(clusterId) !== null;
+    const isKnown = (each: Room): boolean =>
+      'secret' in each && known.some(({ secret }) => secret === each.secret);
+    if (!('secret' in room)) {
+      const listed = await keysOf(
+        platform,
+        app,
+        known.map(({ secret }) => secret),
+      );
+      const isListed = listed.some(({ clusterId }) => clusterId === room.clusterId);
+      return hasState(room) && !isListed ? { head: room, rooms: [room] } : null;
+    }
+    if (!isHidden(known, room.secret) && (isKnown(room) || !hasState(room))) return null;
+    const { head, rooms } = await this.#familyOf(room.secret, known);
+    // A link may have opened one of the unlisted relatives since the request.
+    return { head, rooms: rooms.filter((each) => isKnown(each) || hasState(each)) };
+  }
+
+  /** Returns the families of `secrets`, and one for each `unlisted` room that belongs to none of them. */
+  async #familiesOf(
+    secrets: readonly string[],
+    known: readonly CatalogEntry[],
+    unlisted: readonly Room[],
+  ): Promise<Family[]> {
+    const heads = new Set(secrets.map((secret) => lastSuccessor(known, secret)));
+    const families = await Promise.all([...heads].map((secret) => this.#familyOf(secret, known)));
+    const others = unlisted.filter(({ clusterId }) => !idsOf(families).includes(clusterId));
+    return [...families, ...others.map((head) => ({ head, rooms: [head] }))];
+  }
+
+  async #familyOf(secret: string, known: readonly CatalogEntry[]): Promise<Family> {
+    const { platform, app } = this;
+    const head = await platform.deriveKeys(lastSuccessor(known, secret), app);
+    const secrets = known.map((entry) => entry.secret);
+    const earlier = secrets.filter(
+      (each) => each !== head.secret && lastSuccessor(known, each) === head.secret,
+    );
+    const predecessors = await keysOf(platform, app, earlier);
+    // Also delete successors that are recorded only in `localStorage`. An interrupted `startAnew` can store a replica
+    // without adding its room to the catalog. `Lineage` lists such a room as `successor`, or as `fork` if the old room
+    // kept running.
+    const hinted = [...predecessors, head].flatMap(({ clusterId }) => {
+      const { successor, fork } = new Lineage(platform, clusterId);
+      return [successor, fork].flatMap((each) => each?.secret ?? []);
+    });
+    const unlisted = hinted.filter((each) => each !== head.secret && !secrets.includes(each));
+    return { head, rooms: [...(await keysOf(platform, app, unlisted)), ...predecessors, head] };
+  }
+
+  /**
+   * The rooms that no app could name once `listRooms` is empty: those whose creation or first join never finished, those
+   * that the browser has left, and predecessors whose successor is gone. A successor that the browser has left still has
+   * Web Storage keys, which contain its predecessors' secrets.
+   */
+  async #strayRooms(): Promise<Room[]> {
+    const known = await catalogOf(this.platform, this.app);
+    const replaced = known.flatMap(({ secret, successor }) =>
+      successor === undefined || isHidden(known, secret) ? [] : [successor, secret],
+    );
+    const rooms = [...this.#unlistedRooms(), ...(await keysOf(this.platform, this.app, replaced))];
+    return rooms.filter(({ clusterId }) => this.record.stateOf(clusterId) === null);
+  }
+
+  /** A room goes from open to pending and then listed, so checking in that order cannot miss one that is in use. */
+  async #isAbandoned({ clusterId }: Room): Promise<boolean> {
+    const { platform, app } = this;
+    if (await this.eraser.isOpen(clusterId)) return false;
+    const pending = new PendingRooms(platform, app).secrets;
+    const known = await catalogOf(platform, app);
+    const used = known.flatMap(({ secret, successor = secret }) => (successor === secret ? secret : []));
+    return (await keysOf(platform, app, [...pending, ...used])).every((each) => each.clusterId !== clusterId);
+  }
+
+  #unlistedRooms(): Room[] {
+    const { clusterIds } = new UnlistedRooms(this.platform.browserStorage, this.app);
+    return clusterIds.map((clusterId) => ({ clusterId }));
+  }
+}
+
+function idsOf(families: readonly Family[]): string[] {
+  return families.flatMap(({ rooms }) => rooms.map(({ clusterId }) => clusterId));
+}
+
+export function deletionErrorOf(error: unknown): ClusterError {
+  if (error instanceof ClusterError) return error;
+  const message = `The browser did not delete the data: ${messageOf(error)} Close the site’s other tabs, and delete the room again.`;
+  return new ClusterError('not-running', 'unknown', message, { cause: error });
+}

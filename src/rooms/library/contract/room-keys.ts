@@ -1,0 +1,37 @@
+import { GUESTS, TRANSIENT } from '../../../core/kv/reserved.ts';
+
+/** The reserved keys in which a room stores its invitations, marks, keepers and ancestors. */
+
+/** The cluster's `GuestKeys`. The first invitation creates them. */
+export const GUEST_KEYS_KEY = `${GUESTS}door`;
+
+/**
+ * Returns the value of `GUEST_KEYS_KEY` without its `stamp`, which each update of an invitation changes. A member that
+ * is too old to notice updates can still get the log from a tab of 1.0.0. It disconnects its guests when this value
+ * changes, and so applies the new terms.
+ */
+export function keyPairIn(value: string): string {
+  return value.replace(/,"stamp":\d+/, '');
+}
+
+export const INVITATIONS_PREFIX = `${GUESTS}invitations/`;
+/** The key `NAMES_PREFIX + name` holds the id of the latest invitation with that name, even if it has been deleted. */
+export const NAMES_PREFIX = `${GUESTS}names/`;
+/**
+ * Holds a random id that is assigned when a room is restored from a backup with invitations. Successor rooms inherit
+ * the id, but backups never include it.
+ */
+export const ORIGIN_KEY = `${GUESTS}origin`;
+
+/** The prefix of the markers of guests' connections (`src/rooms/library/guests/server/session/connection-fence.ts`). */
+export const CONNECTIONS_PREFIX = `${TRANSIENT}connections/`;
+
+/** The prefix of the keys that hold the marks of recent leaders (`src/rooms/library/worker/copies/marks.ts`). */
+export const MARKS = `${TRANSIENT}marks/`;
+/** Lists the members that run in keeper browsers (`src/rooms/library/worker/voters/keepers.ts`). */
+export const KEEPERS_KEY = `${TRANSIENT}keepers`;
+/**
+ * Lists the earlier rooms that this room replaced through `startAnew()`. A room sends its secret to the rooms in this
+ * list, so backups must never include this key.
+ */
+export const ANCESTORS_KEY = `${TRANSIENT}ancestors`;

@@ -1,0 +1,40 @@
+/** The instructions that change a stored invitation. Any of them may race with an update. */
+
+import type { Instruction } from '../../../../core/kv/instruction.ts';
+import type { ItemView } from '../../../../node/contract/item-view.ts';
+import { invitationIn, type StoredInvitation } from './grants.ts';
+
+/** A condition that the key exists, however often it has been written. */
+export function existenceOf(key: string): Instruction {
+  return {
+    op: 'ASSERT_RANGE',
+    key: '',
+    from: key,
+    to: `${key}\0`,
+    count: 1,
+    revision: Number.MAX_SAFE_INTEGER,
+  };
+}
+
+/** Replaces an invitation, unless it has changed. `keyPairIn` explains why this also writes the guest keys. */
+export function updateOf(
+  { key, revision }: ItemView,
+  updated: StoredInvitation,
+  guestKeys: ItemView,
+): Instruction[] {
+  const keys = JSON.parse(guestKeys.value) as object;
+  return [
+    { op: 'ASSERT_REVISION', key, revision },
+    { op: 'SET', key, val: JSON.stringify(updated) },
+    { op: 'SET', key: guestKeys.key, val: JSON.stringify({ ...keys, stamp: revision }) },
+  ];
+}
+
+/** Deletes an expired invitation. A named one must be unchanged, because an update may have extended it. */
+export function deletionOfExpired(item: ItemView): Instruction[] {
+  const { key, revision } = item;
+  const deletion: Instruction = { op: 'DELETE_PREFIX', key };
+  return invitationIn(item).terms.name === null
+    ? [deletion]
+    : [{ op: 'ASSERT_REVISION', key, revision }, deletion];
+}

@@ -1,0 +1,118 @@
+import { STORAGE_KEYS, type BrowserKey } from '../../../shared/base/storage-keys.ts';
+import { APP_DEFAULTS } from '../../../shared/config/node-config.ts';
+import { createId } from '../../../shared/base/base64url.ts';
+import { pageClock } from '../../../tab/browser/page-clock.ts';
+import { findMissingPage } from '../../../tab/net/needs.ts';
+import { hintStorage, storedKeys, type OwnHints } from '../../../tab/browser/hint-storage.ts';
+import { withEarlySocket } from '../browser/early-socket.ts';
+import { announceDeletion, onDeletion } from '../browser/deletion-notices.ts';
+import { forgetTakenLink, linkUseOf, onLinkOpened } from '../api/taken-link.ts';
+import { hasServiceWorker, onPageEvent } from '../../../tab/browser/page.ts';
+import { browserWeb } from '../../../tab/browser/web.ts';
+import { badInvitation, closed, ClusterError } from '../../../tab/api/cluster-error.ts';
+import { openOrReload } from './hot-updates.ts';
+import { openNetwork, warn } from './open-network.ts';
+import { parseGuestOptions } from '../api/options.ts';
+import { testHook } from './test-hook.ts';
+import { guestIdOf } from '../guests/protocol/grants.ts';
+import { parseGuestLink } from '../api/guest-link.ts';
+import { checkX25519 } from '../guests/network/guest-keys.ts';
+import { guestSideOf } from '../guests/network/guest-network.ts';
+import type { Guest } from '../api/guest-types.ts';
+import { CacheStore } from '../guests/cache/cache-store.ts';
+import { GuestRevisions } from '../guests/client/guest-revisions.ts';
+import { LastSighting } from '../guests/client/last-sighting.ts';
+import { allGuestsOf, identityKeysOf } from '../common/guest-identities.ts';
+import { SeenHistories } from '../common/seen-histories.ts';
+import { AppGuest, type GuestSetup } from '../guests/client/app-guest.ts';
+import { PAGE_LIMITS } from '../contract/page-limits.ts';
+
+/** An in-memory fallback for `localStorage`, so that a page's guests share their id even if storage is blocked. */
+const ownHints: OwnHints = new Map();
+let stopForgetting: (() => void) | undefined;
+
+function forgetOwnHints(notice: string): void {
+  ownHints.delete(notice);
+  const prefix = STORAGE_KEYS.guestApp.key('');
+  for (const [key, { value: app }] of ownHints)
+    if (key.startsWith(prefix) && notice === allGuestsOf(app))
+      for (const each of identityKeysOf(key.slice(prefix.length))) ownHints.delete(each);
+}
+
+export async function open<V>(options: unknown): Promise<Guest<V>> {
+  const hook = testHook();
+  const simulated = hook?.simulated;
+  const missing = simulated ? null : findMissingPage();
+  if (missing !== null) throw new ClusterError('not-running', 'failed', missing.reason);
+  const parsed = parseGuestOptions<V>(options, simulated?.baseUrl ?? document.baseURI);
+  const { invitation } = options as { invitation?: unknown };
+  if (typeof invitation !== 'string') throw new TypeError('invitation: expected a guest’s link');
+  const { address, token } = parseGuestLink(invitation);
+  if (!simulated) await checkX25519(crypto);
+  // Clear the in-memory copy of a guest secret when any tab signs out. The listener is never removed, because that can
+  // happen after this page has closed its guest.
+  if (!simulated) stopForgetting ??= onDeletion(forgetOwnHints);
+  const platform = simulated?.platform ?? {
+    clock: pageClock,
+    limits: PAGE_LIMITS,
+    createSecret: createId,
+    onPageEvent,
+    hasServiceWorker,
+    announceDeletion,
+    onDeletion,
+    storedKeys: () => [...new Set([...storedKeys(), ...(ownHints.keys() as Iterable<BrowserKey>)])],
+    tabStorage: hintStorage('sessionStorage', () => undefined),
+    browserStorage: hintStorage('localStorage', (text) => warn(parsed, text), ownHints),
+  };
+  if (linkUseOf(platform.tabStorage, { app: parsed.app, invitation }) === 'other-app')
+    throw badInvitation('This tab’s link belongs to another app. Open a guest’s link to this one.');
+  const given = simulated?.guestNetwork ?? guestSideOf(withEarlySocket(browserWeb, 'tabraft/early-socket'));
+  const network = hook?.adjustGuestNetwork?.(given, platform.clock) ?? given;
+  // The guest's id is derived from this secret. It is stored per cluster, so the id is the same for every invitation.
+  const secretKey = STORAGE_KEYS.guestSecret.key(address);
+  const stored = platform.browserStorage.getItem(secretKey) ?? '';
+  const secret = /^[\w-]{16,32}$/.test(stored) ? stored : platform.createSecret();
+  platform.browserStorage.setItem(secretKey, secret);
+  platform.browserStorage.setItem(STORAGE_KEYS.guestApp.key(address), parsed.app);
+  platform.browserStorage.setItem(STORAGE_KEYS.lastGuestRoom.key(parsed.app), address);
+  onLinkOpened(platform.tabStorage, address, secretKey, parsed.app);
+  const paths = openNetwork(parsed, simulated !== undefined);
+  const [id, digest] = await Promise.all([network.digest(token), network.digest(secret)]);
+  // The guest does not listen for a sign-out yet.
+  if (platform.browserStorage.getItem(secretKey) === null) throw closed();
+  const grant = { invitation: id, guest: guestIdOf(digest) };
+  const cacheStore = new CacheStore({
+    // Bypass `hintStorage`, whose in-memory copy of a failed write would survive when another tab erases the cache.
+    storage: () => simulated?.platform.browserStorage ?? localStorage,
+    app: parsed.app,
+    grant,
+    warn: (text) => warn(parsed, text),
+  });
+  const historiesKey = STORAGE_KEYS.guestHistories.key(address);
+  const sightingKey = STORAGE_KEYS.guestSighting.key(address);
+  const setup: GuestSetup<V> = {
+    ...parsed,
+    config: APP_DEFAULTS,
+    platform,
+    grant,
+    cacheStore,
+    revisions: new GuestRevisions(new SeenHistories(platform.browserStorage, historiesKey)),
+    lastSighting: new LastSighting(platform.browserStorage, sightingKey),
+    token,
+    secret,
+    secretKey,
+    forgetSecret() {
+      // Remove the secret only if it is unchanged. A frozen tab may learn of the sign-out after a new guest stored its
+      // own.
+      if (platform.browserStorage.getItem(secretKey) === secret)
+        for (const key of identityKeysOf(address)) platform.browserStorage.removeItem(key);
+      forgetTakenLink(platform.tabStorage, address);
+    },
+    search: (onChange) => network.search(address, { ...paths, app: parsed.app }, onChange),
+  };
+  return openOrReload(parsed.app, token, () => {
+    const guest = new AppGuest(setup);
+    hook?.adjustGuest?.(guest, options);
+    return Promise.resolve(guest);
+  });
+}

@@ -1,0 +1,116 @@
+import type { Instruction } from '../../../core/kv/instruction.ts';
+import { rangeOfPrefix } from '../../../core/kv/range.ts';
+import { GUEST_KEYS_KEY, INVITATIONS_PREFIX } from '../contract/room-keys.ts';
+import { byKey, type ItemView } from '../../../node/contract/item-view.ts';
+import { STORAGE_KEYS } from '../../../shared/base/storage-keys.ts';
+import { commonIndex } from '../contract/fingerprint.ts';
+import { isNewer, narrowedBy, type DatedTerms } from '../contract/invitation-updates.ts';
+import { invitationIn, invitationKeyOf, invitationOfKey, isInvitation } from '../guests/protocol/grants.ts';
+import { existenceOf, updateOf } from '../guests/protocol/invitation-writes.ts';
+import type { AppHandle } from '../member/app-handle.ts';
+import { clusterIdsOf, revocationsOf } from '../member/known-revocations.ts';
+import { updatesOf } from '../member/known-updates.ts';
+import type { RoomTab } from '../member/room-tab.ts';
+import { Rollbacks } from '../rollbacks/rollbacks.ts';
+import { listRelatives } from './relatives.ts';
+
+/**
+ * Reapplies the invitation revocations and guest removals that this browser has seen or saved in rollbacks, in case
+ * recovery has lost them. Revocation is permanent, so any tab can safely do this any number of times. The rights
+ * that lost updates had removed are removed again, too.
+ */
+export async function repeatRevocations<V>(tab: RoomTab<V>, run: AppHandle): Promise<void> {
+  if (run.status?.hasGuestKeys !== true) return;
+  const { platform, app } = tab.setup;
+  const { lineage } = run;
+  const { clusterId } = run.replica.target;
+  // An unreadable catalog must not keep revoked links working. `compareRelatives` reports that error.
+  const relatives = await listRelatives(tab, run).catch(() => []);
+  const rooms = [...lineage.ancestors(), ...lineage.allPredecessors, ...relatives];
+  const earlier = await clusterIdsOf(platform, app, rooms);
+  await repeatSeen(tab, clusterId, earlier);
+  // Each step must run even if the other fails, for example because the rollbacks are unreadable.
+  const updates = updatesOf(platform.browserStorage, [clusterId, ...earlier]);
+  await repeatUpdates(tab, updates).finally(() => repeatSaved(tab, run));
+}
+
+async function repeatSeen<V>(tab: RoomTab<V>, clusterId: string, earlier: readonly string[]): Promise<void> {
+  const { browserStorage } = tab.setup.platform;
+  // Include this room's own revocations only if it has forked, because it cannot lose them otherwise. Most rooms then
+  // have nothing to check, and skip the read below.
+  const hasForked = browserStorage.getItem(STORAGE_KEYS.forkRecord.key(clusterId)) !== null;
+  const seen = new Set(revocationsOf(browserStorage, hasForked ? [clusterId, ...earlier] : earlier));
+  if (seen.size === 0) return;
+  const items = await readGrants(tab);
+  const revived = items.filter((item) => isInvitation(item) && seen.has(item.key));
+  await commitEach(tab, [...revived.map(revocationOf), ...removals(items, [...seen])]);
+}
+
+/** Reads the invitations again after writing, because a concurrent update makes a write fail. */
+async function repeatUpdates<V>(tab: RoomTab<V>, updates: readonly DatedTerms[]): Promise<void> {
+  if (updates.length === 0) return;
+  const { data } = tab;
+  const keys = [GUEST_KEYS_KEY, ...updates.map(({ terms }) => invitationKeyOf(terms.id))];
+  for (;;) {
+    const items = byKey(await data.withOwnTimeout((timeout) => data.items(keys, { timeout }, 'apart')));
+    const guestKeys = items.get(GUEST_KEYS_KEY);
+    const transactions = updates.flatMap((update) => {
+      const item = items.get(invitationKeyOf(update.terms.id));
+      if (item === undefined || guestKeys === undefined || !isNewer(update, invitationIn(item))) return [];
+      return [updateOf(item, narrowedBy(invitationIn(item), update), guestKeys)];
+    });
+    if (transactions.length === 0) return;
+    await commitEach(tab, transactions);
+  }
+}
+
+async function repeatSaved<V>(tab: RoomTab<V>, run: AppHandle): Promise<void> {
+  const rollbacks = new Rollbacks(tab.setup.platform.rollbacks, run.replica.target.clusterId);
+  for (const { fingerprint, grantKeys } of await rollbacks.entries()) {
+    if (grantKeys === undefined) continue;
+    const items = await readGrants(tab);
+    // Stop if the node has stopped or its replica is outdated, because `items` and the fingerprint below could then
+    // come from different logs.
+    if (!run.servesData) return;
+    const common = commonIndex(fingerprint, await run.node.fingerprint());
+    await commitEach(tab, [...revocations(items, new Set(grantKeys), common), ...removals(items, grantKeys)]);
+  }
+}
+
+function readGrants<V>({ data }: RoomTab<V>): Promise<readonly ItemView[]> {
+  return data.withOwnTimeout((timeout) =>
+    data.items(rangeOfPrefix(INVITATIONS_PREFIX), { timeout }, 'apart'),
+  );
+}
+
+async function commitEach<V>({ data }: RoomTab<V>, transactions: readonly Instruction[][]): Promise<void> {
+  for (const instructions of transactions)
+    await data.withOwnTimeout((timeout) => data.commit(instructions, timeout, 'first'));
+}
+
+function revocationOf({ key }: ItemView): Instruction[] {
+  return [{ op: 'DELETE_PREFIX', key }];
+}
+
+/**
+ * Returns transactions that revoke the invitations that were revoked in a rollback. Both logs are identical up to index
+ * `common`, so an invitation created by then and missing from the rollback (`saved`) must have been revoked.
+ */
+function revocations(
+  items: readonly ItemView[],
+  saved: ReadonlySet<string>,
+  common: number,
+): Instruction[][] {
+  return items
+    .filter((item) => isInvitation(item) && item.createdRevision <= common && !saved.has(item.key))
+    .map(revocationOf);
+}
+
+function removals(items: readonly ItemView[], saved: readonly string[]): Instruction[][] {
+  const current = byKey(items);
+  return saved.flatMap((key): Instruction[][] => {
+    const invitation = current.get(invitationKeyOf(invitationOfKey(key) ?? ''));
+    if (invitation === undefined || current.has(key)) return [];
+    return [[existenceOf(invitation.key), { op: 'SET', key, val: '1' }]];
+  });
+}

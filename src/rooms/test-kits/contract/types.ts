@@ -1,0 +1,113 @@
+/** The calls that `tabraft/testing` and `tabraft/playwright` share: docs/testing/your-app.md. `T` is a tab. */
+
+import type { PresetName } from '../../../instruments/proxy/presets.ts';
+
+/** Which messages between the tabs a fault applies to. */
+export interface MessageFilter<T> {
+  /** The sending tabs. Defaults to all tabs. */
+  readonly from?: T | readonly T[];
+  /** The receiving tabs. Defaults to all tabs. */
+  readonly to?: T | readonly T[];
+  /**
+   * The message types to match: Raft messages such as `appendRequest`, page messages (`action`, `channel`, `claim` and
+   * `clock`), or `guest` for guest traffic. Defaults to all types.
+   */
+  readonly messages?: readonly string[];
+  /** The probability that a matching message is affected, from 0 to 1. Defaults to 1. */
+  readonly probability?: number;
+}
+
+/** Selects every pair among these tabs. */
+export interface Between<T> {
+  readonly between: readonly T[];
+}
+
+/** A fixed time, or the bounds of a random one. */
+export type Milliseconds = number | readonly [min: number, max: number];
+
+/** A tuple of `N` items, or an array if `N` is not known. */
+export type Repeated<T, N extends number, R extends T[] = []> = number extends N
+  ? T[]
+  : R['length'] extends N
+    ? R
+    : Repeated<T, N, [...R, T]>;
+
+export type { PresetName };
+
+/** `freeze`, `close-tab` and `crash-tab` exist only in simulated tabs, and `reload` only in real ones. */
+export type NemesisFault =
+  | PresetName
+  | 'hold'
+  | 'pause'
+  | 'crash'
+  | 'restart'
+  | 'campaign'
+  | 'block-direct'
+  | 'freeze'
+  | 'close-tab'
+  | 'crash-tab'
+  | 'reload';
+
+/** A fault in force. */
+export interface Fault {
+  /** Ends this fault. Other faults stay active. */
+  heal(): Promise<void>;
+}
+
+export interface NemesisOptions {
+  /** The kinds of fault to inject. Defaults to all except `block-direct`, `freeze` and `reload`. */
+  readonly faults?: readonly NemesisFault[];
+  /** How long to keep repeating `work`. By default, it runs once. */
+  readonly durationMs?: number;
+  /** Decides the order and the victims of the faults. */
+  readonly seed?: number;
+}
+
+/** The result of `verify`. */
+export interface Verified {
+  /** The number of operations checked, including the final reads. */
+  readonly operations: number;
+}
+
+/** Methods that inject faults and check the results. A call that starts a fault resolves once all nodes apply it. */
+export interface Faults<T> {
+  /** Cuts the groups off from each other. If only one group is given, the remaining tabs form a second one. */
+  partition(...groups: (T | readonly T[])[]): Promise<Fault>;
+  /** Cuts each tab off from all others, including those that open later. */
+  isolate(...tabs: T[]): Promise<Fault>;
+  drop(filter?: MessageFilter<T>): Promise<Fault>;
+  delay(delayMs: Milliseconds, filter?: MessageFilter<T>): Promise<Fault>;
+  /** Keeps messages, and delivers them once the fault is healed. */
+  hold(filter?: MessageFilter<T>): Promise<Fault>;
+  duplicate(filter?: MessageFilter<T>): Promise<Fault>;
+  reorder(filter?: MessageFilter<T>): Promise<Fault>;
+  /** Injects one of the lab's predefined network faults. */
+  preset(name: PresetName, ...tabs: T[]): Promise<Fault>;
+  /**
+   * Blocks WebRTC between each of these tabs and all others, so that they use the signaling server's relay. Without tabs, it
+   * blocks all pairs. It also applies to tabs that are opened or reloaded later.
+   */
+  blockDirect(...tabs: T[] | [Between<T>]): Promise<Fault>;
+  /** Heals all message faults, unblocks all paths, and stops the nemesis. */
+  heal(): Promise<void>;
+  /** Ends the tab's worker in the middle of its work. The library starts another one. */
+  crashWorker(tab: T): Promise<void>;
+  /**
+   * Causes a fork (split brain): isolates the tab, calls `startAnew` in it, and reconnects it. The other tabs keep the
+   * old room. Resolves once both sides can write and all their members report the fork.
+   */
+  stageFork(tab: T): Promise<void>;
+  /** Injects random faults while `work` runs, and heals them. Resolves with a description of each. */
+  nemesis(work: (round: number) => unknown, options?: NemesisOptions): Promise<string[]>;
+  /** Waits until one of the tabs is a leader with a quorum, and returns it. `among` defaults to all open tabs. */
+  leader(among?: readonly T[]): Promise<T>;
+  /**
+   * Waits until the tabs can write and reach each other, the voters are assigned, and the guests are connected. `tabs`
+   * defaults to all open tabs except revoked guests.
+   */
+  ready(tabs?: readonly T[]): Promise<void>;
+  /** Rejects unless each fault has hit a message, one of the app's calls has succeeded, and the history is linearizable. */
+  verify(): Promise<Verified>;
+  /** The events of all nodes as text, in causal order. */
+  trace(): Promise<string>;
+}
