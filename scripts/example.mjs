@@ -1,13 +1,15 @@
 // npm run example: starts an example with the package that this checkout builds.
 
 import { spawnSync } from 'node:child_process';
-import { cpSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ROOT, setUp } from './setup/setup.mjs';
 import { buildUnlessCurrent } from './setup/up-to-date.mjs';
 import { USAGE_STATUS } from '../src/cli/common/usage-error.mjs';
 
-const NAMES = readdirSync(join(ROOT, 'examples'));
+const NAMES = readdirSync(join(ROOT, 'examples')).filter((name) =>
+  existsSync(join(ROOT, 'examples', name, 'package.json')),
+);
 /** What `lib` is built from. Each build of the package empties that folder, and so deletes the stamp. */
 const PACKAGE = {
   root: ROOT,

@@ -4,6 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createSecureServer } from 'node:https';
 import { isIPv6, Server as NetServer, type Socket } from 'node:net';
 import { join } from 'node:path';
+import { whyNoAlgorithm } from './site/algorithm-file.ts';
 import { AppFiles, isInside } from './site/app-files.ts';
 import { INVITATION, LAB_FRAGMENT, restoreLink } from './site/encoded-links.ts';
 import { PageFiles } from './site/files.ts';
@@ -30,6 +31,8 @@ export interface ServerOptions {
   appDir?: string | null;
   /** The cluster's options (docs/configuration.md). Null: the defaults. */
   configFile: string | null;
+  /** A module with the user's own algorithm, which the lab then runs. */
+  algorithmFile?: string | null;
   /** Origins of pages that may use signaling, besides the server's own pages and those that the configuration lists. */
   origins?: readonly string[];
   /** The secret shared with the TURN servers. If null, the configuration file's value applies. */
@@ -95,10 +98,24 @@ const LAB_HEADERS = {
   ].join('; '),
 };
 
+function checkFiles(options: ServerOptions): void {
+  const { configFile, distDir, algorithmFile = null, appDir = null, turnSecret = null } = options;
+  const config = readConfig(configFile, turnSecret);
+  if (!config.ok) throw new StartProblem(wrongConfig(configFile, `\n  ${config.problems.join('\n  ')}`));
+  const noAlgorithm = algorithmFile === null ? null : whyNoAlgorithm(algorithmFile);
+  if (noAlgorithm !== null) throw new StartProblem(noAlgorithm);
+  if (appDir !== null) {
+    checkApp(appDir, configFile);
+  } else if (!existsSync(join(distDir, 'index.html'))) {
+    throw new StartProblem(`${distDir} contains no built page: run npm run build`);
+  }
+}
+
 /** Serves the page, the configuration, health checks and signaling on one port. Throws a `StartProblem`. */
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
   const { distDir, configFile, host, tls = null, origins = [], turnSecret = null, limits = {} } = options;
   const {
+    algorithmFile = null,
     appDir = null,
     redis = null,
     relay = true,
@@ -106,16 +123,11 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     trustProxy = false,
     log = textLog,
   } = options;
-  const config = readConfig(configFile, turnSecret);
-  if (!config.ok) throw new StartProblem(wrongConfig(configFile, `\n  ${config.problems.join('\n  ')}`));
-  if (appDir !== null) {
-    checkApp(appDir, configFile);
-  } else if (!existsSync(join(distDir, 'index.html'))) {
-    throw new StartProblem(`${distDir} contains no built page: run npm run build`);
-  }
+  checkFiles(options);
 
   const services = startServices({
     configFile,
+    algorithmFile,
     origins,
     host,
     turnSecret,

@@ -18,6 +18,8 @@ export interface CommandOptions {
   origins: string[];
   /** The file given with `--config`. Null: there was none. */
   config: string | null;
+  /** The file given with `--algorithm`. Null: there was none. */
+  algorithm: string | null;
   /** The secret shared with the TURN servers. If null, the configuration file's value applies. */
   turnSecret: string | null;
   /** The Redis URL through which servers share their rooms. If null, the configuration file's value applies. */
@@ -71,6 +73,7 @@ async function start(options: ServeOptions, log: ServerLog): Promise<void> {
     log,
     tls: certificate,
     configFile: config,
+    algorithmFile: options.algorithm,
     appDir,
     relay,
     stun,

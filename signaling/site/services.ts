@@ -10,6 +10,7 @@ import { parseJson, repeatedKeys } from '../../src/shared/text/json.ts';
 import { TextError } from '../../src/shared/text/place.ts';
 import { oneLine } from '../../src/shared/text/printable.mjs';
 import { shellOption } from '../../src/shared/text/shell.mjs';
+import { AlgorithmFile } from './algorithm-file.ts';
 import { Admission } from '../requests/admission.ts';
 import { type IceSettings, withCredentials } from '../options/ice.ts';
 import { type ServerLog, messageOf, textLog } from '../requests/log.ts';
@@ -24,6 +25,8 @@ export interface ServiceOptions extends Pick<
 > {
   /** The cluster's options (docs/configuration.md). Null: the defaults. */
   readonly configFile: string | null;
+  /** A module with the user's own algorithm, which the lab then runs. */
+  readonly algorithmFile?: string | null;
   /** The pages that may use the server, besides those that the configuration lists. */
   readonly origins?: readonly string[];
   /** The name under which the server listens, if it has one. */
@@ -42,7 +45,7 @@ export interface ServiceOptions extends Pick<
 
 export interface Services {
   readonly signaling: Server;
-  /** Answers `/healthz`, `/metrics` and the lab's `/config.json`, and passes all other requests to `next`. */
+  /** Answers `/healthz`, `/metrics`, and the lab's `/config.json` and algorithm. Passes other requests to `next`. */
   serveData(request: IncomingMessage, response: ServerResponse, next: () => void): void;
 }
 
@@ -50,6 +53,7 @@ export interface Services {
 export function startServices(services: ServiceOptions): Services {
   const {
     configFile,
+    algorithmFile = null,
     origins = [],
     host,
     turnSecret = null,
@@ -57,6 +61,7 @@ export function startServices(services: ServiceOptions): Services {
     log = textLog,
     ...options
   } = services;
+  const algorithm = algorithmFile === null ? null : new AlgorithmFile(algorithmFile);
   let lastValid: Config | null = null;
   let lastWarnings: readonly string[] = [];
   /** The file is read on every request, so log only the warnings that are new since the previous read. */
@@ -94,7 +99,7 @@ export function startServices(services: ServiceOptions): Services {
     }
     const checked = readAndWarn();
     if (checked.ok) {
-      respond(response, 200, forPages(checked.config));
+      respond(response, 200, { ...forPages(checked.config), algorithm: algorithm?.currentPath() });
       return;
     }
     log.error(wrongConfig(configFile, ` ${checked.problems.join('; ')}`));
@@ -106,6 +111,8 @@ export function startServices(services: ServiceOptions): Services {
       const { path, query } = parseTarget(request.url);
       if (path === '/config.json' && !isApp) {
         serveConfig(request, response);
+      } else if (path.startsWith('/algorithm/') && algorithm !== null) {
+        algorithm.serve(path, response);
       } else if (path === '/healthz' && new URLSearchParams(query).has('address')) {
         respond(response, 200, { address: signaling.addressOf(request) }, 'no-store');
       } else if (path === '/healthz') {

@@ -24,7 +24,7 @@ import {
   type Fields,
 } from './common/fields.ts';
 import { MAX_TEXT_BYTES } from './kv/limits.ts';
-import type { Message, MessageType } from './message.ts';
+import { MAX_CUSTOM_BYTES, type Message, type MessageType } from './message.ts';
 import { MAX_BATCH_COMMANDS } from './raft/batch.ts';
 import {
   readEntries,
@@ -178,6 +178,15 @@ const FORMS = [
   form(34, 'pong', resting, ({ rest }) => rest !== undefined),
 ];
 const BY_TAG = new Map(FORMS.map((each) => [each.tag, each]));
+
+/** Adds the form of the messages of a user's algorithm. Only the lab calls this, so rooms neither bundle nor accept it. */
+export function enableCustomMessages(): void {
+  const short = text(64);
+  const body = text(MAX_CUSTOM_BYTES);
+  const custom = form(35, 'custom', { instance: short, name: short, call: integer, isResponse: bool, body });
+  if (!BY_TAG.has(custom.tag)) FORMS.push(custom);
+  BY_TAG.set(custom.tag, custom);
+}
 
 /**
  * The messages that a server may send in term 0, before it has learned of any election: requests, and rejections of

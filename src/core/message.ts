@@ -29,8 +29,26 @@ export interface IdleNote {
 /** A message with which the driver tests a link. It passes through the fault proxies like any other message. */
 export type PingMessage = (Probe & { readonly type: 'ping' }) | (Probe & { readonly type: 'pong' });
 
+/** A message of a user's algorithm. Only the lab's nodes encode and decode it. */
+export interface CustomMessage {
+  readonly type: 'custom';
+  readonly from: MemberId;
+  readonly to: MemberId;
+  /** Identifies the module's text and the voters. */
+  readonly instance: string;
+  /** The type that the user gave it. A response has its request's, followed by `Response`. */
+  readonly name: string;
+  /** The number that pairs a call with its response, or 0 if the sender expects none. */
+  readonly call: number;
+  readonly isResponse: boolean;
+  /** JSON, of at most `MAX_CUSTOM_BYTES`. */
+  readonly body: string;
+}
+
+export const MAX_CUSTOM_BYTES = 1_048_576;
+
 /** Every message that crosses a link between two members. A fault rule can name each of them. */
-export type Message = RaftMessage | RegisterMessage | PingMessage;
+export type Message = RaftMessage | RegisterMessage | PingMessage | CustomMessage;
 export type MessageType = Message['type'];
 
 export const MESSAGE_TYPES = [
@@ -55,6 +73,7 @@ export const MESSAGE_TYPES = [
   ...REGISTER_MESSAGE_TYPES,
   'ping',
   'pong',
+  'custom',
 ] as const satisfies readonly MessageType[];
 
 const REGISTER_TYPES: ReadonlySet<MessageType> = new Set(REGISTER_MESSAGE_TYPES);

@@ -30,7 +30,9 @@ export interface InstrumentParts {
 }
 
 /** An outgoing message in the fault proxy. `stamp` holds its trace metadata, or null if tracing is disabled. */
-interface Outgoing extends Pick<Message, 'from' | 'to' | 'type'> {
+interface Outgoing extends Pick<Message, 'from' | 'to'> {
+  /** The type that fault rules see, such as `heartbeat` or `custom:store`. */
+  readonly type: string;
   readonly message: Message;
   readonly stamp: Stamp | null;
 }
@@ -76,7 +78,8 @@ export class Instruments implements NodeHooks {
   }
 
   send(message: Message): void {
-    const { from, to, type } = message;
+    const { from, to } = message;
+    const type = message.type === 'custom' ? `custom:${message.name}` : message.type;
     this.proxy.send({ from, to, type, message, stamp: this.parts.tracer?.sent(message) ?? null });
   }
 

@@ -170,6 +170,26 @@ export class FakeController implements PageController {
           return this.#write([{ op: 'SET', key, val: value }]);
         },
       },
+      custom: {
+        get: async (key, options) => {
+          await this.#called('custom.get', key, options);
+          return { outcome: 'ok', value: this.store.get(key) ?? null };
+        },
+        put: async (key, value) => {
+          await this.#called('custom.put', key, value);
+          return this.#write([{ op: 'SET', key, val: value }]);
+        },
+        cas: async (key, expected, value) => {
+          await this.#called('custom.cas', key, expected, value);
+          return this.#write([
+            { op: 'ASSERT', key, val: expected },
+            { op: 'SET', key, val: value },
+          ]);
+        },
+        status: () =>
+          Promise.resolve({ outcome: 'ok', instance: 'one', hasCas: true, types: [], error: null }),
+        stallDisk: () => Promise.resolve({ outcome: 'ok' }),
+      },
       faults: {
         set: async (rule) => {
           await this.#called('faults.set', rule);

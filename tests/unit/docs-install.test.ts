@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import own from '../../package.json' with { type: 'json' };
@@ -41,7 +41,9 @@ test('the guides install only the archive of this version', () => {
   expect(new Set(text.match(/tabraft-[\d.]+tgz/g))).toEqual(new Set([ARCHIVE]));
 });
 
-test.each(['docs/tutorial.md', ...pathsIn('examples').map((folder) => `${folder}/package.json`)])(
+const APPS = pathsIn('examples').filter((folder) => existsSync(join(ROOT, folder, 'index.html')));
+
+test.each(['docs/tutorial.md', ...APPS.map((folder) => `${folder}/package.json`)])(
   '%s depends on the archive',
   (path) => {
     expect(textOf(path)).toContain(`"tabraft": "file:${ARCHIVE}"`);

@@ -79,6 +79,8 @@ ${aboutSubcommands(command, subcommands)}
 ${does}
 
   --serve FOLDER  serve your app's build folder, such as dist, instead of the lab (docs/deploying.md)
+  --algorithm FILE
+                  run your own algorithm in the lab, alongside Raft and ABD (docs/own-algorithm.md)
   --https         use HTTPS with a locally generated certificate, stored in .certificates/
   --host ADDRESS  listen on this address; 0.0.0.0 for all interfaces (default: localhost only)
   --port N        listen on this port; 0 for any free port (default: 5173)
@@ -138,6 +140,9 @@ export function readStartOptions(args, env) {
   if (log !== 'text' && log !== 'json') throw new UsageError(`--log is "${log}": expected text or json`);
   if (config === '') throw new UsageError('--config is "": expected a file');
   if (appDir === '') throw new UsageError('--serve is "": expected a folder, such as dist');
+  const { algorithm = null } = rest;
+  if (algorithm !== null && appDir !== null)
+    throw new UsageError('--algorithm is for the lab, so it cannot be combined with --serve');
   // If PORT is set for an app, assume a hosting platform. It connects from outside the container, so listen on all
   // interfaces.
   const defaultHost = appDir !== null && port === undefined && env.PORT ? '0.0.0.0' : undefined;
@@ -151,6 +156,7 @@ export function readStartOptions(args, env) {
     port: port === undefined ? readPort('PORT', env.PORT || undefined) : readPort('--port', port),
     origins: origin.map(readOrigin),
     config,
+    algorithm,
     turnSecret,
     redis,
     appDir,
@@ -174,6 +180,7 @@ function parse(args) {
       port: { type: 'string' },
       origin: { type: 'string', multiple: true },
       config: { type: 'string' },
+      algorithm: { type: 'string' },
       'turn-secret': { type: 'string' },
       redis: { type: 'string' },
       serve: { type: 'string' },

@@ -84,7 +84,9 @@ function contentOf({ kind, from, to, messages, probability, delayMs }: FaultRule
 }
 
 function matches(rule: FaultRule, { from, to, type }: FaultRoute): boolean {
-  return names(rule.from, from) && names(rule.to, to) && (rule.messages?.includes(type) ?? true);
+  // `custom` selects all messages of a user's algorithm, and `custom:store` one type of them.
+  const isNamed = (wanted: string): boolean => type === wanted || type.startsWith(`${wanted}:`);
+  return names(rule.from, from) && names(rule.to, to) && (rule.messages?.some(isNamed) ?? true);
 }
 
 /** Whether a rule applies to this member: it names the member, or no member at all. */

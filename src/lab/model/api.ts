@@ -4,10 +4,16 @@ import type { LinkChannel, PathKind, Shared } from '../../tab/index.ts';
 import type { HistoryEvent } from '../../instruments/check/history/history.ts';
 import type { FaultCounters, FaultRule } from '../../shared/config/fault-rule.ts';
 import type { Role } from '../../node/contract/contract.ts';
-import type { Consistency, ReadResult, SessionResult, WriteResult } from '../../shared/base/results.ts';
+import type {
+  Consistency,
+  Failure,
+  ReadResult,
+  SessionResult,
+  WriteResult,
+} from '../../shared/base/results.ts';
 import type { Span } from '../../instruments/trace/merging/export.ts';
 import type { TracePage } from '../../instruments/trace/log/pages.ts';
-import type { LogEntryView, PingResult, RegisterStatus } from '../node/contract.ts';
+import type { CustomStatus, LogEntryView, PingResult, RegisterStatus } from '../node/contract.ts';
 
 export type { FaultKind, FaultRule } from '../../shared/config/fault-rule.ts';
 export type { Role } from '../../node/contract/contract.ts';
@@ -20,7 +26,14 @@ export type {
 } from '../../shared/base/results.ts';
 export type { Span } from '../../instruments/trace/merging/export.ts';
 export type { TracePage } from '../../instruments/trace/log/pages.ts';
-export type { LinkTraffic, LogEntryView, PingResult, RegisterStatus } from '../node/contract.ts';
+export type { AlgorithmModule, AlgorithmNode, AlgorithmOperations } from '../node/custom/module.ts';
+export type {
+  CustomStatus,
+  LinkTraffic,
+  LogEntryView,
+  PingResult,
+  RegisterStatus,
+} from '../node/contract.ts';
 
 declare global {
   interface Window {
@@ -217,6 +230,16 @@ export interface Tabraft {
   abd: {
     get(key: string, o?: Timeout): Promise<ReadResult>;
     put(key: string, value: string | null, o?: Timeout): Promise<WriteResult>;
+  };
+  /** Your own algorithm, which the server was given with `--algorithm` (docs/own-algorithm.md). */
+  custom: {
+    get(key: string, o?: Timeout): Promise<ReadResult>;
+    put(key: string, value: string | null, o?: Timeout): Promise<WriteResult>;
+    cas(key: string, expected: string | null, value: string | null, o?: Timeout): Promise<WriteResult>;
+    /** Waits until the module has started in this tab. Fails with the reason if it cannot. */
+    status(o?: Timeout): Promise<CustomStatus | Failure>;
+    /** For `ms`, the module's writes in this tab wait before they reach the disk, so a crash loses them. 0 ends that. */
+    stallDisk(ms: number): Promise<{ outcome: 'ok' } | Failure>;
   };
   faults: {
     set(rule: FaultRule): Promise<void>;

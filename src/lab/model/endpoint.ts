@@ -6,6 +6,7 @@ export type { Algorithm } from './api.ts';
 export interface Endpoint {
   readonly raft: Pick<Tabraft['raft'], 'get' | 'transact' | 'openSession' | 'removeMember'>;
   readonly abd: Tabraft['abd'];
+  readonly custom: Tabraft['custom'];
   readonly ping: Tabraft['ping'];
   readonly agent: Tabraft['tests']['agent'];
 }
@@ -17,6 +18,7 @@ export type Method =
   | 'raft.removeMember'
   | 'abd.get'
   | 'abd.put'
+  | `custom.${keyof Tabraft['custom']}`
   | 'ping'
   | 'trace.page'
   | 'tests.agent';
@@ -40,6 +42,13 @@ export function endpointOf(
     abd: {
       get: method<Tabraft['abd']['get']>('abd.get'),
       put: method<Tabraft['abd']['put']>('abd.put'),
+    },
+    custom: {
+      get: method<Tabraft['custom']['get']>('custom.get'),
+      put: method<Tabraft['custom']['put']>('custom.put'),
+      cas: method<Tabraft['custom']['cas']>('custom.cas'),
+      status: method<Tabraft['custom']['status']>('custom.status'),
+      stallDisk: method<Tabraft['custom']['stallDisk']>('custom.stallDisk'),
     },
     ping: method<Tabraft['ping']>('ping'),
     agent: method<Tabraft['tests']['agent']>('tests.agent'),

@@ -1,7 +1,13 @@
 import type { PageConfig } from '../../shared/config/schema.ts';
 import type { FaultCounters, FaultRule } from '../../shared/config/fault-rule.ts';
 import type { NodeApi, NodeStatus } from '../../node/contract/contract.ts';
-import type { Consistency, Failure, SessionResult, WriteResult } from '../../shared/base/results.ts';
+import type {
+  Consistency,
+  Failure,
+  ReadResult,
+  SessionResult,
+  WriteResult,
+} from '../../shared/base/results.ts';
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
 import type { TraceChunk } from '../../instruments/trace/log/store.ts';
 import type { ScriptRun } from '../../shared/base/script-keys.ts';
@@ -75,6 +81,27 @@ export interface RegisterDetail {
   readonly operation: Phases | null;
 }
 
+/** The state of a user's algorithm at one member. */
+export interface CustomStatus {
+  readonly outcome: 'ok';
+  /** Identifies the module's text and the voters. Members share messages and values only within one instance. */
+  readonly instance: string;
+  readonly hasCas: boolean;
+  /** The types of messages that the module handles. */
+  readonly types: readonly string[];
+  /** The module's newest error since it started, with its file and line. */
+  readonly error: string | null;
+}
+
+export interface CustomDetail extends Omit<CustomStatus, 'outcome'> {
+  readonly file: string;
+  /** The most recently stored values as shortened JSON, oldest first. */
+  readonly held: readonly { readonly key: string; readonly value: string }[];
+  readonly hasMore: boolean;
+  /** What ended the previous instance, if this member had stored values in it. */
+  readonly emptiedBy: 'edit' | 'voters' | null;
+}
+
 /** The value of one key in a member's local state machine. */
 export interface Copy {
   readonly key: string;
@@ -116,6 +143,8 @@ export interface NodeDetail {
   readonly campaign?: Campaign | undefined;
   /** Absent if the node has no registers. */
   readonly registers?: RegisterDetail | undefined;
+  /** Absent without a user's algorithm, and before the node has joined. */
+  readonly custom?: CustomDetail | undefined;
   /** The node's value for the most recently written key. Absent before the first write, or if not reported. */
   readonly copy?: Copy | undefined;
   /** Absent if the node started with an empty disk, has since applied a newer write, or does not report this. */
@@ -243,6 +272,19 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
   capturedStates(capture: number, from: number): StatesPage;
   change(kind: 'promote' | 'remove' | 'transfer', name: string, timeoutMs: number): Promise<WriteResult>;
   ping(name: string, timeoutMs: number): Promise<PingResult>;
+
+  customGet(key: string, timeoutMs: number): Promise<ReadResult>;
+  customPut(key: string, value: string | null, timeoutMs: number): Promise<WriteResult>;
+  customCas(
+    key: string,
+    expected: string | null,
+    value: string | null,
+    timeoutMs: number,
+  ): Promise<WriteResult>;
+  customStatus(timeoutMs: number): Promise<CustomStatus | Failure>;
+  stallDisk(ms: number): { outcome: 'ok' };
+  /** Returns unless the worker hangs. */
+  answer(): void;
 
   /**
    * Returns up to about `limit` of the newest events with sequence numbers above `after`, or null if the node has not

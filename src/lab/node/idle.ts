@@ -17,5 +17,5 @@ export function missesHeartbeats({ timer }: NodeDetail): boolean {
 
 /** The parts of a node's detail that stay the same while the cluster is idle. */
 export function activityOf(detail: NodeDetail): unknown[] {
-  return [detail.log, detail.votedFor, detail.registers, missesHeartbeats(detail)];
+  return [detail.log, detail.votedFor, detail.registers, detail.custom, missesHeartbeats(detail)];
 }

@@ -1,7 +1,9 @@
 import type { PageConfig } from '../../shared/config/schema.ts';
 import { ticksOf } from '../../shared/config/ticks.ts';
 import type { RegisterOptions } from '../../core/abd/interface.ts';
+import { broken } from '../../core/common/assert.ts';
 import type { MemberId } from '../../core/common/ids.ts';
+import { enableCustomMessages } from '../../core/message-codec.ts';
 import type { Message } from '../../core/message.ts';
 import { allMembers, findMember } from '../../core/raft/configuration.ts';
 import { MAX_STATE_BYTES } from '../../core/raft/log-entry.ts';
@@ -34,6 +36,8 @@ import type {
   PingResult,
   RegisterStatus,
 } from './contract.ts';
+import { createHost } from './custom/create-host.ts';
+import type { CustomHost } from './custom/host.ts';
 import { detailOf, registersOf } from './detail.ts';
 import { excerptOf } from './excerpt.ts';
 import { InstrumentPlug } from '../../instruments/plug.ts';
@@ -56,9 +60,11 @@ export class LabNode implements HostedReplica<LabStatus> {
   readonly #captured = new CapturedStates(systemClock);
 
   static async start(parts: LabNodeParts): Promise<LabNode> {
+    enableCustomMessages();
     const stored = await parts.storage.loadRegisters();
     const plug = new Plug(parts, stored);
     const node = await NetworkedReplica.start(parts, plug);
+    plug.reviewVoters();
     plug.instruments.registers.add(stored.registers);
     const disk = parts.isCreator === true ? null : new RestoredDisk(node.core.raft, stored.registers.length);
     return new LabNode(parts, plug, node, disk);
@@ -78,6 +84,10 @@ export class LabNode implements HostedReplica<LabStatus> {
 
   get operations(): NetworkedReplica['operations'] {
     return this.#node.operations;
+  }
+
+  get custom(): CustomHost {
+    return this.plug.custom ?? broken('the page calls only a configured algorithm');
   }
 
   get urgentStatusKey(): string {
@@ -104,6 +114,7 @@ export class LabNode implements HostedReplica<LabStatus> {
       detail: {
         ...detailOf(raft, driver.deferredTicks, nameOf),
         registers: registersOf(this.plug.instruments.registers, nameOf),
+        custom: this.plug.custom?.detail(),
       },
     };
   }
@@ -187,11 +198,13 @@ export class LabNode implements HostedReplica<LabStatus> {
   pause(): void {
     this.#node.core.driver.pause();
     this.#node.core.registers?.pause();
+    this.plug.custom?.setPaused(true);
   }
 
   resume(): void {
     this.#node.core.driver.resume();
     this.#node.core.registers?.resume();
+    this.plug.custom?.setPaused(false);
   }
 
   /** See `LabNodeApi.takeSnapshot`. */
@@ -253,6 +266,7 @@ export class LabNode implements HostedReplica<LabStatus> {
   }
 
   async close(): Promise<void> {
+    this.plug.custom?.close();
     await this.#node.close();
     this.parts.tracer?.log.close();
   }
@@ -269,13 +283,14 @@ export class LabNode implements HostedReplica<LabStatus> {
   }
 }
 
-/** Everything that the lab plugs into a node: the quorum registers, and instruments around the core. */
+/** Everything that the lab plugs into a node: the quorum registers, a user's algorithm, and instruments. */
 class Plug extends InstrumentPlug {
   readonly traffic = new NodeTraffic();
   readonly awaitingSnapshot = new Set<() => void>();
   /** Counts the messages that the proxy dropped because a queue was full. */
   readonly counters: Record<string, number> = {};
   readonly registers: NonNullable<Instrumentation<Stamp>['registers']>;
+  readonly custom: CustomHost | null;
   #raft: Raft | null = null;
 
   constructor(
@@ -301,6 +316,11 @@ class Plug extends InstrumentPlug {
       rules: registerRules,
       proposeMs: config.timing.requestTimeoutMs,
     });
+    this.custom = createHost(parts, (message) => this.send(message));
+  }
+
+  reviewVoters(): void {
+    if (this.#raft !== null) this.custom?.setConfiguration(configurationInForce(this.#raft).configuration);
   }
 
   override observe(raft: Raft, deliver: (message: Message, stamp: Stamp | null) => boolean): NodeHooks {
@@ -308,6 +328,14 @@ class Plug extends InstrumentPlug {
     this.#raft = raft;
     return {
       ...observer,
+      onStep: (inputs, effects) => {
+        observer.onStep?.(inputs, effects);
+        this.reviewVoters();
+      },
+      onStop: (reason) => {
+        observer.onStop?.(reason);
+        this.custom?.close();
+      },
       onEvent: (event) => {
         observer.onEvent?.(event);
         this.#onEvent(event);
@@ -323,6 +351,7 @@ class Plug extends InstrumentPlug {
   override onReceived(message: Message, stamp: Stamp | null): void {
     super.onReceived(message, stamp);
     this.traffic.onReceived(message.from);
+    if (message.type === 'custom') this.custom?.receive(message);
   }
 
   override onRejected(what: 'frames' | 'messages', reason: string, isFirst: boolean): void {

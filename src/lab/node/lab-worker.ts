@@ -18,6 +18,7 @@ import type {
   WatchedByPages,
   WatchedEvents,
 } from './contract.ts';
+import { deleteDisk } from './custom/disk.ts';
 import { activityOf } from './idle.ts';
 import { LabNode } from './lab-node.ts';
 import { liveRole } from './live-role.ts';
@@ -51,6 +52,7 @@ class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
   async wipe({ clusterId, memberId }: StoredIdentity): Promise<void> {
     await deleteStoredTrace(clusterId, memberId);
     await deleteRunCount(clusterId, memberId);
+    await deleteDisk({ clusterId, memberId });
   }
 
   setRules(rules: readonly FaultRule[]): void {
@@ -137,6 +139,15 @@ export function createLabWorker(platform: WorkerPlatform): LabNodeApi {
     capturedStates: (capture, from) => host.node.capturedStates(capture, from),
     change: (what, name, timeoutMs) => host.node.change(what, name, timeoutMs),
     ping: (name, timeoutMs) => host.node.ping(name, timeoutMs),
+    customGet: (...call) => host.node.custom.get(...call),
+    customPut: (...call) => host.node.custom.put(...call),
+    customCas: (...call) => host.node.custom.cas(...call),
+    customStatus: (timeoutMs) => host.node.custom.status(timeoutMs),
+    stallDisk: (ms) => {
+      host.node.custom.stallDisk(ms);
+      return { outcome: 'ok' };
+    },
+    answer: () => undefined,
     watchEvents,
     recording: () => host.node.recording(),
     traceChunks: (from, skipsIdle) => kind.traceChunks(from, skipsIdle),

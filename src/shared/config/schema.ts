@@ -92,13 +92,24 @@ const PageOrigin = v.pipe(
 );
 const SocketUrl = Text('a ws:// or wss:// address without a fragment', isSocketUrl);
 
+/** A type of the messages of a user's algorithm. */
+const CustomType = Text('custom: and a type of message, such as custom:store', (text) =>
+  /^custom:\w{1,40}$/.test(text),
+);
+const MessageName = v.lazy((input) =>
+  typeof input === 'string' && input.startsWith('custom:') ? CustomType : OneOf(MESSAGE_TYPES),
+);
+const AlgorithmPath = Text('no value: start the server with --algorithm FILE instead', (text) =>
+  /^algorithm\/[\da-f]{16}\/[^/]+$/.test(text),
+);
+
 const FaultRuleSchema = v.pipe(
   Keys({
     id: Text('1 to 64 characters', (text) => text.length >= 1 && text.length <= 64),
     kind: OneOf(FAULT_KINDS),
     from: v.exactOptional(Names),
     to: v.exactOptional(Names),
-    messages: v.exactOptional(List(OneOf(MESSAGE_TYPES), 1, MESSAGE_TYPES.length)),
+    messages: v.exactOptional(List(MessageName, 1, MESSAGE_TYPES.length)),
     probability: v.exactOptional(
       v.custom<number>(
         (input) => typeof input === 'number' && input >= 0 && input <= 1,
@@ -227,6 +238,8 @@ const ConfigSchema = Keys({
     }),
     {},
   ),
+  /** The path of the user's algorithm. The server adds it for `--algorithm`. */
+  algorithm: v.exactOptional(AlgorithmPath),
 });
 
 export type Config = v.InferOutput<typeof ConfigSchema>;

@@ -21,6 +21,7 @@ export class TestServer {
   constructor(
     private readonly configFile = join(ROOT, 'config.json'),
     private readonly distDir = join(ROOT, 'dist'),
+    private readonly algorithmFile: string | null = null,
   ) {}
 
   get url(): string {
@@ -33,6 +34,7 @@ export class TestServer {
       host: null,
       distDir: this.distDir,
       configFile: this.configFile,
+      algorithmFile: this.algorithmFile,
     });
     this.#port = this.#running.port;
   }

@@ -12,7 +12,7 @@ import {
   type OperationResult,
 } from '../../../src/core/raft/message.ts';
 import type { MemberId } from '../../../src/core/common/ids.ts';
-import { decodeMessage, encodeMessage } from '../../../src/core/message-codec.ts';
+import { decodeMessage, enableCustomMessages, encodeMessage } from '../../../src/core/message-codec.ts';
 import { MemberLink } from '../../../src/node/transport/member-link.ts';
 import { WITHOUT_STAMPS } from '../../../src/node/transport/stamps.ts';
 import * as v1_0_0 from '../../fixtures/1.0.0/node.js';
@@ -225,7 +225,19 @@ const MESSAGES: { readonly [T in MessageType]: fc.Arbitrary<Extract<Message, { t
     .tuple(fc.record({ type: type('registerTransferResponse'), ...asked }), page)
     .map(([envelopeOf, rest]) => ({ ...envelopeOf, ...rest })),
   pong: probe('pong'),
+  custom: fc.record({
+    type: type('custom'),
+    from: memberId,
+    to: memberId,
+    instance: fc.string(),
+    name: fc.string(),
+    call: integer,
+    isResponse: fc.boolean(),
+    body: text,
+  }),
 };
+
+enableCustomMessages();
 
 const anyMessage: fc.Arbitrary<Message> = fc.oneof(...MESSAGE_TYPES.map((name) => MESSAGES[name]));
 
@@ -250,32 +262,35 @@ describe('message encoding', () => {
     );
   });
 
-  it.each(MESSAGE_TYPES)('a %s has the same encoding as in release 1.0.0', (name) => {
-    const clock = new ManualClock();
-    const carriers = createMemoryLink((callback) => clock.soon(callback));
-    const received: Message[] = [];
-    const ignore = (): void => undefined;
-    const handlers = {
-      onOpen: ignore,
-      onMessage: (message: Message) => received.push(message),
-      onRejected: ignore,
-      onClose: ignore,
-    };
-    const wiring = { clusterId: 'cluster', stamps: WITHOUT_STAMPS, clock, after: () => ignore };
-    const now = new MemberLink(carriers[0], { ...wiring, self: id('A') }, handlers);
-    const old = new v1_0_0.MemberLink(carriers[1], { ...wiring, self: id('B') }, handlers);
-    clock.advance(0);
-    fc.assert(
-      fc.property(MESSAGES[name], (message: Message) => {
-        const there = { ...message, from: id('A'), to: id('B') };
-        const back = { ...message, from: id('B'), to: id('A') };
-        now.send(there);
-        old.send(back);
-        clock.advance(0);
-        expect(received.splice(0)).toEqual([there, back]);
-      }),
-    );
-  });
+  it.each(MESSAGE_TYPES.filter((name) => name !== 'custom'))(
+    'a %s has the same encoding as in release 1.0.0',
+    (name) => {
+      const clock = new ManualClock();
+      const carriers = createMemoryLink((callback) => clock.soon(callback));
+      const received: Message[] = [];
+      const ignore = (): void => undefined;
+      const handlers = {
+        onOpen: ignore,
+        onMessage: (message: Message) => received.push(message),
+        onRejected: ignore,
+        onClose: ignore,
+      };
+      const wiring = { clusterId: 'cluster', stamps: WITHOUT_STAMPS, clock, after: () => ignore };
+      const now = new MemberLink(carriers[0], { ...wiring, self: id('A') }, handlers);
+      const old = new v1_0_0.MemberLink(carriers[1], { ...wiring, self: id('B') }, handlers);
+      clock.advance(0);
+      fc.assert(
+        fc.property(MESSAGES[name], (message: Message) => {
+          const there = { ...message, from: id('A'), to: id('B') };
+          const back = { ...message, from: id('B'), to: id('A') };
+          now.send(there);
+          old.send(back);
+          clock.advance(0);
+          expect(received.splice(0)).toEqual([there, back]);
+        }),
+      );
+    },
+  );
 
   it('messages between observers and their parents round-trip with their own tags', () => {
     const route = fc.record({

@@ -17,6 +17,7 @@ const DEFAULTS = {
   port: 5173,
   origins: [],
   config: null,
+  algorithm: null,
   turnSecret: null,
   redis: null,
   appDir: null,

@@ -1,6 +1,8 @@
 import type { Message } from '../../../core/message.ts';
 import type { MessageFacts } from './event.ts';
 
+const MAX_BODY_LENGTH = 80;
+
 /**
  * Extracts the message fields that a trace records. Large fields, such as entries and values, are omitted or only
  * counted.
@@ -62,6 +64,11 @@ export function messageFacts(message: Message): MessageFacts {
       return { epoch: message.epoch };
     case 'registerTransferResponse':
       return { epoch: message.epoch, registers: message.registers.length, last: message.isLast };
+    case 'custom':
+      return {
+        type: message.name,
+        body: message.body.slice(0, MAX_BODY_LENGTH).replace(/[\ud800-\udbff]$/, ''),
+      };
     case 'ping':
     case 'pong':
       return { nonce: message.nonce };

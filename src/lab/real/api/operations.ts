@@ -28,6 +28,8 @@ import { checkKey, checkValue, checkWrite } from '../../../shared/base/text-chec
 import type { CallMethod } from '../tabs/messages.ts';
 import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 import { readAllStates } from './all-states.ts';
+import { createCustom } from './custom.ts';
+import type { WithNode } from './with-node.ts';
 import { pingMember } from './ping.ts';
 import type { LabHandle } from '../tabs/lab-handle.ts';
 
@@ -66,7 +68,9 @@ const NOT_RUNNING: Failure = {
 };
 
 /** The part of `window.tabraft` that works with data. It validates the arguments, and every call gets an answer. */
-export function createOperations(deps: OperationDeps): Pick<Tabraft, 'raft' | 'abd' | 'faults' | 'ping'> {
+export function createOperations(
+  deps: OperationDeps,
+): Pick<Tabraft, 'raft' | 'abd' | 'custom' | 'faults' | 'ping'> {
   const { timing } = deps.config;
 
   async function withNode<T>(
@@ -96,15 +100,11 @@ export function createOperations(deps: OperationDeps): Pick<Tabraft, 'raft' | 'a
   return {
     raft: createRaft(deps, withNode),
     abd: createAbd(deps),
+    custom: createCustom(deps.config, withNode),
     faults: createFaults(deps),
     ping: (name) => pingMember({ ping, between: (member) => deps.between(member), pingFrom }, name),
   };
 }
-
-type WithNode = <T>(
-  timeoutMs: number,
-  call: (node: Remote<LabNodeApi>) => Promise<T | Failure>,
-) => Promise<T | Failure>;
 
 /**
  * Implements `tabraft.raft` on top of the library's calls. It takes raw instructions and returns failures as values.

@@ -13,11 +13,13 @@ import type { PageConfig } from '../../../shared/config/schema.ts';
 import type { FaultRule } from '../../../shared/config/fault-rule.ts';
 import type { LinkCounters, LinkTraffic, MemberStatus, NodeAction, TracePage } from '../../model/api.ts';
 import type { LabNodeApi, LabStatus, StatesExcerpt, StoredChunks } from '../../node/contract.ts';
+import { aboutHang } from '../../node/custom/path.ts';
 import { activityOf } from '../../node/idle.ts';
 import { createIceServers } from '../../site/ice-servers.ts';
 import { describeDevice } from './device.ts';
 import type { TabVisibility } from './visibility.ts';
 import { FaultGossip } from './fault-gossip.ts';
+import { watchForHangs } from './hang-watch.ts';
 import { LastSeen } from './last-seen.ts';
 import { concerns } from '../../../instruments/proxy/rules.ts';
 import type { NodeFaults } from './event-gap.ts';
@@ -115,6 +117,15 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     const { channel, signaling } = config;
     super({ ...options, network: { signalingUrl, channel, iceServers, reconnectMs: signaling.reconnectMs } });
     this.live = this.#createLive();
+    if (config.algorithm !== undefined) this.#watchForHangs(config.algorithm);
+  }
+
+  /** A user's algorithm shares the node's worker, so an endless loop in it silences the node. */
+  #watchForHangs(path: string): void {
+    watchForHangs(
+      () => this.node.answer(),
+      () => this.options.onNotice({ level: 'error', text: aboutHang(path) }),
+    );
   }
 
   /** Whether the member has been demoted from voter to learner while this page has been running it. */

@@ -64,6 +64,11 @@ export const CALL_METHODS = [
   'raft.removeMember',
   'abd.get',
   'abd.put',
+  'custom.get',
+  'custom.put',
+  'custom.cas',
+  'custom.status',
+  'custom.stallDisk',
   'ping',
   'trace.page',
   'tests.agent',
@@ -74,7 +79,7 @@ export const CALL_METHODS = [
   'node.campaign',
   'node.wipe',
 ] as const satisfies readonly (
-  | `${Algorithm}.${string}`
+  | `${Algorithm | 'custom'}.${string}`
   | 'ping'
   | 'trace.page'
   | 'tests.agent'
@@ -105,12 +110,22 @@ const Words = v.pipe(v.string(), v.regex(/^[A-Za-z0-9][A-Za-z0-9 ._+-]{0,23}$/))
 const DeviceSchema = v.object({ browser: Words, system: Words });
 export type TabDevice = v.InferOutput<typeof DeviceSchema>;
 
+const Short = v.pipe(v.string(), v.maxLength(64));
+const CUSTOM_STATUS = {
+  instance: Short,
+  hasCas: v.boolean(),
+  types: v.pipe(v.array(Short), v.maxLength(64), v.readonly()),
+  error: v.nullable(v.pipe(v.string(), v.maxLength(MAX_PROBLEM_LENGTH))),
+};
+
 /** The result of a remote call, or null if it returns nothing. */
 const AnswerSchema = v.nullable(
   v.union([
     v.object({ outcome: v.literal('ok'), value: v.nullable(v.string()) }),
     v.object({ outcome: v.literal('ok'), index: Version, term: Version }),
     v.object({ outcome: v.literal('ok'), session: Version }),
+    v.object({ outcome: v.literal('ok'), ...CUSTOM_STATUS }),
+    v.strictObject({ outcome: v.literal('ok') }),
     v.object({ outcome: v.picklist(['failed', 'unknown']), reason: v.string(), code: v.string() }),
     v.object({ ok: v.literal(true), rttMs: v.number() }),
     v.object({ ok: v.literal(false), reason: v.string() }),
@@ -158,6 +173,18 @@ const RegistersSchema = v.object({
   ),
 });
 
+const CustomSchema = v.object({
+  ...CUSTOM_STATUS,
+  file: v.pipe(v.string(), v.maxLength(255)),
+  held: v.pipe(
+    v.array(v.object({ key: Short, value: v.pipe(v.string(), v.maxLength(120)) })),
+    v.maxLength(MAX_REGISTERS),
+    v.readonly(),
+  ),
+  hasMore: v.boolean(),
+  emptiedBy: v.nullable(v.picklist(['edit', 'voters'])),
+});
+
 export const Key = v.pipe(v.string(), v.maxLength(MAX_KEY_LENGTH));
 const POSITION = { index: Index, term: Index };
 const LastWriteSchema = v.nullable(v.object({ ...POSITION, key: v.nullable(Key) }));
@@ -194,6 +221,7 @@ const DetailSchema = v.object({
   ),
   campaign: v.optional(v.object({ isPreVote: v.boolean(), granted: Names })),
   registers: v.optional(RegistersSchema),
+  custom: v.optional(CustomSchema),
   copy: v.optional(v.object({ key: Key, value: v.nullable(Name) })),
   restored: v.optional(
     v.object({

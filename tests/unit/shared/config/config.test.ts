@@ -85,7 +85,7 @@ describe('config.json', () => {
     [null, 'config.json: expected an object, received null'],
     [
       { timings: {} },
-      'timings: unknown key, expected one of servers, timing, storage, signaling, iceServers, proxy, trace, limits',
+      'timings: unknown key, expected one of servers, timing, storage, signaling, iceServers, proxy, trace, limits, algorithm',
     ],
     [{ timing: [] }, 'timing: expected an object, received []'],
     [

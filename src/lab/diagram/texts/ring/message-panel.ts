@@ -43,6 +43,7 @@ export const about: Readonly<Record<MessageType, string>> = {
   registerStoreResponse: 'confirms that the replica has this tag on disk, or a higher one (phase 2).',
   registerTransferRequest: 'asks a former replica for its registers.',
   registerTransferResponse: 'transfers registers to a new replica.',
+  custom: 'is a message of your algorithm.',
   ping: 'measures the round-trip time.',
   pong: 'answers a ping.',
 };

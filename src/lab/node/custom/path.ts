@@ -1,0 +1,13 @@
+/** The parts of `PageConfig.algorithm`, which has the form `algorithm/HASH/FILE`. */
+export function partsOf(path: string): { readonly hash: string; readonly file: string } {
+  const [, hash = '', file = ''] = path.split('/');
+  return { hash, file: decodeURIComponent(file) };
+}
+
+/** Identifies the notice about a worker that hangs, which `tabraft client` looks for in the console. */
+export const ENDLESS_LOOP = 'may be in an endless loop';
+
+export function aboutHang(path: string): string {
+  const remedy = 'To see the line, pause the worker "tabraft" in the browser’s debugger.';
+  return `This tab’s node does not answer: ${partsOf(path).file} ${ENDLESS_LOOP}. ${remedy}`;
+}

@@ -1,0 +1,46 @@
+import { checkKey, checkValue } from '../../../shared/base/text-checks.ts';
+import type { PageConfig } from '../../../shared/config/schema.ts';
+import { SILENT, timeoutOf } from '../../../tab/index.ts';
+import type { Failure, Tabraft } from '../../model/api.ts';
+import { aboutHang } from '../../node/custom/path.ts';
+import type { RemoteNode, WithNode } from './with-node.ts';
+
+const MAX_STALL_MS = 3_600_000;
+const NO_MODULE = 'There is no algorithm of yours. Start the server with --algorithm FILE.';
+
+/** Implements `tabraft.custom`, which calls the module that the server was given with `--algorithm`. */
+export function createCustom(
+  { algorithm, limits, timing }: PageConfig,
+  withNode: WithNode,
+): Tabraft['custom'] {
+  async function ask<T>(
+    options: { timeoutMs?: number } | undefined,
+    problem: string | null,
+    call: (node: RemoteNode, timeoutMs: number) => Promise<T | Failure>,
+  ): Promise<T | Failure> {
+    const timeoutMs = timeoutOf(options, timing.requestTimeoutMs, (text) => new TypeError(text));
+    if (algorithm === undefined || problem !== null)
+      return { outcome: 'failed', code: 'invalid', reason: problem ?? NO_MODULE };
+    const result = await withNode<T>(timeoutMs, (node) => call(node, timeoutMs));
+    return result === SILENT ? { ...SILENT, reason: aboutHang(algorithm) } : result;
+  }
+  const problemOf = (key: string, ...values: (string | null)[]): string | null =>
+    values.reduce(
+      (problem, value) => problem ?? checkValue(value, limits.valueBytes),
+      checkKey(key, limits.keyBytes),
+    );
+
+  return {
+    get: (key, options) => ask(options, problemOf(key), (node, ms) => node.customGet(key, ms)),
+    put: (key, value, options) =>
+      ask(options, problemOf(key, value), (node, ms) => node.customPut(key, value, ms)),
+    cas: (key, expected, value, options) =>
+      ask(options, problemOf(key, expected, value), (node, ms) => node.customCas(key, expected, value, ms)),
+    status: (options) => ask(options, null, (node, ms) => node.customStatus(ms)),
+    stallDisk(ms) {
+      const isValid = typeof ms === 'number' && ms >= 0 && ms <= MAX_STALL_MS;
+      const problem = isValid ? null : `ms: expected a number from 0 to ${MAX_STALL_MS}`;
+      return ask(undefined, problem, (node) => node.stallDisk(ms));
+    },
+  };
+}

@@ -1,0 +1,117 @@
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, openCluster, ROOT, test as base, TestServer, type Tab } from '../support/fixtures.ts';
+
+// What only a browser shows of a user's algorithm: its import into the worker, IndexedDB, and the places of errors.
+
+const REGISTER = await readFile(join(ROOT, 'examples/algorithms/register.js'), 'utf8');
+
+const test = base.extend<{ lab: { url: string; file: string } }>({
+  lab: async ({ profile }, use) => {
+    const file = join(profile, 'my (own) register.js');
+    await writeFile(file, REGISTER);
+    const server = new TestServer(undefined, undefined, file);
+    await server.start();
+    await use({ url: server.url, file });
+    await server.stop();
+  },
+});
+
+const get = ({ page }: Tab, key: string, timeoutMs = 2000) =>
+  page.evaluate(([k, ms]) => window.tabraft.custom.get(k, { timeoutMs: ms }), [key, timeoutMs] as const);
+const put = ({ page }: Tab, key: string, value: string, timeoutMs = 2000) =>
+  page.evaluate(([k, v, ms]) => window.tabraft.custom.put(k, v, { timeoutMs: ms }), [
+    key,
+    value,
+    timeoutMs,
+  ] as const);
+const status = ({ page }: Tab) => page.evaluate(() => window.tabraft.custom.status());
+
+function consoleOf({ page }: Tab): string[] {
+  const lines: string[] = [];
+  page.on('console', (message) => lines.push(message.text()));
+  return lines;
+}
+
+test('a module keeps its values across reloads, obeys fault rules, and hangs only its own tab', async ({
+  context,
+  lab,
+}) => {
+  await writeFile(lab.file, REGISTER.replace('async get(key) {', "$& while (key === 'loop');"));
+  const tabs = await openCluster(context, lab.url, 3);
+  const [a, b, c] = tabs as [Tab, Tab, Tab];
+  const instances = async () =>
+    new Set((await Promise.all(tabs.map(status))).map((one) => one.outcome === 'ok' && one.instance)).size;
+  await expect.poll(instances).toBe(1);
+  expect(await put(a, 'color', 'red')).toMatchObject({ outcome: 'ok' });
+  expect(await a.get('color')).toEqual({ outcome: 'ok', value: null });
+
+  await a.page.evaluate(() =>
+    window.tabraft.faults.set({ id: 'x', kind: 'drop', messages: ['custom:store'] }),
+  );
+  expect(await put(b, 'size', 'large', 300)).toMatchObject({ outcome: 'unknown', code: 'timed-out' });
+  await a.page.evaluate(() => window.tabraft.faults.clear());
+  const trace = await b.page.evaluate(() => window.tabraft.trace.export('jsonl'));
+  expect(trace).toContain('"message":"custom","facts":{"type":"queryResponse"');
+  expect(trace).toMatch(/"act":"dropped","to":"[^"]+","message":"custom"/);
+
+  await Promise.all(tabs.map((tab) => tab.reload()));
+  await Promise.all(tabs.map((tab) => tab.ready()));
+  await expect.poll(() => get(c, 'color')).toEqual({ outcome: 'ok', value: 'red' });
+
+  const lines = consoleOf(c);
+  const hang = /my \(own\) register\.js may be in an endless loop/;
+  expect(await get(c, 'loop', 100)).toMatchObject({
+    outcome: 'unknown',
+    reason: expect.stringMatching(hang),
+  });
+  await expect.poll(async () => (await a.put('raft', 'runs')).outcome).toBe('ok');
+  await expect.poll(() => lines.join('\n')).toMatch(hang);
+  await c.page.evaluate(() => window.tabraft.node.restart());
+  await expect.poll(() => get(c, 'color')).toEqual({ outcome: 'ok', value: 'red' });
+});
+
+test('each mistake in a module is reported with its place, and Raft keeps running', async ({
+  context,
+  lab,
+}) => {
+  const [tab] = (await openCluster(context, lab.url, 1)) as [Tab];
+  const load = async (text: string | null): Promise<void> => {
+    await (text === null ? rm(lab.file) : writeFile(lab.file, text));
+    await tab.reload();
+    await tab.ready();
+  };
+  const refusal = (reason: string) => ({
+    outcome: 'failed',
+    code: 'invalid',
+    reason: expect.stringContaining(`my (own) register.js${reason}`),
+  });
+  expect(await put(tab, 'color', 'red')).toMatchObject({ outcome: 'ok' });
+
+  await load(`export default function start(node) {
+    setTimeout(() => node.missing());
+    node.on('map', () => new Map());
+    return {
+      get: (key) => node.storage.get(key),
+      put: (key) => node.call(node.id, key, key === 'large' ? 'x'.repeat(2 ** 20) : null),
+    };
+  }`);
+  expect(await get(tab, 'color')).toEqual({ outcome: 'ok', value: null });
+  await expect
+    .poll(() => status(tab))
+    .toMatchObject({ error: expect.stringMatching(/\.js:2:\d+: TypeError: node.missing is not a function/) });
+  expect(await put(tab, 'map', '')).toMatchObject({
+    reason: expect.stringMatching(/\.js:3:\d+: TypeError: the response to "map" is not JSON: .* Map$/),
+  });
+  expect(await put(tab, 'large', '')).toMatchObject({
+    reason: expect.stringMatching(/\.js:6:\d+: RangeError: the message "large" has 1048578 bytes/),
+  });
+
+  await load('export default function start(node) {\n  return { get() { ) } };\n}');
+  expect(await get(tab, 'color')).toEqual(refusal(":2:20: SyntaxError: Unexpected token ')'"));
+  await load("import 'lodash';\nexport default () => {};");
+  expect(await get(tab, 'color')).toEqual(refusal(': Error: it cannot be loaded; it must have no imports'));
+  await load(null);
+  expect(await get(tab, 'color')).toEqual(refusal(': Error: there is no such file'));
+  expect(await tab.put('raft', 'runs')).toMatchObject({ outcome: 'ok' });
+});
