@@ -88,6 +88,8 @@ export class SimTab {
   readonly notices: string[] = [];
   /** True if no new worker can start, as when a deploy has removed its script. Reset when the page ends. */
   isWorkerGone = false;
+  /** The limits that this tab's pages read. A change takes effect at once. */
+  readonly pageLimits: Record<keyof PageLimits, number>;
   protected readonly time: VirtualTime;
   #worker: SimWorker | null = null;
   readonly #workers = new Set<SimWorker>();
@@ -104,6 +106,7 @@ export class SimTab {
     this.time = world.time;
     this.page = new Thread(world.time, browser);
     this.portMs = world.options.portMs;
+    this.pageLimits = { ...PAGE_LIMITS, ...world.options.limits };
   }
 
   /** The worker that last claimed a member for this tab itself, not as a stand-in. */
@@ -287,7 +290,7 @@ export class SimTab {
     const web = links.webOf(page, browser);
     return {
       clock: page,
-      limits: { ...PAGE_LIMITS, ...this.world.options.limits },
+      limits: this.pageLimits,
       createChannel: () => this.#createChannel(page, page),
       startWorker: () => this.#startWorker(page),
       openSocket: (url) => web.openSocket(url),

@@ -1,4 +1,5 @@
 import { ClusterError, type Cluster } from '../../../src/rooms/library/index.ts';
+import { PAGE_LIMITS } from '../../../src/rooms/library/contract/page-limits.ts';
 import type { Replica } from '../../../src/node/replica/replica.ts';
 import { checkIdle, levelsIn, levelsOfReplica, type Level } from '../../../src/sim/invariants/idle-levels.ts';
 import type { TabNetwork } from '../../../src/rooms/simulated-browser/network.ts';
@@ -59,12 +60,14 @@ export async function checkIdleTabs(
   referee.check(left.length === 0, 'comesBack', left.join('; '));
 }
 
-/** Ends the network faults that never end by themselves. */
+/** Ends the faults that never end by themselves. */
 function endLastingFaults({ links }: TabNetwork, tabs: readonly HealedTab[]): void {
   links.paths.unblockDirect();
   for (const { tab } of tabs) {
     tab.browser.blocked.clear();
     tab.browser.extraDelayMs = 0;
+    // With an age of seconds, each tab reads once per second to renew its revision, and a slow room is never idle.
+    tab.pageLimits.receiptAgeMs = PAGE_LIMITS.receiptAgeMs;
   }
 }
 
