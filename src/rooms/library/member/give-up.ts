@@ -2,6 +2,7 @@ import type { RoomStatus } from '../contract/room-contract.ts';
 import { compareLogs, logEndOf, logViewOf } from '../common/votes.ts';
 import type { RunOptions } from '../../../tab/supervisor/node-handle.ts';
 import type { AppHandle } from './app-handle.ts';
+import { othersOf } from './other-browsers.ts';
 import { awaitsServer, CONNECT_MS } from './hand-over.ts';
 
 /** Whether a browser may erase its replicas of a room. Null if that depends on a replica that is not running. */
@@ -92,7 +93,7 @@ async function findsOthers(run: AppHandle): Promise<boolean> {
 }
 
 function hasOthers(status: RoomStatus | null, stored: readonly string[]): boolean {
-  return status?.members.some(({ id }) => !stored.includes(id)) === true;
+  return status !== null && othersOf(status, stored).length > 0;
 }
 
 /** The options of a run that stands in for a stored member, unless another worker runs it. */

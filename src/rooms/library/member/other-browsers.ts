@@ -15,6 +15,8 @@ export class OtherBrowsers {
   /** Whether the other browsers' members were all unreachable when the room last had any. Call `load` first. */
   wereAway = false;
   #view: View = 'unknown';
+  /** The newest record, until the catalog has it. */
+  #unstored: { readonly areAway: boolean; readonly index: number } | null = null;
   #storing: Promise<void> = Promise.resolve();
 
   constructor(
@@ -24,32 +26,47 @@ export class OtherBrowsers {
 
   /** Reads what all of the browser's pages have recorded. */
   async load(): Promise<void> {
-    await this.#storing;
+    await this.#store();
     const entry = (await this.catalog.list()).find(({ secret }) => secret === this.secret);
-    if (entry !== undefined) this.wereAway = entry.othersAwayIndex !== undefined;
+    if (entry !== undefined && this.#unstored === null) this.wereAway = entry.othersAwayIndex !== undefined;
   }
 
   onStatus(status: RoomStatus): void {
     const before = this.#view;
     const view = viewOf(status);
-    if (view === before) return;
     this.#view = view;
     // The leader records its last view again with the index of the removal, which no lagging tab can overrule.
     const seen = view === 'none' && status.role === 'leader' ? before : view;
-    if (seen !== 'present' && seen !== 'away') return;
-    this.wereAway = seen === 'away';
-    const store = (): Promise<void> =>
-      this.catalog.setOthersAway(this.secret, seen === 'away', status.lastIndex);
-    // A full disk can reject this. The node reports that problem.
-    this.#storing = this.#storing.then(store).catch(() => undefined);
+    if (view !== before && (seen === 'present' || seen === 'away')) {
+      this.wereAway = seen === 'away';
+      this.#unstored = { areAway: this.wereAway, index: status.lastIndex };
+    }
+    if (this.#unstored !== null) void this.#store();
+  }
+
+  /** A full disk can reject the record. The node reports that problem, and each later status is another attempt. */
+  #store(): Promise<void> {
+    const attempt = async (): Promise<void> => {
+      const record = this.#unstored;
+      if (record === null) return;
+      await this.catalog.setOthersAway(this.secret, record.areAway, record.index);
+      if (this.#unstored === record) this.#unstored = null;
+    };
+    this.#storing = this.#storing.then(attempt).catch(() => undefined);
+    return this.#storing;
   }
 }
 
-function viewOf({ role, members, voting }: RoomStatus): View {
-  const stored = voting?.siblings?.stored;
+/** The members that the browser, which stores the members `stored`, does not hold. */
+export function othersOf({ members }: RoomStatus, stored: readonly string[]): RoomStatus['members'] {
+  return members.filter(({ id }) => !stored.includes(id));
+}
+
+function viewOf(status: RoomStatus): View {
+  const stored = status.voting?.siblings?.stored;
   if (stored === undefined) return 'unknown';
-  const others = members.filter(({ id }) => !stored.includes(id));
+  const others = othersOf(status, stored);
   if (others.length === 0) return 'none';
   if (others.some(({ reachable }) => reachable)) return 'present';
-  return role === 'leader' ? 'away' : 'unknown';
+  return status.role === 'leader' ? 'away' : 'unknown';
 }

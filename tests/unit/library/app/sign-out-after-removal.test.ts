@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { APP_DEFAULTS } from '../../../../src/shared/config/node-config.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
@@ -30,6 +30,36 @@ describe('a sign-out after the other member was removed for its absence', () => 
         await ada.tab.deleteAllClusters(APP);
         expect([...ada.tab.browser.storage.members, ...ada.tab.browser.localStorage.keys()]).toEqual([]);
         expect((await returned.cluster.get('seat'))?.value).toBe('Ada');
+      }, SOON_REMOVED)(),
+  );
+
+  it.each(['open', 'closed'])(
+    'keeps a room that is %s, although the disk was full during the absence',
+    (state) =>
+      inTabs(async (tabs) => {
+        const tab = tabs.openTab();
+        const openCatalog = tab.browser.openCatalog.bind(tab.browser);
+        let isFull = false;
+        vi.spyOn(tab.browser, 'openCatalog').mockImplementation((page, app) => {
+          const catalog = openCatalog(page, app);
+          const reject = () => Promise.reject(new DOMException('', 'QuotaExceededError'));
+          return {
+            ...catalog,
+            setOthersAway: (...args) => (isFull ? reject() : catalog.setOthersAway(...args)),
+          };
+        });
+        const { cluster } = await tabs.open(tab);
+        const bob = await tabs.open();
+        await bob.cluster.put('seat', 'Bob');
+        isFull = true;
+        bob.tab.closeWithGoodbye();
+        await tabs.until(() => cluster.status.members.length === 1);
+        if (state === 'closed') {
+          isFull = false;
+          await cluster.put('seat', 'Ada');
+          await cluster.close();
+        }
+        await expect(tab.deleteAllClusters(APP)).rejects.toMatchObject({ code: 'not-handed-over' });
       }, SOON_REMOVED)(),
   );
 
