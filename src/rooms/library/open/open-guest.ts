@@ -29,7 +29,7 @@ import { PAGE_LIMITS } from '../contract/page-limits.ts';
 
 /** An in-memory fallback for `localStorage`, so that a page's guests share their id even if storage is blocked. */
 const ownHints: OwnHints = new Map();
-let stopForgetting: (() => void) | undefined;
+let isListening = false;
 
 function forgetOwnHints(notice: string): void {
   ownHints.delete(notice);
@@ -51,7 +51,10 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   if (!simulated) await checkX25519(crypto);
   // Clear the in-memory copy of a guest secret when any tab signs out. The listener is never removed, because that can
   // happen after this page has closed its guest.
-  if (!simulated) stopForgetting ??= onDeletion(forgetOwnHints);
+  if (!simulated && !isListening) {
+    isListening = true;
+    onDeletion(forgetOwnHints);
+  }
   const platform = simulated?.platform ?? {
     clock: pageClock,
     limits: PAGE_LIMITS,
