@@ -29,6 +29,9 @@ describeSeeds([
   { algorithm: 'uplink', nodes: 3, from: 610_131, seeds: 1 },
 ]);
 
+// A guest's welcome waits through a sleep that its clock shows as short.
+describeSeeds([{ algorithm: 'guests', rooms: 'own', nodes: 3, from: 146, seeds: 1 }]);
+
 // One of four learners is cut off while the room is idle.
 describeSeeds([{ algorithm: 'rest', nodes: 3, from: 70_051, seeds: 1 }]);
 

@@ -17,7 +17,7 @@ export type {
 } from './seam/seam.ts';
 export * from './seam/action-protocol.ts';
 
-export { dateLeadOf, PARTED_MS, sleep } from '../../shared/base/clock.ts';
+export { momentOf, PARTED_MS, sleep, type Moment } from '../../shared/base/clock.ts';
 export {
   afterTimeout,
   deadlineOf,

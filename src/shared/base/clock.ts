@@ -74,6 +74,16 @@ export function dateLeadOf(clock: Clock & Partial<DeviceClock>): number {
   return (clock.deviceNow?.() ?? clock.now()) - (clock.exactNow?.() ?? clock.now());
 }
 
+/** A date, with `dateLeadOf` at that time. Comparing two of them reveals a sleep or a change of date in between. */
+export interface Moment {
+  readonly date: number;
+  readonly leadMs: number;
+}
+
+export function momentOf(clock: DeviceClock): Moment {
+  return { date: clock.deviceNow(), leadMs: dateLeadOf(clock) };
+}
+
 export const deviceClock: DeviceClock = {
   ...systemClock,
   deviceNow: () => Date.now(),

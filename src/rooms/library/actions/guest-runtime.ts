@@ -1,5 +1,6 @@
 import {
   EXECUTOR_KEY,
+  momentOf,
   RECEIPTS_PREFIX,
   RESPONSE_TOPIC,
   VERSION_KEY,
@@ -7,6 +8,7 @@ import {
   type ExecutorResponse,
   type GuestSeam,
   type Mirror,
+  type Moment,
 } from '../addon.ts';
 import { ActionCaller } from './caller/caller.ts';
 import { ActionViews } from './caller/views.ts';
@@ -43,8 +45,8 @@ export class GuestRuntime implements ActionContext {
       { key: RECEIPTS_PREFIX + seam.opening, also: FIXED_SCOPES },
       { onMessage: (hasChanged) => this.#onMirror(hasChanged), onEnd: (error) => this.#end(error) },
     );
-    this.caller.recentRevision.expectFromMirror();
-    seam.onWelcome((isOtherOrigin) => this.#onWelcome(isOtherOrigin));
+    this.caller.recentRevision.expectFromMirror(momentOf(seam.clock));
+    seam.onWelcome((isOtherOrigin, dialledOn) => this.#onWelcome(isOtherOrigin, dialledOn));
     seam.listen(RESPONSE_TOPIC, (response: ExecutorResponse) => this.caller.onResponse(response));
   }
 
@@ -52,10 +54,10 @@ export class GuestRuntime implements ActionContext {
    * Called when a member admits the guest. Applies the guest's permissions, and resends the pending calls, which the
    * previous member may have lost.
    */
-  #onWelcome(isOtherOrigin: boolean): void {
+  #onWelcome(isOtherOrigin: boolean, dialledOn: Moment): void {
     if (isOtherOrigin) this.caller.onRestore();
     this.views.dropForbiddenScopes(this.seam);
-    this.caller.recentRevision.expectFromMirror();
+    this.caller.recentRevision.expectFromMirror(dialledOn);
     this.caller.resend();
   }
 

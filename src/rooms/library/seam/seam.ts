@@ -3,7 +3,7 @@
  * add-on is a separate bundle, and gets these functions at run time so that an app does not ship their code twice.
  */
 
-import type { DeviceClock } from '../../../shared/base/clock.ts';
+import type { DeviceClock, Moment } from '../../../shared/base/clock.ts';
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import type { KeyRange } from '../../../core/kv/range.ts';
 import type { WatchScope } from '../../../node/contract/contract.ts';
@@ -236,7 +236,7 @@ export interface GuestSeam extends CommonSeam {
   /**
    * Registers a listener that is called whenever a member starts serving this guest. `isOtherOrigin` is true if the
    * guest has moved to or from a cluster that was restored from a backup. Receipts and revisions from the previous
-   * cluster are meaningless in that case.
+   * cluster are meaningless in that case. `dialledOn` is when the guest asked to be admitted.
    */
-  onWelcome(listener: (isOtherOrigin: boolean) => void): void;
+  onWelcome(listener: (isOtherOrigin: boolean, dialledOn: Moment) => void): void;
 }

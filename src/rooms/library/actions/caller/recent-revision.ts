@@ -1,4 +1,11 @@
-import { dateLeadOf, EXECUTOR_KEY, PARTED_MS, rangeOfPrefix, TRANSIENT_PREFIX } from '../../addon.ts';
+import {
+  EXECUTOR_KEY,
+  momentOf,
+  PARTED_MS,
+  rangeOfPrefix,
+  TRANSIENT_PREFIX,
+  type Moment,
+} from '../../addon.ts';
 import type { ActionContext } from '../common/context.ts';
 
 /**
@@ -15,12 +22,6 @@ const ON_TIME_AGE = 1.1 * RENEWAL_AGE;
 /** The timeout of the read that confirms a revision. No app call awaits it directly, so it can allow for slow links. */
 const READ_MS = 120_000;
 
-/** A wall-clock time, and how far that clock was ahead of the monotonic one. */
-interface Moment {
-  readonly date: number;
-  readonly leadMs: number;
-}
-
 /**
  * Tracks a revision that the leader has recently confirmed, which is sent with each new call.
  *
@@ -32,7 +33,7 @@ export class RecentRevision {
   /** The last confirmed revision and the wall-clock time at which it was requested, or null if there is none. */
   #confirmed: { readonly revision: number; readonly askedOn: Moment } | null = null;
   #isAsking = false;
-  /** The wall-clock time at which `expectFromMirror` was called, or null if no mirror message is awaited. */
+  /** The argument of `expectFromMirror`, or null if no mirror message is awaited. */
   #expectedOn: Moment | null = null;
 
   constructor(
@@ -55,10 +56,11 @@ export class RecentRevision {
 
   /**
    * Treats a guest's next mirror message as confirmation of a recent revision. This is safe because a member consults
-   * the leader when it admits a guest or starts a watch.
+   * the leader when it admits a guest or starts a watch. The confirmation dates from the request, `askedOn`, because
+   * the response may have waited through a sleep.
    */
-  expectFromMirror(): void {
-    this.#expectedOn = this.#now;
+  expectFromMirror(askedOn: Moment): void {
+    this.#expectedOn = askedOn;
   }
 
   onMirror(): void {
@@ -113,7 +115,6 @@ export class RecentRevision {
   }
 
   get #now(): Moment {
-    const { clock } = this.context.seam;
-    return { date: clock.deviceNow(), leadMs: dateLeadOf(clock) };
+    return momentOf(this.context.seam.clock);
   }
 }

@@ -1,4 +1,4 @@
-import type { DeviceClock } from '../../../../shared/base/clock.ts';
+import type { DeviceClock, Moment } from '../../../../shared/base/clock.ts';
 import { ClusterError } from '../../../../tab/api/cluster-error.ts';
 import type { Guest, GuestStatus } from '../../api/guest-types.ts';
 import type * as Data from '../../../../tab/api/types.ts';
@@ -97,7 +97,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   readonly #sharedClock: SharedClock;
   readonly #channels: Channels;
   readonly #presences = new Map<string, GuestPresence<V>>();
-  readonly #welcomeListeners = new Set<(isOtherOrigin: boolean) => void>();
+  readonly #welcomeListeners = new Set<(isOtherOrigin: boolean, dialledOn: Moment) => void>();
   readonly #setup: GuestSetup<V>;
   readonly #stopListening: () => void;
   /** Stops listening for sign-outs. A revoked guest listens until it is closed, because it still shows its entries. */
@@ -136,7 +136,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       random: () => fractionOf(platform.createSecret()),
       search: (onChange) => setup.search(onChange),
       earlyRequests: () => this.#data.earlyRequests(),
-      onWelcome: (welcome, early) => this.#onWelcome(welcome, early),
+      onWelcome: (welcome, early, dialledOn) => this.#onWelcome(welcome, early, dialledOn),
       onMessage: (message) => this.#onMessage(message),
       onProgress: () => this.#data.progress.onAdvanced(),
       onLockedOut: (how) => {
@@ -307,7 +307,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   /** Switches to the member that sent `welcome`. Resolves once that member has written the guest's presence entries. */
-  #onWelcome(welcome: Welcome, early: readonly EarlyRequest[]): Promise<unknown> {
+  #onWelcome(welcome: Welcome, early: readonly EarlyRequest[], dialledOn: Moment): Promise<unknown> {
     const { terms, history, origin, time, problems, sighting } = welcome;
     const last = this.#lastWelcome ?? welcome;
     // Detect a move to or from a restored cluster.
@@ -322,7 +322,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
     this.#setup.revisions.onWelcome(history, origin);
     this.#data.onWelcome(new Permit(terms, this.#tab), history, early);
     const writes = [...this.#presences.values()].map((presence) => presence.writeAgain());
-    for (const listener of this.#welcomeListeners) listener(isOtherOrigin);
+    for (const listener of this.#welcomeListeners) listener(isOtherOrigin, dialledOn);
     this.#onChange();
     return Promise.allSettled(writes);
   }

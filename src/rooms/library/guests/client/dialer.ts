@@ -1,5 +1,5 @@
 import { backoffMs } from '../../../../shared/base/backoff.ts';
-import type { DeviceClock } from '../../../../shared/base/clock.ts';
+import { momentOf, type DeviceClock, type Moment } from '../../../../shared/base/clock.ts';
 import { OpenObjects } from '../../seam/inspection.ts';
 import type { ListeningMember, MemberSearch } from '../network/network.ts';
 import { MessageStream, TICK_MS } from '../protocol/message-stream.ts';
@@ -68,7 +68,7 @@ interface DialerDeps {
    * Called when a new member starts serving this guest. `early` lists the requests already sent to that member. Must
    * resolve once the member has written the guest's presence entries.
    */
-  onWelcome(welcome: Welcome, early: readonly EarlyRequest[]): Promise<unknown>;
+  onWelcome(welcome: Welcome, early: readonly EarlyRequest[], dialledOn: Moment): Promise<unknown>;
   /** Receives the serving member's messages after its `welcome`. */
   onMessage(message: DataMessage | TopicDelivery): void;
   /** Called while a long message is arriving. */
@@ -276,6 +276,7 @@ export class Dialer {
   #dial(candidate: Candidate): void {
     const { clock } = this.deps;
     const wire = this.search.dial(candidate.member);
+    const dialledOn = momentOf(clock);
     let early: readonly EarlyRequest[] = [];
     wire.onPath = () => this.#review();
     wire.onEarlyData = () => {
@@ -289,7 +290,8 @@ export class Dialer {
     };
     const stream: MessageStream = new MessageStream(wire, clock, {
       onMessage: (message) => {
-        if (stream === candidate.stream) this.#onMessage(candidate, message as MemberMessage, early);
+        if (stream === candidate.stream)
+          this.#onMessage(candidate, message as MemberMessage, early, dialledOn);
       },
       onProgress: () => this.deps.onProgress(),
       onPing: () => {
@@ -308,16 +310,26 @@ export class Dialer {
     stream.send({ ...this.deps.hello(), connection: this.#dials } satisfies Hello);
   }
 
-  #onMessage(candidate: Candidate, message: MemberMessage, early: readonly EarlyRequest[]): void {
+  #onMessage(
+    candidate: Candidate,
+    message: MemberMessage,
+    early: readonly EarlyRequest[],
+    dialledOn: Moment,
+  ): void {
     // A `welcome` without a sighting comes from a member that is too old.
     if (message.type === 'welcome' && !Object.hasOwn(message, 'sighting')) this.#onLost(candidate, 'version');
-    else if (message.type === 'welcome') this.#onWelcome(candidate, message, early);
+    else if (message.type === 'welcome') this.#onWelcome(candidate, message, early, dialledOn);
     else if (message.type !== 'refused') this.deps.onMessage(message);
     else if (message.reason === 'revoked') this.deps.onLockedOut(message.isRemoved ? 'removed' : 'revoked');
     else this.#onLost(candidate, message.reason);
   }
 
-  #onWelcome(candidate: Candidate, welcome: Welcome, early: readonly EarlyRequest[]): void {
+  #onWelcome(
+    candidate: Candidate,
+    welcome: Welcome,
+    early: readonly EarlyRequest[],
+    dialledOn: Moment,
+  ): void {
     if (this.#hangUpAfterSleep()) return;
     // Check for a fork explicitly, because both of its sides may report the same history id.
     const isForked = welcome.problems.includes('forked');
@@ -346,7 +358,9 @@ export class Dialer {
     // The queue to an overdue member may never drain.
     const drained = this.#responsive === null ? null : formerStream?.drained();
     this.#setServing(candidate);
-    void Promise.all([this.deps.onWelcome(welcome, early), drained]).then(() => formerStream?.close());
+    void Promise.all([this.deps.onWelcome(welcome, early, dialledOn), drained]).then(() =>
+      formerStream?.close(),
+    );
   }
 
   #setServing(candidate: Candidate | null): void {
