@@ -5,7 +5,7 @@ import { defineConfig, type TestProjectConfiguration } from 'vitest/config';
 import type { BrowserInstanceOption } from 'vitest/node';
 import { BROWSER_ARGS, findBrowser } from './scripts/browser.mjs';
 import { GROUPS, isOnlyGate, patternsOf, type TestGroup } from './scripts/testing/groups.mjs';
-import { INDEXEDDB_TESTS, profileOf, usedBackEnds } from './tests/contracts/back-ends.ts';
+import { INDEXEDDB_TESTS, profileOf, usedBackEnds } from './tests/browser/back-ends.ts';
 import { BACK_ENDS, featureOf, type BackEnd } from './tests/e2e/support/back-ends.ts';
 import { LEAN_LAUNCH } from './tests/e2e/support/lean-launch.ts';
 import { bundledTests } from './tests/sim/support/bundled-tests.ts';
@@ -59,7 +59,7 @@ function instanceOf(backEnd: BackEnd): BrowserInstanceOption {
     browser: 'chromium',
     name: `browser (${backEnd})`,
     include: INDEXEDDB_TESTS,
-    setupFiles: [fileURLToPath(new URL('tests/contracts/back-end-setup.ts', import.meta.url))],
+    setupFiles: [fileURLToPath(new URL('tests/browser/back-end-setup.ts', import.meta.url))],
     provide: { backEnd },
     // Vitest uses a profile on disk only if the files run one at a time.
     fileParallelism: false,

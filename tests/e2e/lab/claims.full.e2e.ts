@@ -5,7 +5,7 @@ import { kept } from '../support/offline.ts';
 
 test.use({ serviceWorkers: 'allow' });
 
-/** page-claims.sweeps.full.test.ts checks many seeds in simulated tabs. */
+/** page-claims.full.test.ts checks many seeds in simulated tabs. */
 const SEED = 1;
 const STEPS = 6;
 

@@ -5,7 +5,7 @@ import { gather, test, type AppTab, type Driven } from '../support/app-site.ts';
 import { leap, setDeviceClock } from '../support/device-clock.ts';
 import { expect } from '../support/fixtures.ts';
 
-// tests/unit/library/actions and tests/unit/library test the decisions. These tests need real dates, threads and send buffers.
+// tests/rooms/library/actions and tests/rooms/library test the decisions. These tests need real dates, threads and send buffers.
 
 declare global {
   /** The numbers of the values that have arrived. */

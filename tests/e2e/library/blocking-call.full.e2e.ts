@@ -2,7 +2,7 @@ import type * as AddOn from '../../../src/rooms/library/actions/index.ts';
 import { gather, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 
-// tests/unit/library/actions/blocked-pages.test.ts has the rules. This test shows that a worker gets the last message of a page that never yields again.
+// tests/rooms/library/actions/blocked-pages.test.ts has the rules. This test shows that a worker gets the last message of a page that never yields again.
 
 declare global {
   var runAction: (name: 'add' | 'loop') => Promise<unknown>;

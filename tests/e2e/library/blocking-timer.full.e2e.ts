@@ -2,7 +2,7 @@ import type * as AddOn from '../../../src/rooms/library/actions/index.ts';
 import { gather, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
 
-// tests/unit/library/actions/blocking-timers.test.ts has the rules. This test shows that a browser keeps the hint of a page that never yields again.
+// tests/rooms/library/actions/blocking-timers.test.ts has the rules. This test shows that a browser keeps the hint of a page that never yields again.
 
 test('a timer with an endless loop fails after it has blocked two pages of the only browser', async ({
   context,

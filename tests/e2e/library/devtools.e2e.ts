@@ -5,7 +5,7 @@ import { gather, test } from '../support/app-site.ts';
 import { click, mount, plainPage } from '../support/devtools.ts';
 import { expect } from '../support/fixtures.ts';
 
-// tests/unit/devtools tests the logic in simulated tabs.
+// tests/rooms/devtools tests the logic in simulated tabs.
 
 const MARKUP = '<img src=x>';
 

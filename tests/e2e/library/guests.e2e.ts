@@ -11,7 +11,7 @@ import { firefoxPath } from '../support/firefox.ts';
 import { expect } from '../support/fixtures.ts';
 import { expectVisit, GuestTab, openMember, visit } from '../support/guest-tab.ts';
 
-// tests/unit/library/guests tests the decisions. These tests need a browser's WebCrypto, WebRTC, channels and locks.
+// tests/rooms/library/guests tests the decisions. These tests need a browser's WebCrypto, WebRTC, channels and locks.
 
 test('a guest in another browser gets a direct path, and loads no worker', async ({ otherBrowser, site }) => {
   const memberPage = await visit(await otherBrowser(), site.url);

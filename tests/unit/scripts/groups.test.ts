@@ -11,7 +11,7 @@ test.each([
   ['sim/tabs.test.ts', { group: 'node', tier: 'gate' }],
   ['full.test.ts', { group: 'node', tier: 'gate' }],
   ['clock.isolated.test.ts', { group: 'isolated', tier: 'gate' }],
-  ['ui\\axe.browser.full.test.ts', { group: 'browser', tier: 'full' }],
+  ['ui\\axe.full.test.ts', { group: 'browser', tier: 'full' }],
   ['e2e/release-0.0.1.e2e.ts', { group: 'busy', tier: 'gate' }],
   ['e2e/nat.full.e2e.ts', { group: 'busy', tier: 'full' }],
   ['e2e/lead.waiting.full.e2e.ts', { group: 'waiting', tier: 'full' }],

@@ -3,7 +3,7 @@ import { OWN_CAPABILITIES, type LocalMessage } from '../../../../../src/tab/mesh
 import { Topics } from '../../../../../src/tab/supervisor/topics.ts';
 import { memberOf, MeshPages, pageOf, type MeshPage } from '../../../../support/mesh-pages.ts';
 
-// The decisions of the mesh, on the simulator's sockets and connections. tests/contracts/mesh.browser.test.ts uses the real one.
+// The decisions of the mesh, on the simulator's sockets and connections. tests/browser/mesh.test.ts uses the real one.
 
 let web: MeshPages;
 beforeEach(async () => {

@@ -1,0 +1,3 @@
+import { seededProperties } from '../contracts/seeded-properties.ts';
+
+seededProperties();

@@ -1,0 +1,35 @@
+import { afterEach, beforeEach, vi } from 'vitest';
+import { openIndexedDbStorage } from '../../src/node/storage/indexeddb/indexeddb.ts';
+import { storageFaults, type FaultyDisk } from '../contracts/storage-faults-suite.ts';
+
+type Method = (this: unknown, ...args: unknown[]) => unknown;
+
+let onStep: (() => void) | null = null;
+
+function intercept(prototype: object, name: string): void {
+  const methods = prototype as Record<string, Method>;
+  const original = methods[name];
+  vi.spyOn(methods, name).mockImplementation(function (this: unknown, ...args) {
+    onStep?.();
+    return original?.apply(this, args);
+  });
+}
+
+beforeEach(() => {
+  intercept(IDBObjectStore.prototype, 'put');
+  intercept(IDBObjectStore.prototype, 'delete');
+  intercept(IDBTransaction.prototype, 'commit');
+});
+afterEach(() => vi.restoreAllMocks());
+
+const disk: FaultyDisk = (step) => {
+  onStep = step;
+  const identity = { clusterId: 'cluster-of-faults', memberId: crypto.randomUUID() };
+  const open = () =>
+    openIndexedDbStorage(identity, (error) => {
+      throw error;
+    });
+  return { open, inspect: open };
+};
+
+storageFaults('IndexedDB', disk, 6);

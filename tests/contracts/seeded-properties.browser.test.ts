@@ -1,3 +1,0 @@
-import { seededProperties } from './seeded-properties.ts';
-
-seededProperties();
