@@ -1,28 +1,30 @@
 import { defineConfig } from '@playwright/test';
 import fc from 'fast-check';
-import { E2E_GROUPS, patternsOf } from './scripts/testing/groups.mjs';
 import { LAUNCH } from './tests/e2e/support/launch.ts';
 import { LEAN_LAUNCH } from './tests/e2e/support/lean-launch.ts';
-import { meterPlaywright } from './tests/e2e/support/meter-playwright.ts';
 import { pinFonts } from './tests/support/pin-fonts.ts';
 import { testSeed } from './tests/support/test-seed.ts';
+import { leftOutTests } from './tests/support/test-tier.ts';
 
 pinFonts();
-meterPlaywright();
 // Each worker loads this file before its tests.
 fc.configureGlobal({ seed: testSeed() });
 
 // Playwright sets FORCE_COLOR in its workers. Beside NO_COLOR, each Node that a test starts would print a warning.
 delete process.env['NO_COLOR'];
 
+/** These tests mostly wait for the timers of a cluster or of the browser, and use little CPU. */
+const WAITING = '**/*.waiting{,.full}.e2e.ts';
+
 export default defineConfig({
   testDir: 'tests/e2e',
   globalSetup: './tests/e2e/support/global-setup.ts',
-  workers: Object.values(E2E_GROUPS).reduce((sum, { workers }) => sum + workers, 0),
-  projects: Object.entries(E2E_GROUPS).map(([name, { workers }]) => {
-    const { include, exclude } = patternsOf(name, 'e2e');
-    return { name, testMatch: include, testIgnore: exclude, workers };
-  }),
+  // Two busy tests and one that waits leave a machine with two cores enough.
+  workers: 3,
+  projects: [
+    { name: 'waiting', workers: 1, testMatch: WAITING, testIgnore: leftOutTests() },
+    { name: 'busy', workers: 2, testMatch: '**/*.{e2e,spec}.ts', testIgnore: [WAITING, ...leftOutTests()] },
+  ],
   // A retry would hide a race; machines are slow and shared, so limits are generous.
   retries: 0,
   timeout: 180_000,

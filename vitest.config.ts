@@ -1,20 +1,22 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { playwright } from '@vitest/browser-playwright';
-import { defineConfig, type TestProjectConfiguration } from 'vitest/config';
+import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import type { BrowserInstanceOption } from 'vitest/node';
 import { BROWSER_ARGS, findBrowser } from './scripts/browser.mjs';
-import { GROUPS, isOnlyGate, patternsOf, type TestGroup } from './scripts/testing/groups.mjs';
 import { INDEXEDDB_TESTS, profileOf, usedBackEnds } from './tests/browser/back-ends.ts';
 import { BACK_ENDS, featureOf, type BackEnd } from './tests/e2e/support/back-ends.ts';
 import { LEAN_LAUNCH } from './tests/e2e/support/lean-launch.ts';
 import { bundledTests } from './tests/sim/support/bundled-tests.ts';
 import { pinFonts } from './tests/support/pin-fonts.ts';
 import { testSeed } from './tests/support/test-seed.ts';
+import { leftOutTests } from './tests/support/test-tier.ts';
 
 pinFonts();
 
 const { executablePath, args } = LEAN_LAUNCH ?? { executablePath: findBrowser(), args: BROWSER_ARGS };
+
+const LEFT_OUT = leftOutTests();
 
 /** The simulators allocate a lot. A heap that starts large needs fewer garbage collections. */
 const LARGE_HEAP = ['--min-semi-space-size=32', '--max-semi-space-size=32', '--initial-old-space-size=512'];
@@ -25,29 +27,32 @@ const PAGE_JS_FLAGS = `--js-flags=${LARGE_HEAP.join(' ')} --no-turbofan`;
  * In CI, a sweep gets about a tenth of a core until all other tests have ended. The full tier's other tests take up to two
  * hours, and some of its sweeps need minutes of CPU time.
  */
-const SWEEP_TIMEOUT_MS = isOnlyGate() ? 1_500_000 : 7_200_000;
+const SWEEP_TIMEOUT_MS = LEFT_OUT.length > 0 ? 1_500_000 : 7_200_000;
+const ROOM_TIMEOUT_MS = 900_000;
 
 const SHARED_SETUP = ['tests/support/equal-bytes.ts', 'tests/support/seed-properties.ts'];
 
-function filesOf(group: string): { include: string[]; exclude: string[] } {
-  const { include, exclude } = patternsOf(group, 'test');
-  return { include: include.map((pattern) => `tests/${pattern}`), exclude };
+type Project = TestProjectInlineConfiguration;
+type Options = Project['test'];
+
+function filesIn(folders: string[], ending = 'test.ts'): { include: string[]; exclude: string[] } {
+  return { include: folders.map((folder) => `tests/${folder}/**/*.${ending}`), exclude: LEFT_OUT };
 }
 
-function projectOf([name, group]: [string, TestGroup]): TestProjectConfiguration {
-  return {
-    plugins: group.isBundled === true ? [bundledTests] : [],
-    test: {
-      name,
-      environment: 'node',
-      // Machines are slow and shared.
-      testTimeout: group.part === 'sweeps' ? SWEEP_TIMEOUT_MS : 300_000,
-      execArgv: group.hasLargeHeap === true ? LARGE_HEAP : [],
-      isolate: group.sharesProcess !== true,
-      ...filesOf(name),
-      setupFiles: ['tests/support/meter-vitest.ts', ...SHARED_SETUP],
-    },
-  };
+/** Each file gets its own process. */
+function inNode(name: string, folders: string[], options: Options = {}): Project {
+  // Machines are slow and shared.
+  return { test: { name, testTimeout: 300_000, ...filesIn(folders), setupFiles: SHARED_SETUP, ...options } };
+}
+
+/** Loading the sources for each file would take a third of the time, so only `.isolated` files get their own process. */
+function inSharedProcess(name: string, folders: string[], options: Options = {}): Project[] {
+  const isolated = filesIn(folders, 'isolated{,.full}.test.ts');
+  const exclude = [...LEFT_OUT, ...isolated.include];
+  return [
+    inNode(name, folders, { ...options, exclude, isolate: false, execArgv: LARGE_HEAP }),
+    inNode(`${name}-isolated`, folders, { ...options, ...isolated }),
+  ];
 }
 
 function launchOptionsWith(...more: string[]): { args: string[]; executablePath?: string } {
@@ -76,7 +81,13 @@ export default defineConfig({
     maxWorkers: Math.max(2, availableParallelism() - 1),
     provide: { testSeed: testSeed() },
     projects: [
-      ...Object.entries(GROUPS).map(projectOf),
+      ...inSharedProcess('unit', ['unit', 'paper', 'scenarios', 'replays', 'contracts']),
+      ...inSharedProcess('rooms', ['rooms'], { testTimeout: ROOM_TIMEOUT_MS }),
+      inNode('commands', ['commands', 'exercise']),
+      {
+        ...inNode('sim', ['sim', 'explore'], { execArgv: LARGE_HEAP, testTimeout: SWEEP_TIMEOUT_MS }),
+        plugins: [bundledTests],
+      },
       {
         // Each test file would otherwise revalidate hundreds of modules. Only a watching run sees them change.
         server: { headers: process.argv.includes('run') ? { 'Cache-Control': 'max-age=3600' } : {} },
@@ -120,7 +131,7 @@ export default defineConfig({
           // Machines are slow and shared, and what is out of sight is renewed seldom.
           testTimeout: 180_000,
           expect: { poll: { timeout: 15_000 } },
-          ...filesOf('browser'),
+          ...filesIn(['browser', 'ui']),
           setupFiles: ['tests/ui/setup.ts', ...SHARED_SETUP],
           browser: {
             enabled: true,
@@ -129,7 +140,7 @@ export default defineConfig({
             provider: playwright({ launchOptions: launchOptionsWith() }),
             commands: { usedBackEnds: (_, requested: BackEnd) => usedBackEnds(requested) },
             instances: [
-              { browser: 'chromium', exclude: [...filesOf('browser').exclude, ...INDEXEDDB_TESTS] },
+              { browser: 'chromium', exclude: [...LEFT_OUT, ...INDEXEDDB_TESTS] },
               ...BACK_ENDS.map(instanceOf),
             ],
           },

@@ -24,16 +24,7 @@ test('the unit tests mirror the folders of the source', () => {
     readdirSync(join(ROOT, path), { withFileTypes: true }).flatMap((entry) =>
       entry.isDirectory() ? entry.name : [],
     );
-  // `tools` has the tests of the benchmarks, the comparison and mutation testing.
-  expect(foldersIn('tests/unit').sort()).toEqual(
-    [
-      ...foldersIn('src').filter((name) => name !== 'rooms'),
-      'devtools',
-      'library',
-      'test-kits',
-      'scripts',
-      'signaling',
-      'tools',
-    ].sort(),
-  );
+  const ofCluster = foldersIn('src').filter((name) => name !== 'rooms');
+  expect(foldersIn('tests/unit').sort()).toEqual([...ofCluster, 'scripts', 'signaling'].sort());
+  expect(foldersIn('tests/rooms')).toEqual(expect.arrayContaining(foldersIn('src/rooms')));
 });

@@ -1,5 +1,4 @@
 import { basename, dirname } from 'node:path';
-import { GROUPS, placeOf } from '../../scripts/testing/groups.mjs';
 import type { Edit } from './edits.ts';
 import type { Sources } from './sources.ts';
 
@@ -17,35 +16,35 @@ export interface Test {
 
 /** The tests of other code than the library run only on request. */
 const OF_OTHER_CODE =
-  /^tests\/unit\/(docs\.|(cli|instruments\/(check|trace)|lab|library\/bindings|scripts|signaling|tools)\/)/;
+  /^tests\/(commands|(unit|rooms)\/(docs\.|(cli|instruments\/(check|trace)|keeper|lab|library\/bindings|scripts|signaling)\/))/;
 /** The process of a bundle lacks jsdom, and cannot replace a module. */
 const NEEDS_VITEST = /@vitest-environment|\bvi\.(mock|doMock)\(/;
 /** The other tests of the simulator are long, and these run it one seed at a time. */
-const BY_SEED = ['seeds', 'tabs'];
+const BY_SEED = /(-seeds|scenario|interrupted-recovery)\.test\.ts$/;
+const IN_NODE = /^tests\/(?!browser\/|ui\/).*\.test\.ts$/;
+const SHARES_PROCESS = /^tests\/(unit|paper|scenarios|replays|contracts|rooms)\/(?!.*\.isolated\.)/;
 /**
  * The tests run in stages, each in its own process, up to these totals of CPU time. Most edits fail in the first stage.
  */
 const STAGES_MS = [1000, 6000, Infinity];
 
-const groupOf = (file: string): string => placeOf(file)?.group ?? '';
-
 /** The test files of a file or folder that run in Node. */
 export function testFilesIn(sources: Sources, path: string): string[] {
-  return sources.filesIn(path).filter((file) => groupOf(file) in GROUPS);
+  return sources.filesIn(path).filter((file) => IN_NODE.test(file));
 }
 
 export function defaultTestFiles(sources: Sources): string[] {
   return testFilesIn(sources, 'tests')
-    .filter((file) => placeOf(file)?.tier === 'gate')
+    .filter((file) => !file.includes('.full.'))
     .filter((file) => !OF_OTHER_CODE.test(file) && !NEEDS_VITEST.test(sources.text(file)))
-    .filter((file) => !file.startsWith('tests/sim/') || BY_SEED.includes(groupOf(file)));
+    .filter((file) => !file.startsWith('tests/sim/') || BY_SEED.test(file));
 }
 
 /** Splits tests or files into groups, each of which can share one process. */
 export function processesOf<T extends { readonly file: string }>(tests: readonly T[]): T[][] {
   const groups = new Map<string, T[]>();
   for (const test of tests) {
-    const key = GROUPS[groupOf(test.file)]?.sharesProcess === true ? '' : test.file;
+    const key = SHARES_PROCESS.test(test.file) ? '' : test.file;
     groups.set(key, [...(groups.get(key) ?? []), test]);
   }
   return [...groups.values()];

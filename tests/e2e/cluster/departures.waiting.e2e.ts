@@ -1,7 +1,7 @@
 import type { Page } from '@playwright/test';
 import { forceTurn } from '../../../tools/bench/force-turn.ts';
 import { AppTab, gather, IN_ONE_BROWSER, test, type Driven } from '../support/app-site.ts';
-import { expect, MAIN } from '../support/fixtures.ts';
+import { expect } from '../support/fixtures.ts';
 
 // Simulated tabs test the logic and its timing. These tests show that browsers give the notices and free the locks on which
 // it relies.
@@ -57,17 +57,15 @@ for (const [quorum, call] of [
   });
 }
 
-test(
-  'with a dynamic quorum, the host can write after the guests have closed their tabs',
-  MAIN,
-  async ({ newPage }) => {
-    const [host, first, second] = await gather([await newPage(), await newPage(), await newPage()], DYNAMIC);
-    await first.page.close();
-    await host.untilVoters('A');
-    await second.page.close();
-    await host.expectToWrite();
-  },
-);
+test('with a dynamic quorum, the host can write after the guests have closed their tabs', async ({
+  newPage,
+}) => {
+  const [host, first, second] = await gather([await newPage(), await newPage(), await newPage()], DYNAMIC);
+  await first.page.close();
+  await host.untilVoters('A');
+  await second.page.close();
+  await host.expectToWrite();
+});
 
 test('a closing leader notifies its peers, and after quorum loss an old link leads to the successor room', async ({
   newPage,

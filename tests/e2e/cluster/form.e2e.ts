@@ -1,7 +1,7 @@
 import { untilLoaded } from '../../../src/cli/drive/browser.ts';
-import { agreedLeader, directTo, expect, openCluster, Tab, MAIN, test } from '../support/fixtures.ts';
+import { agreedLeader, directTo, expect, openCluster, Tab, test } from '../support/fixtures.ts';
 
-test('three tabs of one profile form one cluster over WebRTC', MAIN, async ({ context, server }) => {
+test('three tabs of one profile form one cluster over WebRTC', async ({ context, server }) => {
   await context.addInitScript(() => {
     const connections: RTCPeerConnection[] = [];
     Object.assign(globalThis, { connections });

@@ -1,5 +1,5 @@
 import type { LinkCounters } from '../../../src/lab/model/api.ts';
-import { agreedLeader, connectedTo, expect, Tab, MAIN, test, goTo } from '../support/fixtures.ts';
+import { agreedLeader, connectedTo, expect, Tab, test, goTo } from '../support/fixtures.ts';
 import { shareCluster } from '../support/shared-cluster.ts';
 
 const preset = (tab: Tab, name: string, ...names: string[]): Promise<string[]> =>
@@ -195,7 +195,7 @@ test('fault rules outlive the tab that set them, reach tabs that join later, and
   for (const tab of [a, b, late]) expect(await rules(tab)).toEqual([]);
 });
 
-test('any tab can pause, crash and restart any node, and no acknowledged write is lost', MAIN, async () => {
+test('any tab can pause, crash and restart any node, and no acknowledged write is lost', async () => {
   const tabs = await cluster.tabs();
   const [a, b, c] = await three(tabs);
   expect(await a.put('key', '1')).toMatchObject({ outcome: 'ok' });

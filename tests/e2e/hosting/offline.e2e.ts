@@ -1,37 +1,36 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { RealBrowser } from '../../../src/cli/drive/browser.ts';
-import { expect, openCluster, openTabs, ROOT, Tab, MAIN, test } from '../support/fixtures.ts';
+import { expect, openCluster, openTabs, ROOT, Tab, test } from '../support/fixtures.ts';
 import { LAUNCH } from '../support/launch.ts';
 import { expectToWork, kept } from '../support/offline.ts';
 
 test.use({ serviceWorkers: 'allow' });
 
-test(
-  'with the server stopped, three tabs reload, a fourth opens, and all read and write',
-  MAIN,
-  async ({ context, server }) => {
-    const tabs = await openCluster(context, server.url, 3);
-    const [first] = tabs;
-    if (first === undefined) throw new Error('three tabs');
-    expect(await first.put('before', 'kept')).toMatchObject({ outcome: 'ok' });
-    await kept(first);
-    const ids = (await Promise.all(tabs.map((tab) => tab.status()))).map(({ memberId }) => memberId);
-    await server.stop();
+test('with the server stopped, three tabs reload, a fourth opens, and all read and write', async ({
+  context,
+  server,
+}) => {
+  const tabs = await openCluster(context, server.url, 3);
+  const [first] = tabs;
+  if (first === undefined) throw new Error('three tabs');
+  expect(await first.put('before', 'kept')).toMatchObject({ outcome: 'ok' });
+  await kept(first);
+  const ids = (await Promise.all(tabs.map((tab) => tab.status()))).map(({ memberId }) => memberId);
+  await server.stop();
 
-    await Promise.all(tabs.map((tab) => tab.reload()));
-    for (const [position, tab] of tabs.entries()) expect((await tab.ready()).memberId).toBe(ids[position]);
-    // The page's address stays as it was typed.
-    const address = `${server.url}?heartbeatMs=120`;
-    const fourth = await Tab.open(context, address);
-    await expectToWork([...tabs, fourth]);
-    expect(fourth.page.url()).toMatch(new RegExp(`\\?heartbeatMs=120#c=`));
-    expect(await fourth.get('before')).toEqual({ outcome: 'ok', value: 'kept' });
-    await fourth.page.getByRole('button', { name: 'Signaling server offline' }).click();
-    await fourth.page.locator('tabraft-status-mark').getByText('More', { exact: true }).click();
-    await expect(fourth.page.getByText(/Tabs in this browser can still find each other/)).toBeVisible();
-  },
-);
+  await Promise.all(tabs.map((tab) => tab.reload()));
+  for (const [position, tab] of tabs.entries()) expect((await tab.ready()).memberId).toBe(ids[position]);
+  // The page's address stays as it was typed.
+  const address = `${server.url}?heartbeatMs=120`;
+  const fourth = await Tab.open(context, address);
+  await expectToWork([...tabs, fourth]);
+  expect(fourth.page.url()).toMatch(new RegExp(`\\?heartbeatMs=120#c=`));
+  expect(await fourth.get('before')).toEqual({ outcome: 'ok', value: 'kept' });
+  await fourth.page.getByRole('button', { name: 'Signaling server offline' }).click();
+  await fourth.page.locator('tabraft-status-mark').getByText('More', { exact: true }).click();
+  await expect(fourth.page.getByText(/Tabs in this browser can still find each other/)).toBeVisible();
+});
 
 /** Chromium writes the names of new caches some seconds after their content. */
 async function cachesOnDisk(profile: string, url: string): Promise<number> {

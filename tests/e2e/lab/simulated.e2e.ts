@@ -1,7 +1,7 @@
 import type { Page } from '@playwright/test';
 import { runCommand } from '../support/command.ts';
 import { firefoxPath, test } from '../support/firefox.ts';
-import { expect, goTo, MAIN, showDetails, Tab } from '../support/fixtures.ts';
+import { expect, goTo, showDetails, Tab } from '../support/fixtures.ts';
 import { goOn, next, sentence } from '../support/lesson-reader.ts';
 import { kept } from '../support/offline.ts';
 
@@ -12,30 +12,27 @@ const notice = (page: Page) => page.locator('tabraft-time-bar .notice');
 test.describe('offline', () => {
   test.use({ serviceWorkers: 'allow', viewport: { width: 390, height: 800 } });
 
-  test(
-    'one tab on a phone runs a lesson to its end, and returns to its real node',
-    MAIN,
-    async ({ context, server }) => {
-      const tab = await Tab.open(context, server.url);
-      const { page } = tab;
-      await tab.ready();
-      await kept(tab);
-      await server.stop();
-      await tab.reload();
-      await goTo(page, 'Learn');
-      await button(page, 'Simulate: The leader dies').click();
-      await expect(page.getByRole('status', { name: 'Cluster state' })).toHaveText(
-        /Simulated: your node is A/,
-      );
-      await expect(next(page)).toBeFocused();
-      await expect(sentence(page)).toBeInViewport({ ratio: 1 });
-      await goOn(page);
-      await button(page, 'Menu').click();
-      await button(page, 'Real tabs').click();
-      await expect(page.getByText('A is the only member.')).toBeVisible();
-      expect(await tab.put('key', 'value')).toMatchObject({ outcome: 'ok' });
-    },
-  );
+  test('one tab on a phone runs a lesson to its end, and returns to its real node', async ({
+    context,
+    server,
+  }) => {
+    const tab = await Tab.open(context, server.url);
+    const { page } = tab;
+    await tab.ready();
+    await kept(tab);
+    await server.stop();
+    await tab.reload();
+    await goTo(page, 'Learn');
+    await button(page, 'Simulate: The leader dies').click();
+    await expect(page.getByRole('status', { name: 'Cluster state' })).toHaveText(/Simulated: your node is A/);
+    await expect(next(page)).toBeFocused();
+    await expect(sentence(page)).toBeInViewport({ ratio: 1 });
+    await goOn(page);
+    await button(page, 'Menu').click();
+    await button(page, 'Real tabs').click();
+    await expect(page.getByText('A is the only member.')).toBeVisible();
+    expect(await tab.put('key', 'value')).toMatchObject({ outcome: 'ok' });
+  });
 });
 
 test('the simulator loads on demand, and a link opens the same moment in Chromium and Firefox', async ({

@@ -8,9 +8,6 @@ import { startServer, type RunningServer } from '../../../signaling/http.ts';
 import type { Status, Tabraft } from '../../../src/lab/model/api.ts';
 import { RealBrowser, untilLoaded } from '../../../src/cli/drive/browser.ts';
 
-/** Marks a test that `npm test` runs in addition to the `.spec.ts` files. */
-export const MAIN = { tag: '@main' };
-
 export const ROOT = join(import.meta.dirname, '../../..');
 
 /** The server that `npm start` runs, over the built page; it can go away and come back on its port. */

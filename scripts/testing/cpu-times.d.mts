@@ -1,1 +1,0 @@
-export function tableOf(records: string): string[];

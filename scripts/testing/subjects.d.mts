@@ -1,3 +1,0 @@
-export function primaryTests(): string[];
-export function secondaryTests(): string[];
-export function testsOfNodeCode(): string[];

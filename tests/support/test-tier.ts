@@ -1,0 +1,6 @@
+/** The patterns of the test files that this run leaves out. `.ci/run` sets `TEST_TIER=gate`, unless it gets `--all`. */
+export function leftOutTests(tier = process.env['TEST_TIER'] ?? ''): string[] {
+  if (tier === '') return [];
+  if (tier === 'gate') return ['**/*.full.*.ts'];
+  throw new Error(`TEST_TIER: expected "gate", or no value for all tests, received "${tier}"`);
+}
