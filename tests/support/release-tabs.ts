@@ -14,7 +14,7 @@ import type {
 import type { Mesh } from '../../src/tab/mesh/mesh.ts';
 import type { AppKind, createRoomWorker } from '../../src/rooms/library/worker/app-node.ts';
 import type { RoomWorkerPlatform } from '../../src/rooms/library/worker/platform/platform.ts';
-import type { TestHook } from '../../src/rooms/library/platform.ts';
+import type { GuestNetwork, guestNetworkOf, TestHook } from '../../src/rooms/library/platform.ts';
 import { roomPrefix } from '../../src/shared/base/storage-keys.ts';
 import { SimBrowser } from '../../src/rooms/simulated-browser/device/browser.ts';
 import { SimTab } from '../../src/rooms/simulated-browser/tab.ts';
@@ -27,7 +27,7 @@ const ENTRY = `
   export * from './src/library/index.ts';
   export { openGuest } from './src/library/guest.ts';
   export { withActions } from './src/library/actions/index.ts';
-  export { Mesh } from './src/tab/mesh/mesh.ts';
+  export { guestNetworkOf, Mesh } from './src/library/platform.ts';
   export { APP_NODE, createRoomWorker } from './src/library/worker/app-node.ts';`;
 
 const ENTRY_UP_TO_0_7_0 = `
@@ -35,6 +35,7 @@ const ENTRY_UP_TO_0_7_0 = `
   export { openGuest } from './src/cluster/guest.ts';
   export { withActions } from './src/actions/index.ts';
   export { Mesh } from './src/cluster/mesh/mesh.ts';
+  export { guestNetworkOf } from './src/cluster/platform.ts';
   export { APP_NODE } from './src/node/app-node.ts';
   import { WorkerMain } from './src/node/worker-main.ts';
   export const createRoomWorker = (platform, kind) => new WorkerMain(platform, kind, false).api;`;
@@ -48,6 +49,7 @@ export interface ReleaseCode {
   readonly openGuest: typeof openGuest;
   readonly withActions: typeof withActions;
   readonly Mesh: typeof Mesh;
+  readonly guestNetworkOf: typeof guestNetworkOf;
   readonly APP_NODE: AppKind;
   readonly createRoomWorker: typeof createRoomWorker;
 }
@@ -72,10 +74,15 @@ export async function loadRelease(version: Version): Promise<ReleaseCode> {
 export class ReleaseTab extends SimTab {
   constructor(
     private readonly code: ReleaseCode,
-    tabs: SimTabs,
+    private readonly tabs: SimTabs,
     browser = new SimBrowser(tabs.time, tabs.options.diskMs),
   ) {
     super(tabs, browser);
+  }
+
+  override get guestNetwork(): GuestNetwork {
+    const { links, taps } = this.tabs;
+    return taps.tapGuests(this.page, this.code.guestNetworkOf(links.webOf(this.page, this.browser)));
   }
 
   override openCluster(options: unknown): Promise<never> {
