@@ -98,7 +98,7 @@ export default defineConfig({
             '@awesome.me/webawesome/dist/components/callout/callout.js',
             '@awesome.me/webawesome/dist/components/input/input.js',
             '@awesome.me/webawesome/dist/components/progress-bar/progress-bar.js',
-            '@exodus/bytes/encoding-lite.js',
+            '@exodus/bytes/encoding-browser.js',
             '@scure/base',
             '@tanstack/lit-virtual',
             'axe-core',

@@ -16,7 +16,7 @@ import { readConfig } from '../../../signaling/site/services.ts';
 import { unreadConfigNotice } from '../../../signaling/site/unread-config.ts';
 import { NODE_DEFAULTS, type NodeConfig } from '../../shared/config/node-config.ts';
 import { parseConfig } from '../../shared/config/schema.ts';
-import { TextFileDecoder } from '../../shared/text/decode.ts';
+import { decodeText } from '../../shared/text/decode.ts';
 import { jsonError } from '../../shared/text/json.ts';
 import { plural } from '../../shared/text/plural.ts';
 import { print, printError } from '../common/print.mjs';
@@ -178,7 +178,10 @@ async function serversAt(url: string): Promise<NodeConfig['servers']> {
   const response = await fetch(new URL('config.json', url), {
     signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS),
   });
-  const text = new TextFileDecoder('replace').decode(new Uint8Array(await response.arrayBuffer()), true);
+  const text = await response
+    .arrayBuffer()
+    .then((bytes) => decodeText(new Uint8Array(bytes)))
+    .catch(() => '');
   // A static host may have no such file, and may answer with a page instead. The page reports an invalid file itself.
   const checked = response.ok && jsonError(text) === null ? parseConfig(JSON.parse(text)) : null;
   return checked?.ok === true ? checked.config.servers : NODE_DEFAULTS.servers;

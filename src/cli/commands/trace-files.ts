@@ -2,6 +2,7 @@ import { readdirSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import type { MemberId } from '../../core/common/ids.ts';
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
+import { UNDECODABLE } from '../../shared/text/decode.ts';
 import { jsonError } from '../../shared/text/json.ts';
 import { parseEvent } from '../../instruments/trace/events/lines.ts';
 import { readLines } from './read-text.ts';
@@ -65,12 +66,14 @@ const SAMPLED_LINES = 10;
 
 /** Finds the nodes' traces by name, and exported ones by content. `output` is the file that the monitor will write. */
 export function findTraceFiles(directory: string, output: string | null): FoundFiles {
-  const files = readdirSync(directory)
+  const all = readdirSync(directory)
     .sort()
     .map((name) => join(directory, name));
+  const undecodable = all.filter(isUndecodable);
+  const files = all.filter((file) => !undecodable.includes(file));
   const hasNodeTraces = files.some(isOfNode);
   const traces: string[] = [];
-  const skipped: string[] = [];
+  const skipped = undecodable.map((file) => `Skipped ${file}: ${UNDECODABLE}.`);
   for (const file of files) {
     if (isOfNode(file)) traces.push(file);
     else if (output !== null && resolve(file) === resolve(output)) continue;
@@ -99,6 +102,12 @@ export function findTraceFiles(directory: string, output: string | null): FoundF
     logs: files.filter((file) => file.endsWith('.log')),
     skipped,
   };
+}
+
+/** Read as UTF-8, a file in UTF-16 has NUL characters on every line. */
+function isUndecodable(file: string): boolean {
+  const isInput = MAY_BE_TRACE.test(file) || file.endsWith('.log');
+  return isInput && firstLinesOf(file, 1).some((line) => line.includes('\0'));
 }
 
 function isOfNode(file: string): boolean {

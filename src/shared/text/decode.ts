@@ -1,27 +1,22 @@
-import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
+import { legacyHookDecode } from '@exodus/bytes/encoding-browser.js';
 
-export const UNDECODABLE = 'it is neither UTF-8 nor UTF-16 with a byte-order mark; save it as UTF-8';
+/** Why a file cannot be read as text. */
+export const UNDECODABLE = 'its encoding is not supported; save it as UTF-8';
 
-/** Decodes a whole file. Throws if it has invalid bytes. */
+/** Decodes a whole file of UTF-8, or of UTF-16 with a byte-order mark. Throws for any other file. */
 export function decodeText(bytes: Uint8Array): string {
-  return new TextFileDecoder().decode(bytes, true);
+  const text = legacyHookDecode(bytes);
+  // The decoder never throws. UTF-16 without the mark leaves NUL characters in the text, and invalid bytes U+FFFD.
+  if (text.includes('\0') || (text.includes('\uFFFD') && !isUtf8(bytes))) throw new Error(UNDECODABLE);
+  return text;
 }
 
-/** Decodes a file piece by piece: as UTF-8, unless its first piece starts with a byte-order mark of UTF-16. */
-export class TextFileDecoder {
-  #decoder: TextDecoder | null = null;
-
-  /** `invalidBytes`: whether `decode` throws at invalid bytes, or returns U+FFFD in their place. */
-  constructor(private readonly invalidBytes: 'throw' | 'replace' = 'throw') {}
-
-  decode(piece: Uint8Array, isLast: boolean): string {
-    this.#decoder ??= new TextDecoder(getBOMEncoding(piece) ?? 'utf-8', {
-      fatal: this.invalidBytes === 'throw',
-    });
-    try {
-      return this.#decoder.decode(piece, { stream: !isLast });
-    } catch (cause) {
-      throw cause instanceof TypeError ? new Error(UNDECODABLE, { cause }) : cause;
-    }
+/** A valid file can contain U+FFFD too. */
+function isUtf8(bytes: Uint8Array): boolean {
+  try {
+    new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+    return true;
+  } catch {
+    return false;
   }
 }

@@ -115,7 +115,7 @@ describe('npm run check', () => {
     const latin = file('latin.jsonl', Buffer.from(text, 'latin1'));
     expect(await check(latin)).toMatchObject({
       status: 2,
-      err: `${latin}: cannot be read: it is neither UTF-8 nor UTF-16 with a byte-order mark; save it as UTF-8\n`,
+      err: `${latin}: cannot be read: its encoding is not supported; save it as UTF-8\n`,
     });
   });
 

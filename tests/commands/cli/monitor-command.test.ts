@@ -105,22 +105,33 @@ describe('npm run monitor', () => {
     );
   });
 
-  it('traces and logs are read in any supported encoding and line ending', LIMIT, async () => {
-    writeTraces(events);
-    const log = '2026-11-28T01:00:00.000Z info one\nmore\n2026-11-28T01:00:01.000Z info two\n';
-    writeFileSync(join(directory, 'A.log'), log);
-    const plain = await monitor();
-    const resave = (name: string, how: (typeof SAVED_AS)[number]): void => {
-      const file = join(directory, name);
-      writeFileSync(file, saved(readFileSync(file, 'utf8'), how));
-    };
-    resave('A.trace.jsonl', 'UTF-16 with a byte-order mark and CRLF');
-    resave('B.trace.jsonl', 'UTF-8 with a byte-order mark');
-    resave('C.trace.jsonl', 'UTF-8 with lone CR');
-    resave('A.log', 'UTF-16 with a byte-order mark and CRLF');
-    expect(await monitor()).toEqual(plain);
-    expect(plain.out).toContain('more');
-  });
+  it(
+    'traces and logs are read with any line ending, and UTF-16 is skipped with the cause',
+    LIMIT,
+    async () => {
+      writeTraces(events);
+      const log = '2026-11-28T01:00:00.000Z info one\nmore\n2026-11-28T01:00:01.000Z info two\n';
+      writeFileSync(join(directory, 'A.log'), log);
+      const plain = await monitor();
+      const resave = (name: string, how: (typeof SAVED_AS)[number]): void => {
+        const file = join(directory, name);
+        writeFileSync(file, saved(readFileSync(file, 'utf8'), how));
+      };
+      resave('A.trace.jsonl', 'UTF-8 with CRLF');
+      resave('B.trace.jsonl', 'UTF-8 with a byte-order mark');
+      resave('C.trace.jsonl', 'UTF-8 with lone CR');
+      resave('A.log', 'UTF-8 with CRLF');
+      expect(await monitor()).toEqual(plain);
+      expect(plain.out).toContain('more');
+
+      resave('A.trace.jsonl', 'UTF-16 with a byte-order mark and CRLF');
+      writeFileSync(join(directory, 'A.log'), log, 'utf16le');
+      const { err } = await monitor();
+      for (const name of ['A.trace.jsonl', 'A.log'])
+        expect(err).toContain(`${name}: its encoding is not supported; save it as UTF-8.`);
+      expect(err).not.toContain('not JSON');
+    },
+  );
 
   it('a device’s sleep is reported, and its events are placed at the correct time', LIMIT, async () => {
     const sleeps = [{ at: 3000, ms: 60_000 }];

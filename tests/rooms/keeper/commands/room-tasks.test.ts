@@ -460,7 +460,7 @@ test('a command rejects a file in a legacy encoding, and leaves it unchanged', a
   const comment = Buffer.from(`# Büro \x80, paused: ${OTHER_URL}\n`, 'latin1');
   writeFileSync(machine.linksFile, comment);
   await expect(runTask(machine.start(), { kind: 'add', link: LINK.url })).rejects.toThrow(
-    `${machine.linksFile}: it is neither UTF-8`,
+    `${machine.linksFile}: its encoding is not supported`,
   );
   expect(readFileSync(machine.linksFile)).toEqual(comment);
 });

@@ -117,8 +117,6 @@ describe('a backup', () => {
   it.each([
     ['in its original format', TEXT],
     ['with a byte-order mark and CRLF', `\uFEFF${TEXT.replaceAll('\n', '\r\n')}`],
-    ['in UTF-16', utf16(`\uFEFF${TEXT}`)],
-    ['in big-endian UTF-16', utf16(`\uFEFF${TEXT}`).swap16()],
     ['with blank lines and no trailing newline', LINES.join('\n\n')],
     ['as an indented array', JSON.stringify(JSON.parse(`[${LINES.join()}]`), null, 2)],
   ])('is restored %s', (_, content) =>
@@ -142,7 +140,10 @@ describe('a backup', () => {
     ['it is truncated', LINES.slice(0, -1).join('\n')],
     ['it is truncated or not JSON', `[${LINES.join()}`],
     ['it is not a tabraft backup', 'name,seat\nAda,1\n'],
-    ['it is neither UTF-8 nor UTF-16', new Uint8Array([0x89, 0x50, 0x4e, 0x47, 0xff, 0])],
+    ['its encoding is not supported', new Uint8Array([0x89, 0x50, 0x4e, 0x47, 0xff, 0])],
+    ['its encoding is not supported', utf16(`\uFEFF${TEXT}`)],
+    ['its encoding is not supported', utf16(LINES[0] ?? '')],
+    ['its encoding is not supported', utf16(LINES[0] ?? '').swap16()],
     ['it has version 3, and this release reads versions 1 and 2', TEXT.replace('"version":1', '"version":3')],
     ['it is a backup of the app "other"', TEXT.replace('"test"', '"other"')],
     ['line 4: it should have 3 keys, and has 2', LINES.toSpliced(1, 1).join('\n')],

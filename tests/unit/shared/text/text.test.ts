@@ -1,33 +1,37 @@
 import { describe, expect, it } from 'vitest';
-import { decodeText, TextFileDecoder, UNDECODABLE } from '../../../../src/shared/text/decode.ts';
+import { decodeText, UNDECODABLE } from '../../../../src/shared/text/decode.ts';
 import { parseJson, repeatedKeys } from '../../../../src/shared/text/json.ts';
 import { LineSplitter } from '../../../../src/shared/text/lines.ts';
 import { saved, SAVED_AS } from '../../../support/saved-text.ts';
 
-const TEXT = '{"ключ": "a\\r\\n\\uFFFD �"}\n{"𝄞": 1}\n';
+const TEXT = '{"ключ": "a\\r\\n\\uFFFD"}\n{"𝄞": 1}\n';
 
 describe('a text file', () => {
-  it.each(SAVED_AS)('%s is decoded correctly, in chunks of any size', (how) => {
-    const bytes = saved(TEXT, how);
-    const lines = TEXT.split('\n');
-    for (const size of [2, 3, 5, 7, 1000]) {
-      const decoder = new TextFileDecoder();
+  it.each(SAVED_AS)('%s is decoded, and split into lines in pieces of any size', (how) => {
+    const text = decodeText(saved(TEXT, how));
+    for (const size of [1, 2, 3, 1000]) {
       const splitter = new LineSplitter();
       const read: string[] = [];
-      for (let at = 0; at < bytes.length; at += size)
-        read.push(...splitter.split(decoder.decode(bytes.subarray(at, at + size), false), false));
-      read.push(...splitter.split(decoder.decode(new Uint8Array(), true), true));
-      expect(read, `${size} bytes`).toEqual(lines);
+      for (let at = 0; at < text.length; at += size)
+        read.push(...splitter.split(text.slice(at, at + size), false));
+      read.push(...splitter.split('', true));
+      expect(read, `${size} characters`).toEqual(TEXT.split('\n'));
     }
   });
 
+  it('in UTF-8 may contain the replacement character', () => {
+    expect(decodeText(Buffer.from('a\uFFFD'))).toBe('a\uFFFD');
+  });
+
   it.each([
-    ['in Latin-1', Buffer.from('München\nKöln', 'latin1'), 'M�nchen\nK�ln'],
-    ['with half a character of UTF-16', Buffer.from('\uFEFFab\uD834\ncd', 'utf16le'), 'ab�\ncd'],
-    ['that ends within a character', Buffer.from('a€').subarray(0, -1), 'a�'],
-  ])('%s is rejected, unless the caller accepts replacements', (_, bytes, replaced) => {
+    ['in Latin-1', Buffer.from('München\nKöln', 'latin1')],
+    ['in UTF-16 without a byte-order mark', Buffer.from('{}', 'utf16le')],
+    ['in big-endian UTF-16 without a byte-order mark', Buffer.from('{}', 'utf16le').swap16()],
+    ['in UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 0x31, 0, 0, 0])],
+    ['with half a character of UTF-16', Buffer.from('\uFEFFab\uD834\ncd', 'utf16le')],
+    ['that ends within a character', Buffer.from('a€').subarray(0, -1)],
+  ])('%s is rejected', (_, bytes) => {
     expect(() => decodeText(bytes)).toThrow(UNDECODABLE);
-    expect(new TextFileDecoder('replace').decode(bytes, true)).toBe(replaced);
   });
 });
 

@@ -7,7 +7,7 @@ import { crc32 } from '../../../../core/raft/checksum.ts';
 import { MAX_STATE_BYTES } from '../../../../core/raft/log-entry.ts';
 import { SessionMachine } from '../../../../core/session/machine.ts';
 import { checkKey, checkValue } from '../../../../shared/base/text-checks.ts';
-import { TextFileDecoder, UNDECODABLE } from '../../../../shared/text/decode.ts';
+import { UNDECODABLE } from '../../../../shared/text/decode.ts';
 import { LineSplitter } from '../../../../shared/text/lines.ts';
 import { REVISION_GAP } from '../../contract/fingerprint.ts';
 import type { RestoreOptions, RoomConfig } from '../../contract/room-contract.ts';
@@ -210,7 +210,8 @@ function rejection(problem: string): BackupError {
  */
 async function readRecords(file: Blob, take: (record: object) => string | null): Promise<void> {
   const splitter = new LineSplitter();
-  const decoder = new TextFileDecoder();
+  // A backup can be longer than the longest string, so it is decoded in chunks.
+  const decoder = new TextDecoder('utf-8', { fatal: true });
   let number = 0;
   let count = 0;
   const add = (record: unknown, place: string): void => {
@@ -226,10 +227,12 @@ async function readRecords(file: Blob, take: (record: object) => string | null):
     let text: string;
     try {
       // A last character that is cut off is reported below, as a truncated file.
-      text = decoder.decode(bytes, false);
+      text = decoder.decode(bytes, { stream: true });
     } catch {
       throw rejection(UNDECODABLE);
     }
+    // UTF-16 without a byte-order mark can be valid UTF-8, but JSON has no NUL characters.
+    if (offset === 0 && text.slice(0, 2).includes('\0')) throw rejection(UNDECODABLE);
     if (offset === 0 && text.trimStart().startsWith('[')) array = [];
     if (array?.push(text)) continue;
     const lines = splitter.split(text, isLast);
