@@ -1,5 +1,6 @@
 import { LitElement, css, html, nothing, type PropertyValues } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
+import { messageName } from '../../instruments/trace/events/describe.ts';
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
 import { firstAt } from '../../shared/base/first-at.ts';
 import { timeLabel } from '../common/time-labels.ts';
@@ -208,7 +209,14 @@ export class PlaybackBar extends LitElement {
 }
 
 function fewWords(event: TraceEvent): string {
-  const what = 'message' in event ? ` ${event.message}` : 'role' in event ? ` ${event.role}` : '';
+  const what =
+    'facts' in event
+      ? ` ${messageName(event.message, event.facts)}`
+      : 'message' in event
+        ? ` ${event.message}`
+        : 'role' in event
+          ? ` ${event.role}`
+          : '';
   return `${event.name ?? text.someMember}: ${event.kind}${what}`;
 }
 

@@ -42,7 +42,8 @@ declare global {
   }
 }
 
-export type Algorithm = 'raft' | 'abd';
+/** `custom` is the module given with `--algorithm`. */
+export type Algorithm = 'raft' | 'abd' | 'custom';
 
 export interface MemberStatus {
   id: string;

@@ -1,3 +1,4 @@
+import type { AlgorithmThat } from './algorithms.ts';
 import type { Written } from '../../tab/index.ts';
 import type { TraceStory } from '../../instruments/trace/story/telling.ts';
 import type { Algorithm, Consistency, LabInstruction, ReadResult, WriteResult } from './api.ts';
@@ -14,11 +15,18 @@ export type PageOperation =
       isEphemeral?: boolean;
       isCutOff?: boolean;
     }
-  | { kind: 'cas'; key: string; expected: string | null; value: string | null }
+  /** `algorithm` defaults to Raft. */
+  | {
+      kind: 'cas';
+      algorithm?: AlgorithmThat<'hasCas'>;
+      key: string;
+      expected: string | null;
+      value: string | null;
+    }
   | { kind: 'delete'; algorithm: Algorithm; key: string }
   | { kind: 'transaction'; instructions: LabInstruction[] };
 
-/** The algorithm that runs an operation. Those that name none exist only in Raft. */
+/** The algorithm that runs an operation. Those that name none use Raft. */
 export function algorithmOfOperation(operation: PageOperation): Algorithm {
   return 'algorithm' in operation ? operation.algorithm : 'raft';
 }

@@ -396,10 +396,15 @@ export interface PageView {
   simulated?: SimulatedView;
   /** Absent unless the nodes run a student's rules. */
   exercise?: ExerciseView;
+  /** The file name of the user's module. Absent unless the server was started with `--algorithm`. */
+  algorithmFile?: string;
 }
 
 /** The data for the cluster diagram. */
-export type Picture = Pick<PageView, 'rules' | 'nodes' | 'live' | 'simulated' | 'observers'> & {
+export type Picture = Pick<
+  PageView,
+  'rules' | 'nodes' | 'live' | 'simulated' | 'observers' | 'algorithmFile'
+> & {
   readonly status: Pick<Status, 'members' | 'leader'>;
 };
 

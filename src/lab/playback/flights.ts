@@ -35,6 +35,7 @@ export function flightsOf(transits: readonly Transit[], at: number): Flight[] {
 export const FLIGHT_KINDS = {
   raft: ['vote', 'append', 'heartbeat', 'snapshot', 'other'],
   abd: ['query', 'store'],
+  custom: ['custom'],
 } as const;
 export type FlightKind = (typeof FLIGHT_KINDS)[Algorithm][number];
 
@@ -47,6 +48,7 @@ const MAX_FLIGHTS = 48;
 const MAX_EVENTS_SINCE_SEND = 32;
 
 export function flightKind(type: MessageType): FlightKind {
+  if (type === 'custom') return type;
   if (/vote/i.test(type) || type === 'timeoutNow') return 'vote';
   if (type.startsWith('append')) return 'append';
   if (type.startsWith('heartbeat')) return 'heartbeat';
@@ -60,6 +62,7 @@ export function isSameMessage(one: Flight, other: Flight): boolean {
 }
 
 export function algorithmOf({ type }: Pick<Flight, 'type'>): Algorithm {
+  if (type === 'custom') return type;
   return type.startsWith('register') ? 'abd' : 'raft';
 }
 

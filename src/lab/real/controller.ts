@@ -1,3 +1,4 @@
+import { partsOf } from '../node/custom/path.ts';
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import type { Classroom } from '../model/classroom.ts';
 import type { PageController } from '../model/page-controller.ts';
@@ -388,6 +389,9 @@ export class LabController implements PageController {
       notices: [...this.#notices.notices],
       offline: this.copy.view,
       targetVoters: this.config.servers.length,
+      ...(this.config.algorithm !== undefined && {
+        algorithmFile: partsOf(this.config.algorithm).file,
+      }),
       test: this.#tests.view,
       lesson: this.#lessons.view,
       isScripted: this.#isScripted,

@@ -23,6 +23,7 @@ export interface PageFacts extends Pick<
   | 'notices'
   | 'offline'
   | 'targetVoters'
+  | 'algorithmFile'
   | 'test'
   | 'lesson'
   | 'isScripted'

@@ -1,5 +1,6 @@
 import { LitElement, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
+import { hasLog } from '../model/algorithms.ts';
 import type { ReadEntry } from '../inspect/logs/entry.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { clusterOf } from '../model/news.ts';
@@ -217,7 +218,9 @@ export class LabApp extends LitElement {
           ></tabraft-cluster>
           <div class="panel">
             <div class="scroller">
-              <div class="place">${this.#nav()} ${this.#renderSections(current)}</div>
+              <div class="place">
+                ${this.#nav()} ${this.#raftNote(current)} ${this.#renderSections(current)}
+              </div>
               <tabraft-footer
                 .view=${this.isSimulated ? null : current}
                 .showsDiagnostics=${this.#shownView?.id === 'inspect'}
@@ -257,6 +260,14 @@ export class LabApp extends LitElement {
     const sections = this.#shownView?.sections ?? [];
     if (sections.length < 2) return nothing;
     return html`<tabraft-section-nav .places=${sections} .here=${this.here}></tabraft-section-nav>`;
+  }
+
+  #raftNote(current: PageView): unknown {
+    const algorithm = this.#algorithm.of(current);
+    const isOfRaft = this.#sections.some((section) => section.id === this.here && section.isOfRaft === true);
+    return isOfRaft && !hasLog(algorithm)
+      ? html`<p class="small soft">${text.showsRaft[algorithm]}</p>`
+      : nothing;
   }
 
   /** All sections stay in the document, so that they keep the user's input and selections. */

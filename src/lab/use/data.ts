@@ -22,6 +22,7 @@ export class Data extends LitElement {
   /** The user's operations, newest first. */
   @property({ attribute: false }) records: readonly OperationRecord[] = [];
   @property({ attribute: false }) algorithm: Algorithm = 'raft';
+  @property({ attribute: false }) hasCas = true;
   @property({ attribute: false }) states: StatesView = { kind: 'empty' };
   /** The cluster's locks, or null if this kind of cluster does not support them. */
   @property({ attribute: false }) locks: LocksView | null = { rows: [], notice: null };
@@ -62,6 +63,7 @@ export class Data extends LitElement {
         </header>
         <tabraft-key-value-form
           .algorithm=${this.algorithm}
+          .hasCas=${this.hasCas}
           .latest=${latestOf(false)}
         ></tabraft-key-value-form>
         <div class="views">

@@ -2,7 +2,7 @@ import type WaButton from '@awesome.me/webawesome/dist/components/button/button.
 import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
 import { LitElement, css, html } from 'lit';
 import { customElement, property, query } from 'lit/decorators.js';
-import { ALGORITHMS } from '../model/algorithms.ts';
+import { ALGORITHMS, isBuiltIn } from '../model/algorithms.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import type { PageOperation, OperationRecord } from '../model/operation.ts';
@@ -22,6 +22,7 @@ type Kind = 'get' | 'put' | 'put-cut-off' | 'put-ephemeral' | 'cas' | 'delete';
 export class KeyValueForm extends LitElement {
   @property({ attribute: false }) latest: OperationRecord | null = null;
   @property({ attribute: false }) algorithm: Algorithm = 'raft';
+  @property({ attribute: false }) hasCas = true;
 
   readonly #memory = new TabMemory(this, 'key-value', () => ({
     key: this.key?.value ?? '',
@@ -81,7 +82,7 @@ export class KeyValueForm extends LitElement {
   ];
 
   override render(): unknown {
-    const { hasLog, hasCas } = ALGORITHMS[this.algorithm];
+    const { hasLog } = ALGORITHMS[this.algorithm];
     const { key = '', value = '', expected = '', consistency } = this.#memory.before;
     return html`
       <form @submit=${this.#submit}>
@@ -129,7 +130,7 @@ export class KeyValueForm extends LitElement {
               @enter=${() => this.#enter('cas')}
             ></tabraft-value-field>
             <div class="row">
-              <wa-button type="submit" appearance="outlined" value="cas" ?disabled=${!hasCas}
+              <wa-button type="submit" appearance="outlined" value="cas" ?disabled=${!this.hasCas}
                 >${text.compareAndSet}</wa-button
               >
               <wa-button type="submit" appearance="outlined" value="put-ephemeral" ?disabled=${!hasLog}
@@ -176,7 +177,13 @@ export class KeyValueForm extends LitElement {
       case 'put-cut-off':
         return { kind: 'put', algorithm, key, value, isCutOff: true };
       case 'cas':
-        return { kind, key, expected: this.expectedField?.value ?? null, value };
+        return {
+          kind,
+          ...(!isBuiltIn(algorithm) && { algorithm }),
+          key,
+          expected: this.expectedField?.value ?? null,
+          value,
+        };
       case 'delete':
         return { kind, algorithm, key };
     }

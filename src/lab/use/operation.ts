@@ -38,7 +38,7 @@ async function request(operation: PageOperation, api: Algorithms): Promise<PageO
       if (operation.isCutOff === true) return putCutOff(operation, api);
       return api[operation.algorithm].put(operation.key, operation.value);
     case 'cas':
-      return raft.cas(operation.key, operation.expected, operation.value);
+      return api[operation.algorithm ?? 'raft'].cas(operation.key, operation.expected, operation.value);
     case 'delete':
       return api[operation.algorithm].put(operation.key, null);
     case 'transaction':

@@ -19,6 +19,7 @@ const WRITES: Record<
 > = {
   raft: (written) => describeOutcome(written),
   abd: ({ index }, at) => describeTag(index, at),
+  custom: () => '',
 };
 
 /** Renders an operation's outcome, result and duration. */

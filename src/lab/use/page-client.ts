@@ -46,7 +46,13 @@ export function clientFor(operation: PageOperation, { view, api, callMember }: P
     get: (...args) => orThere(api.abd.get(...args), 'abd.get', args),
     put: (...args) => orThere(api.abd.put(...args), 'abd.put', args),
   };
-  return { at, api: { ...api, raft, abd } };
+  const custom: Algorithms['custom'] = {
+    ...api.custom,
+    get: (...args) => orThere(api.custom.get(...args), 'custom.get', args),
+    put: (...args) => orThere(api.custom.put(...args), 'custom.put', args),
+    cas: (...args) => orThere(api.custom.cas(...args), 'custom.cas', args),
+  };
+  return { at, api: { ...api, raft, abd, custom } };
 }
 
 function runningMember({ status, nodes }: PageView): string | null {

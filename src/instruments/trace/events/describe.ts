@@ -1,4 +1,5 @@
 import type { MemberId } from '../../../core/common/ids.ts';
+import type { MessageType } from '../../../core/message.ts';
 import { oneLine } from '../../../shared/text/printable.mjs';
 import type { MessageFacts, TraceEvent } from './event.ts';
 
@@ -23,6 +24,18 @@ const ROLE_SENTENCES = {
   leader: 'leads',
 } as const;
 
+/** The type that a user's module gave a message. Null for any other message, and if the facts are missing. */
+export function userTypeOf(message: MessageType, facts: MessageFacts | undefined): string | null {
+  const type = facts?.['type'];
+  return message === 'custom' && typeof type === 'string' ? oneLine(type) : null;
+}
+
+/** A message's type as fault rules select it, such as `heartbeat` or `custom:store`. */
+export function messageName(message: MessageType, facts: MessageFacts | undefined): string {
+  const type = userTypeOf(message, facts);
+  return type === null ? message : `${message}:${type}`;
+}
+
 /** Describes an event as a phrase to display after the node's name, such as "leads in term 3". */
 export function describeTraceEvent(event: TraceEvent, nameOf: NameOf): string {
   switch (event.kind) {
@@ -39,9 +52,9 @@ export function describeTraceEvent(event: TraceEvent, nameOf: NameOf): string {
     case 'vote':
       return `${event.preVote ? 'would vote' : 'votes'} for ${nameOf(event.candidate)} in term ${event.term}${event.preVote ? ' (pre-vote)' : ''}`;
     case 'send':
-      return `sends ${event.message} to ${nameOf(event.to)}${factsText(event.facts, nameOf)}`;
+      return `sends ${messageName(event.message, event.facts)} to ${nameOf(event.to)}${factsText(event, nameOf)}`;
     case 'receive':
-      return `receives ${event.message} from ${nameOf(event.from)}${factsText(event.facts, nameOf)}`;
+      return `receives ${messageName(event.message, event.facts)} from ${nameOf(event.from)}${factsText(event, nameOf)}`;
     case 'proxy':
       return `${event.message} to ${nameOf(event.to)} is ${event.act}`;
     case 'append':
@@ -94,7 +107,8 @@ function periodText({ mergedMs = 0 }: TraceEvent): string {
   return mergedMs > 0 ? `, over the next ${Math.ceil(mergedMs)} ms` : '';
 }
 
-function factsText(facts: MessageFacts, nameOf: NameOf): string {
+function factsText({ message, facts }: TraceEvent & { kind: 'send' | 'receive' }, nameOf: NameOf): string {
+  if (message === 'custom') return `: ${oneLine(String(facts['body'] ?? ''))}`;
   const said = Object.entries(facts).map(
     ([what, value]) => `${what} ${what === 'joiner' ? nameOf(value as MemberId) : String(value)}`,
   );

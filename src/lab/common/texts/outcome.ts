@@ -20,4 +20,5 @@ export function whyOf(operation: string): string {
 export const readFrom = {
   raft: 'Read from Raft. ABD has separate keys.',
   abd: 'Read from ABD. Raft has separate keys.',
+  custom: 'Read from your algorithm. Raft has separate keys.',
 } as const;

@@ -1,4 +1,4 @@
-import { hasLeader, hasLog } from '../../model/algorithms.ts';
+import { hasLeader, hasLog, isBuiltIn } from '../../model/algorithms.ts';
 import type { Algorithm, FaultRule } from '../../model/api.ts';
 import { isolationRules } from '../../common/action.ts';
 import { cellAt } from '../../model/cells.ts';
@@ -31,7 +31,8 @@ export type Lead =
   | { readonly kind: 'candidates'; readonly names: readonly string[] }
   /** `stranded`: the only leader cannot replicate to a majority. */
   | { readonly kind: 'alone' | 'stranded'; readonly name: string }
-  | { readonly kind: 'nobody' | 'not-needed' };
+  /** `unknown`: a user's module runs, and the page cannot tell whether it has a leader. */
+  | { readonly kind: 'nobody' | 'not-needed' | 'unknown' };
 
 /** Whether the cluster can accept writes, and whether its replicas agree. */
 export type Outlook =
@@ -41,6 +42,8 @@ export type Outlook =
   | { readonly kind: 'catching-up' | 'differ' | 'writable' }
   /** A majority of the voters can take part in a write. `able` is their number. */
   | { readonly kind: 'majority'; readonly able: number; readonly voters: number }
+  /** A user's module runs, and the page cannot tell how many voters it needs. */
+  | { readonly kind: 'running'; readonly running: number; readonly voters: number }
   /** No leader can reach a majority, but a majority is connected and can elect one. */
   | { readonly kind: 'electable' }
   | { readonly kind: 'no-majority'; readonly needed: number; readonly voters: number };
@@ -87,7 +90,7 @@ export function summaryOf(cluster: Cluster): Summary {
     lead: leadOf(cluster, running, outlook),
     outlook,
     learners: running.flatMap(({ name, kind }) => (kind === 'learner' ? name : [])),
-    awaited: silentMajorityOf(cluster),
+    awaited: isBuiltIn(cluster.algorithm) ? silentMajorityOf(cluster) : null,
   };
 }
 
@@ -127,6 +130,7 @@ function brokenLink(rules: readonly FaultRule[], ends: DrawnLink['ends']): Broke
 }
 
 function leadOf({ figures, algorithm }: Cluster, running: readonly Figure[], outlook: Outlook): Lead {
+  if (!isBuiltIn(algorithm)) return { kind: 'unknown' };
   if (!hasLeader(algorithm)) return { kind: 'not-needed' };
   const leaders = leadersAmong(running).map(({ name }) => name);
   const [first] = leaders;
@@ -166,6 +170,7 @@ function outlookOf(cluster: Cluster, running: readonly Figure[]): Outlook {
   const voters = figures.filter(({ kind }) => kind === 'voter').length;
   const needed = Math.floor(voters / 2) + 1;
   const awake = running.filter(({ kind }) => kind === 'voter');
+  if (!isBuiltIn(algorithm)) return { kind: 'running', running: awake.length, voters };
   const groups = hasLeader(algorithm)
     ? leadersAmong(running).map((one) => followersOf(cluster, one, algorithm))
     : awake.map((one) => reachedBy(cluster, one, algorithm));

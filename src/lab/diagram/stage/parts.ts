@@ -1,4 +1,5 @@
 import { html, nothing } from 'lit';
+import { hasLog } from '../../model/algorithms.ts';
 import { clusterAt } from '../../playback/cluster-at.ts';
 import { isCalm } from '../../common/look/reduced-motion.ts';
 import { timeOf, type Picture } from '../../model/view.ts';
@@ -74,8 +75,14 @@ export class Parts {
     // Slow motion is only for real tabs: a simulation is already slow, and a lesson replays its own steps.
     // It would also show a new violation before the write that caused it.
     const isJustViolated = timeOf(view) < (view.live.marks?.at ?? -Infinity) + NEW_VIOLATION_MS;
+    const showsLog = hasLog(host.algorithm ?? 'raft');
     const isTooFast =
-      playback?.present === null && isLive && host.sentence === '' && !isCalm() && !isJustViolated;
+      showsLog &&
+      playback?.present === null &&
+      isLive &&
+      host.sentence === '' &&
+      !isCalm() &&
+      !isJustViolated;
     if (!isTooFast) this.#slowMotion.stop();
     const shown = isTooFast ? this.#slowMotion.show({ moment, calls }, view.live) : { moment, calls };
     choice.follow(moment);

@@ -3,7 +3,6 @@ import { LitElement, css, html, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import type { FaultKind, FaultRule } from '../../model/api.ts';
 import { FAULT_KINDS, FAULTS, isBlocking } from '../../../shared/config/fault-rule.ts';
-import { MESSAGE_TYPES } from '../../../core/message.ts';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';
 import { faultSentence } from '../../model/texts/fault-rule.ts';
@@ -22,6 +21,8 @@ function suggestedMs(kind: FaultKind): readonly [number, number] {
 export class FaultForm extends LitElement {
   @property({ attribute: false }) names: string[] = [];
   @property({ attribute: false }) usedIds: string[] = [];
+  /** The message types to offer. */
+  @property({ attribute: false }) types: readonly string[] = [];
   /** The rule to edit, or null if the form creates a new rule. */
   @property({ attribute: false }) edited: FaultRule | null = null;
   @state() private kind: FaultKind = 'drop';
@@ -67,6 +68,7 @@ export class FaultForm extends LitElement {
       .types {
         display: grid;
         grid-template-columns: repeat(auto-fill, minmax(13.5rem, 1fr));
+        overflow-wrap: anywhere;
       }
     `,
   ];
@@ -155,7 +157,8 @@ export class FaultForm extends LitElement {
   #renderTypes(): unknown {
     return this.#renderChoices(
       text.messages,
-      MESSAGE_TYPES,
+      // Keep a selected type that is no longer offered, so that the user can deselect it.
+      [...new Set([...this.types, ...this.messages])],
       this.messages,
       (types) => (this.messages = types),
     );

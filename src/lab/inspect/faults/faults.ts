@@ -1,5 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
+import { MESSAGE_TYPES } from '../../../core/message.ts';
 import { repeat } from '../../common/look/repeat.ts';
 import type { FaultRule } from '../../model/api.ts';
 import { PRESETS, type Preset } from '../../../instruments/proxy/presets.ts';
@@ -145,6 +146,7 @@ export class FaultsPanel extends LitElement {
       </details>
       <tabraft-fault-form
         .names=${nodes.map(({ name }) => name)}
+        .types=${messageTypesIn(view)}
         .usedIds=${rules.map(({ id }) => id)}
         .edited=${this.edited}
         @done=${() => (this.edited = null)}
@@ -178,6 +180,18 @@ export class FaultsPanel extends LitElement {
       </span>
     </li>`;
   }
+}
+
+/** The message types that rules can select. Those of a user's module come first. */
+function messageTypesIn({ algorithmFile, live }: PageView): string[] {
+  const builtIn = MESSAGE_TYPES.filter((type) => type !== 'custom');
+  if (algorithmFile === undefined) return builtIn;
+  const handled = new Set(live.nodes.flatMap(({ detail }) => detail.custom?.types ?? []));
+  return [
+    'custom',
+    ...[...handled].flatMap((type) => [`custom:${type}`, `custom:${type}Response`]),
+    ...builtIn,
+  ];
 }
 
 declare global {

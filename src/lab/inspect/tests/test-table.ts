@@ -1,5 +1,4 @@
 import { css, html, nothing } from 'lit';
-import { ALGORITHM_IDS } from '../../model/algorithms.ts';
 import type { Algorithm } from '../../model/api.ts';
 import { icon } from '../../common/look/icons.ts';
 import { countOf, endOf, isSameTest, runsOf, type TestChoice } from '../../consistency/report.ts';
@@ -13,6 +12,8 @@ export interface TestTable {
   /** The run that the panel shows. */
   readonly shown: TestView | null;
   readonly openTabs: number;
+  /** The algorithms that get a column. */
+  readonly algorithms: readonly Algorithm[];
   open(run: TestView): void;
   run(choices: readonly TestChoice[]): void;
 }
@@ -69,9 +70,13 @@ export const testTableStyles = css`
 
 /** A table of tests by algorithm. Each cell starts a run, and opens the last result. */
 export function testTable(table: TestTable): unknown {
-  const all = ROWS.filter(({ voters }) => voters <= table.openTabs).flatMap(({ name, algorithms }) =>
-    algorithms.map((algorithm) => ({ name, algorithm })),
-  );
+  const rows = ROWS.map((test) => ({
+    ...test,
+    algorithms: table.algorithms.filter((one) => test.algorithms.some((other) => other === one)),
+  })).filter(({ algorithms }) => algorithms.length > 0);
+  const all = rows
+    .filter(({ voters }) => voters <= table.openTabs)
+    .flatMap(({ name, algorithms }) => algorithms.map((algorithm) => ({ name, algorithm })));
   return html`<div>
     <div class="row apart">
       <h3 id="all">${text.heading}</h3>
@@ -87,11 +92,11 @@ export function testTable(table: TestTable): unknown {
       <thead class="small soft">
         <tr>
           <th scope="col">${text.test}</th>
-          ${ALGORITHM_IDS.map((algorithm) => html`<th scope="col">${algorithmName(algorithm)}</th>`)}
+          ${table.algorithms.map((algorithm) => html`<th scope="col">${algorithmName(algorithm)}</th>`)}
         </tr>
       </thead>
       <tbody>
-        ${ROWS.map(
+        ${rows.map(
           (test) =>
             html`<tr class=${test.name === table.shown?.name ? 'current' : ''}>
               <th scope="row">
@@ -101,7 +106,7 @@ export function testTable(table: TestTable): unknown {
                   ${test.voters > table.openTabs ? text.needsTabs(test.voters) : nothing}
                 </p>
               </th>
-              ${ALGORITHM_IDS.map((algorithm) => cell(table, test, algorithm))}
+              ${table.algorithms.map((algorithm) => cell(table, test, algorithm))}
             </tr>`,
         )}
       </tbody>
@@ -114,7 +119,8 @@ function cell(
   { name, algorithms, voters }: TestDescription,
   algorithm: Algorithm,
 ): unknown {
-  if (!algorithms.includes(algorithm)) return html`<td class="small soft">${text.raftOnly}</td>`;
+  if (!algorithms.includes(algorithm))
+    return html`<td class="small soft">${text.only(algorithms.map(algorithmName))}</td>`;
   const choice = { name, algorithm };
   // Use `aria-disabled`, because a disabled button would lose focus when its test starts.
   const isOff = table.test?.report === null || voters > table.openTabs;

@@ -1,6 +1,7 @@
 import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
+import { algorithmsIn } from '../../model/algorithms.ts';
 import { pathTo } from '../../site/address-bar.ts';
 import type { TestRunOptions } from '../../model/api.ts';
 import { ActionEvent, type Action } from '../../common/action.ts';
@@ -112,7 +113,7 @@ export class TestsPanel extends LitElement {
           ${this.#renderButton({ ...view, test })}
         </header>
         ${test === null ? nothing : this.#renderRun(view, test)}
-        ${testTable({ test: view.test, shown: test, openTabs, open: (run) => this.#open(run), run: (choices) => this.#run(choices) })}
+        ${testTable({ test: view.test, shown: test, openTabs, algorithms: algorithmsIn(view), open: (run) => this.#open(run), run: (choices) => this.#run(choices) })}
         <div>
           ${this.#renderOptions()} ${scripts(test, openTabs)} ${test === null ? nothing : steps(test)}
         </div>

@@ -5,7 +5,6 @@ export const test = 'Test';
 export const runAll = 'Run all';
 export const run = 'Run';
 export const running = 'running';
-export const raftOnly = 'Raft only';
 
 export const titles: Readonly<Record<string, string>> = {
   'read-after-write': 'Read-after-write',
@@ -47,6 +46,11 @@ export function operations(count: number): string {
 
 export function passed(count: number): string {
   return `passed with ${operations(count)}`;
+}
+
+/** Names the algorithms that a test is for. */
+export function only(names: readonly string[]): string {
+  return `${names.join(' and ')} only`;
 }
 
 export function needsTabs(count: number): string {

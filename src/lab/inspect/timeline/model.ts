@@ -1,3 +1,5 @@
+import { factsAt } from '../../playback/flights.ts';
+import { userTypeOf } from '../../../instruments/trace/events/describe.ts';
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { wasBlocked } from '../../../shared/config/fault-rule.ts';
 import { groupOf, type Group } from './groups.ts';
@@ -28,6 +30,8 @@ export interface Arrow {
   /** The arrival time, or null if the message did not arrive. */
   readonly arrivedAt: number | null;
   readonly isHeld: boolean;
+  /** The message's type, if a user's module sent it. */
+  readonly label: string | null;
 }
 
 export interface TimelineModel {
@@ -77,7 +81,12 @@ export function timelineModel(
     })
     .sort((a, b) => a.name.localeCompare(b.name));
   const at = new Map(lanes.map(({ node }, index) => [node, index]));
-  const arrows = events.flatMap((event) => arrowOf(event, at) ?? []);
+  const arrows = events.flatMap((event, place) => {
+    const arrow = arrowOf(event, at);
+    if (arrow === null) return [];
+    const isOfModule = 'message' in event && event.message === 'custom';
+    return { ...arrow, label: isOfModule ? userTypeOf('custom', factsAt(events, place)) : null };
+  });
   return { lanes, arrows, whole };
 }
 
@@ -96,7 +105,7 @@ function addInOrder(spans: LaneSpans, events: readonly TraceEvent[], gaps: reado
   for (const gap of gaps.slice(next)) spans.addGap(gap);
 }
 
-function arrowOf(event: TraceEvent, lanes: ReadonlyMap<Node, number>): Arrow | null {
+function arrowOf(event: TraceEvent, lanes: ReadonlyMap<Node, number>): Omit<Arrow, 'label'> | null {
   if (event.kind === 'receive') {
     const from = lanes.get(event.from);
     const to = lanes.get(event.node);

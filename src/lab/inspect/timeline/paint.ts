@@ -17,6 +17,7 @@ const MAX_ARROWS = 1200;
 const MAX_FLIGHT_MS = 10_000;
 const TICK_WIDTH = 120;
 const STOP_GAP = 11;
+const LABEL_GAP = 5;
 
 export interface TimelinePicture {
   readonly model: TimelineModel;
@@ -249,7 +250,41 @@ function paintArrows(context: CanvasRenderingContext2D, layout: Layout, colour: 
     drawn += 1;
   }
   context.globalAlpha = 1;
+  paintArrowLabels(
+    context,
+    layout,
+    found.filter((_, at) => at % every === 0),
+    colour,
+  );
   return { arrows: drawn, skipped: found.length - drawn };
+}
+
+/** Labels arrows where they leave the sender's lane. Skips a label that would overlap the one before it. */
+function paintArrowLabels(
+  context: CanvasRenderingContext2D,
+  layout: Layout,
+  arrows: readonly Arrow[],
+  colour: ColourOf,
+): void {
+  const { lanes } = layout.picture.model;
+  const rowOf = (lane: number): number => layout.rowOf(lanes[lane]?.node ?? '') ?? 0;
+  /** For each line of labels, the x coordinate at which its last label ends. */
+  const ends = new Map<number, number>();
+  context.textAlign = 'left';
+  context.lineJoin = 'round';
+  context.lineWidth = 4;
+  context.strokeStyle = colour('--surface');
+  context.fillStyle = colour('--ink');
+  for (const { label, from, to, sentAt, arrivedAt } of arrows) {
+    if (label === null) continue;
+    const rows = rowOf(to) - rowOf(from);
+    const y = layout.y(rowOf(from)) + (Math.sign(rows) * LANE_HEIGHT) / 2;
+    const x = layout.x(sentAt + ((arrivedAt ?? sentAt) - sentAt) / (2 * Math.abs(rows))) + LABEL_GAP;
+    if (x < (ends.get(y) ?? NAMES_WIDTH)) continue;
+    context.strokeText(label, x, y);
+    context.fillText(label, x, y);
+    ends.set(y, x + context.measureText(label).width + LABEL_GAP);
+  }
 }
 
 function arrowsIn({ picture }: Layout): Arrow[] {

@@ -1,4 +1,5 @@
-/** The names of the algorithms, as their papers have them. */
+/** The names of the algorithms. */
 
 export const raft = 'Raft';
 export const abd = 'ABD';
+export const custom = 'Yours';

@@ -10,7 +10,7 @@ const GRACE_MS = 3000;
 const OTHERWISE_MS = 10_000;
 
 export interface PageClusterDeps {
-  readonly api: Pick<Tabraft, Algorithm | 'custom' | 'ping' | 'node' | 'trace' | 'tests'>;
+  readonly api: Pick<Tabraft, Algorithm | 'ping' | 'node' | 'trace' | 'tests'>;
   status(): Promise<Status>;
   members(): readonly RemoteMember[];
   /** The name of this tab's member. */
@@ -33,7 +33,7 @@ export async function invoke(
   args: readonly unknown[],
 ): Promise<CallResponse> {
   if (method === 'ping') return api.ping(String(args[0]));
-  const [group, name] = method.split('.') as [Algorithm | 'custom' | 'trace' | 'tests' | 'node', string];
+  const [group, name] = method.split('.') as [Algorithm | 'trace' | 'tests' | 'node', string];
   // The cast is safe, because every method in `CALL_METHODS` exists and validates its own arguments.
   const target = api[group] as unknown as Record<
     string,

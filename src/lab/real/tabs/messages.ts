@@ -79,7 +79,7 @@ export const CALL_METHODS = [
   'node.campaign',
   'node.wipe',
 ] as const satisfies readonly (
-  | `${Algorithm | 'custom'}.${string}`
+  | `${Algorithm}.${string}`
   | 'ping'
   | 'trace.page'
   | 'tests.agent'

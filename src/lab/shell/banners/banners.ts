@@ -6,6 +6,7 @@ import { isBrokenOnPurpose, quorumBanner } from './quorum-banner.ts';
 import * as text from '../texts/banners.ts';
 
 const RELOAD: BannerOffer = { label: text.reload, action: { kind: 'reload' } };
+const RELOAD_ALL: BannerOffer = { label: text.reloadAll, action: { kind: 'reload-all' } };
 const RESTART: BannerOffer = { label: text.restartNode, action: { kind: 'restart' } };
 const JOIN_AGAIN: BannerOffer = { label: text.joinAsAnother, action: { kind: 'restart' } };
 const OPEN_TAB: BannerOffer = { label: openTab, action: { kind: 'open-tab' } };
@@ -37,6 +38,7 @@ export function bannersOf(view: PageView): Banner[] {
   return [
     ...(view.paused && !isOnStage(view) ? [PAUSED] : []),
     ...phaseBanners(view).filter(({ id }) => !(isInLesson && id === 'no-quorum')),
+    ...moduleBanners(view),
     ...spaceBanners(view),
     ...signalingBanners(view),
     ...(view.blockedBy === null ? [] : [BLOCKED[view.blockedBy]]),
@@ -114,6 +116,43 @@ function spaceBanners({ status: { room, fullMembers } }: PageView): Banner[] {
   if (room === 'short') return [warning('space', text.noSpace)];
   if (fullMembers !== undefined) return [warning('space-elsewhere', text.noSpaceElsewhere(fullMembers))];
   return room === 'low' ? [warning('space', text.littleSpace)] : [];
+}
+
+/** The errors of the user's module, and the changes that emptied its state or split its members. */
+function moduleBanners({ algorithmFile: file, status, live, canReloadAll }: PageView): Banner[] {
+  const reports = status.members.flatMap(({ id, name }) => {
+    const report = live.nodes.find(({ memberId }) => memberId === id);
+    const custom =
+      report?.role === 'stopped' || report?.isRemembered === true ? undefined : report?.detail.custom;
+    return custom === undefined ? [] : { id, name, ...custom };
+  });
+  const { instance } = reports.find(({ id }) => id === status.memberId) ?? reports[0] ?? {};
+  if (file === undefined || instance === undefined) return [];
+  const same = reports.filter((report) => report.instance === instance);
+  const others = reports.flatMap((report) => (report.instance === instance ? [] : report.name));
+  const error = same.find((report) => report.error !== null)?.error ?? null;
+  const cause = same.find((report) => report.emptiedBy !== null)?.emptiedBy ?? null;
+  const banners: Banner[] = [];
+  // The ids include the error and the instance, so that closing a banner does not hide the next one.
+  if (error !== null) {
+    const names = same.flatMap((report) => (report.error === error ? report.name : []));
+    banners.push({
+      id: `module-error ${error}`,
+      level: 'error',
+      ...text.moduleError(names, error),
+      action: null,
+    });
+  }
+  if (others.length > 0) {
+    const split = warning(
+      'module-split',
+      text.moduleDiffers(file, others),
+      canReloadAll === true ? RELOAD_ALL : null,
+    );
+    banners.push({ ...split, isPassing: true });
+  }
+  if (cause !== null) banners.push(info(`module-emptied ${instance}`, text.moduleEmptied(file, cause)));
+  return banners;
 }
 
 function exerciseBanners({ exercise }: PageView): Banner[] {

@@ -29,6 +29,8 @@ export interface Section {
   readonly isList?: true;
   /** Marks a section that shows heartbeats or their counts, so that the page requests them without delay. */
   readonly showsHeartbeats?: true;
+  /** Marks a section that shows Raft, whichever algorithm is selected. */
+  readonly isOfRaft?: true;
   /** Loads the component when its view opens. Omitted for components that are bundled with the simulator. */
   readonly load?: () => Promise<unknown>;
   /** Must return one element, with `id` and `hidden` attributes. */
@@ -46,7 +48,7 @@ export interface SectionState {
 export interface PageParts {
   /** The newest view. */
   readonly current: PageView;
-  /** The algorithm selected with the Raft/ABD switch. */
+  /** The algorithm selected with the stage's switch. */
   readonly algorithm: Algorithm;
   readonly playback: Playback;
   readonly moments: Moments;

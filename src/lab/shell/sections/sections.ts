@@ -1,4 +1,5 @@
 import { html, nothing } from 'lit';
+import { offersCas } from '../../model/algorithms.ts';
 import * as text from '../../common/texts/views.ts';
 import { canStartAnew } from '../../model/view.ts';
 import type { FilterKeysEvent } from '../../use/states-table.ts';
@@ -50,6 +51,7 @@ export const SECTIONS = [
         .records=${records}
         .states=${states.view}
         .algorithm=${algorithm}
+        .hasCas=${offersCas(algorithm, current)}
         .locks=${current.simulated ? null : locks.view}
         .keeping=${current.simulated ? null : current.keeping}
         @tabraft-filter-keys=${({ detail }: FilterKeysEvent) => states.setFilter(detail)}
@@ -88,6 +90,7 @@ export const SECTIONS = [
     id: 'logs',
     label: text.logs,
     inView: 'inspect',
+    isOfRaft: true,
     isList: true,
     load: loadInspect,
     render: ({ id, isHidden, view }, { playback, moments, readEntry }) =>
@@ -113,6 +116,7 @@ export const SECTIONS = [
     id: 'curves',
     label: text.curves,
     inView: 'inspect',
+    isOfRaft: true,
     load: loadInspect,
     render: ({ id, isHidden, view }, { playback }) =>
       html`<tabraft-curves
@@ -126,6 +130,7 @@ export const SECTIONS = [
     id: 'promises',
     label: text.promises,
     inView: 'inspect',
+    isOfRaft: true,
     isList: true,
     load: loadInspect,
     render: ({ id, isHidden, view }, { playback, moments }) =>

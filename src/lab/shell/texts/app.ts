@@ -16,3 +16,9 @@ export function notPresented(problem: string): string {
 export function notExported(problem: string): string {
   return `Export failed: ${problem}`;
 }
+
+/** Shown above a section that is about Raft, while another algorithm is selected. */
+export const showsRaft = {
+  abd: 'This panel shows Raft, not ABD. Both run in the same tabs.',
+  custom: 'This panel shows Raft, not your algorithm. Both run in the same tabs.',
+};

@@ -15,6 +15,7 @@ export const hide = 'Hide this banner';
 export const resumeNode = 'Resume this node';
 export const restartNode = 'Restart this node';
 export const reload = 'Reload this tab';
+export const reloadAll = 'Reload all tabs';
 export const rejoin = 'Join as a new member';
 export const dismiss = 'Got it';
 export const startAnew = 'Start anew…';
@@ -291,5 +292,25 @@ export function wrongRules(names: readonly string[]): Words {
   return {
     title: 'These tabs run your rules',
     text: `${new Intl.ListFormat('en').format(names)} ${names.length === 1 ? 'is' : 'are'} wrong. Run “npm run exercise” to see why.`,
+  };
+}
+
+/** `error` begins with the file and the line, if they are known. */
+export function moduleError(names: readonly string[], error: string): Words {
+  return { title: `Error in your algorithm on ${new Intl.ListFormat('en').format(names)}`, text: error };
+}
+
+export function moduleDiffers(file: string, names: readonly string[]): Words {
+  return {
+    title: `The tabs run different instances of ${file}`,
+    text: `This tab’s instance exchanges no messages with ${new Intl.ListFormat('en').format(names)}.`,
+    more: 'After an edit, every tab must reload. A member that has missed a change of voters must first catch up.',
+  };
+}
+
+export function moduleEmptied(file: string, cause: 'edit' | 'voters'): Words {
+  return {
+    title: 'Your algorithm’s state was emptied',
+    text: `${cause === 'edit' ? `${file} was edited` : 'The voters changed'}, so every member started with empty storage.`,
   };
 }

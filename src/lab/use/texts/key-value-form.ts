@@ -20,4 +20,5 @@ export const aboutEphemeral = 'An ephemeral key is deleted when this tab closes 
 export const hints = {
   raft: 'Any tab accepts requests. The leader commits a write once a majority has stored it.',
   abd: 'ABD registers need no leader. Their keys are separate from Raft’s.',
+  custom: 'Your algorithm handles these requests. Its keys are separate from Raft’s.',
 };

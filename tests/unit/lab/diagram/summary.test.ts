@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import type { FaultRule } from '../../../../src/lab/model/api.ts';
+import type { Algorithm, FaultRule } from '../../../../src/lab/model/api.ts';
 import { faultOf } from '../../../../src/lab/diagram/findings/link-faults.ts';
 import { summaryOf } from '../../../../src/lab/diagram/findings/summary.ts';
 import { faultsOfLink } from '../../../../src/lab/diagram/texts/stage/link-faults.ts';
@@ -11,10 +11,10 @@ function sentence(
   members: Record<string, Member>,
   rules: FaultRule[] = [],
   seats = 3,
-  isAbd = false,
+  algorithm: Algorithm = 'raft',
 ): string {
   const cluster = drawn(momentWith(members, rules));
-  const summary = summaryOf({ ...cluster, seats, algorithm: isAbd ? 'abd' : 'raft' });
+  const summary = summaryOf({ ...cluster, seats, algorithm });
   const { head, tail } = sentenceFor(summary, cluster.figures, 'A', true);
   return `${head} ${tail}`;
 }
@@ -148,8 +148,23 @@ test('the summary does not suggest opening another tab if the cluster is at its 
   expect(sentence({ A: leader }, [], 2)).toBe('A is the only member. Open another tab to add a replica.');
 });
 
+test.each<[string, Record<string, Member>]>([
+  ['The tabs run your algorithm. Three of its three voters are up.', { A: back, B: back, C: back }],
+  [
+    'The tabs run your algorithm. Its only voter is up. B is a non-voting learner.',
+    { A: leader, B: { kind: 'learner' } },
+  ],
+  ['A has crashed. The tabs run your algorithm. Its only voter is down.', { A: crashed }],
+  [
+    'B and C are offline. The tabs run your algorithm. One of its three voters is up.',
+    { A: back, B: { state: 'gone' }, C: { state: 'gone' } },
+  ],
+])('the summary claims nothing about a module’s quorums or recovery: %s', (said, members) => {
+  expect(sentence(members, [], 3, 'custom')).toBe(said);
+});
+
 test('ABD needs a majority, and no leader', () => {
-  const abd = (members: Record<string, Member>): string => sentence(members, [], 3, true);
+  const abd = (members: Record<string, Member>): string => sentence(members, [], 3, 'abd');
   expect(abd({ A: {}, B: {}, C: {} })).toBe('ABD needs no leader. Any majority can read and write.');
   expect(abd({ A: crashed, B: {}, C: {} })).toBe(
     'A has crashed. ABD needs no leader. Two of three can still write.',

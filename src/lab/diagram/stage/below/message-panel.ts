@@ -1,5 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
+import { messageName } from '../../../../instruments/trace/events/describe.ts';
 import type { FaultRule } from '../../../model/api.ts';
 import { ActionEvent, type Action } from '../../../common/action.ts';
 import { controls } from '../../../common/look/controls.ts';
@@ -14,6 +15,7 @@ import * as text from '../../texts/ring/message-panel.ts';
 
 /** How far Deliver advances the simulation past a message's arrival, so that the receiver can respond. */
 const ANSWER_MS = 25;
+const MAX_RULE_ID = 64;
 const DELAY: Partial<FaultRule> = { delayMs: [1000, 1000] };
 
 /** Shows a message's fields, why it was accepted or rejected, and buttons to deliver, drop or delay it. */
@@ -74,7 +76,9 @@ export class MessagePanel extends LitElement {
     const nameOf = nameIn(view);
     const fate = fateOf(message, view.live.events, this.moments, nameOf);
     return html`<p>
-        <strong>${text.title(message.type, nameOf(message.from), nameOf(message.to))}</strong>
+        <strong
+          >${text.title(messageName(message.type, message.facts), nameOf(message.from), nameOf(message.to))}</strong
+        >
         ${text.about[message.type]}
       </p>
       <dl class="mono">
@@ -115,11 +119,12 @@ export class MessagePanel extends LitElement {
     }
     const from = nameIn(view)(message.from);
     const to = nameIn(view)(message.to);
-    const id = `${message.type}:${from}>${to}`;
+    const type = messageName(message.type, message.facts);
+    const id = `${type}:${from}>${to}`.slice(-MAX_RULE_ID);
     const set = (kind: 'drop' | 'delay', shown: string, rest: Partial<FaultRule> = {}): unknown =>
       button(
-        label(shown, text.ofNext(shown, message.type, from, to)),
-        () => ask({ kind: 'set-rule', rule: { id, kind, from, to, messages: [message.type], ...rest } }),
+        label(shown, text.ofNext(shown, type, from, to)),
+        () => ask({ kind: 'set-rule', rule: { id, kind, from, to, messages: [type], ...rest } }),
         { isDisabled: rules.some((rule) => rule.id === id && rule.kind === kind) },
       );
     return [set('drop', text.dropNext), set('delay', text.delayNext, DELAY)];

@@ -1,5 +1,5 @@
 import { html, nothing } from 'lit';
-import { ALGORITHM_IDS, ALGORITHMS } from '../../../model/algorithms.ts';
+import { ALGORITHMS, algorithmsIn } from '../../../model/algorithms.ts';
 import type { Algorithm } from '../../../model/api.ts';
 import type { StageScene } from '../common/scene.ts';
 import * as text from '../../texts/stage/algorithm-switch.ts';
@@ -21,7 +21,7 @@ export function algorithmSwitch({ host, choice, picture, algorithm }: StageScene
       ${ALGORITHMS[one].name}
     </button>`;
   return html`<div class="algorithms" role="group" aria-label=${text.name}>
-    ${ALGORITHM_IDS.map(button)}
+    ${algorithmsIn(picture).map(button)}
   </div>`;
 }
 

@@ -1,6 +1,6 @@
 import { html, nothing, svg } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { ALGORITHMS, hasLog } from '../../../model/algorithms.ts';
+import { hasLog } from '../../../model/algorithms.ts';
 import { icon } from '../../../common/look/icons.ts';
 import { fitLabel, shortKey, shortValue, writeLabel } from '../../../common/entry-label.ts';
 import type { ClientCall } from '../../../model/view.ts';
@@ -25,7 +25,9 @@ export function client({ calls, named, picture, isSlowed, host }: StageScene): u
   const areOthers =
     setup !== undefined && (setup.kind === 'seed' || (setup.kind === 'free' && setup.load !== 'none'));
   const room = Math.max(LABEL.least, Math.floor(LABEL.perEm * (host.room.width - LABEL.besideEm)));
-  const usesBoth = picture.live.nodes.some(({ detail }) => (detail.registers?.held.length ?? 0) > 0);
+  const usesBoth =
+    picture.algorithmFile !== undefined ||
+    picture.live.nodes.some(({ detail }) => (detail.registers?.held.length ?? 0) > 0);
   // Newest first, so that the oldest calls are the ones that overflow a full line.
   const lines = calls
     .slice(-SHOWN_CALLS)
@@ -49,7 +51,7 @@ export function client({ calls, named, picture, isSlowed, host }: StageScene): u
   </div>`;
 }
 
-/** Renders one call. If `usesBoth` is true, ABD also holds values, so Raft reads are labelled with their algorithm. */
+/** Renders one call. If `usesBoth` is true, another algorithm is in use, so Raft reads are labelled with their algorithm. */
 function lineOf(call: ClientCall, room: number, usesBoth: boolean): unknown {
   const { kind, key, value, answer } = call;
   const what = kind === 'write' ? fitLabel(writeLabel(key, value), room) : shortKey(key);
@@ -65,7 +67,7 @@ function lineOf(call: ClientCall, room: number, usesBoth: boolean): unknown {
           : shortValue(value)
         : answer.outcome;
   return html`<li>
-    <span>${isLabelled ? text.withAlgorithm(ALGORITHMS[call.algorithm].name, asked) : asked}</span>
+    <span>${isLabelled ? text.withAlgorithm(call.algorithm, asked) : asked}</span>
     <b class=${answer === null ? 'soft' : isValue ? '' : TONES[answer.outcome]}>${text.told(told)}</b>
   </li>`;
 }

@@ -1,3 +1,4 @@
+import { isBuiltIn } from '../../../model/algorithms.ts';
 import type { Algorithm } from '../../../model/api.ts';
 import { busyAlgorithm } from '../../../common/busy-algorithm.ts';
 import { labelsOf, type LabelOf } from '../../../common/entry-label.ts';
@@ -65,7 +66,9 @@ export function sceneOf(given: Given): StageScene {
   const names = figures.map(({ name }) => name);
   const named = namedIn(host.sentence, names);
   const chosen = host.sentence === '' ? host.algorithm : named.algorithm;
-  const inUse = chosen ?? calls.at(-1)?.algorithm ?? busyAlgorithm(picture.simulated?.setup);
+  // A lesson never explains the user's module, even if that served the last call.
+  const followed = calls.findLast(({ algorithm }) => host.sentence === '' || isBuiltIn(algorithm));
+  const inUse = chosen ?? followed?.algorithm ?? busyAlgorithm(picture.simulated?.setup);
   const details = host.showsDetails && { votes: true, indexes: true, heartbeats: true };
   return {
     ...given,

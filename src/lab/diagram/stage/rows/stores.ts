@@ -1,10 +1,16 @@
-import type { RegisterAlgorithm } from '../../../model/algorithms.ts';
+import { html, nothing } from 'lit';
+import { shortKey } from '../../../common/entry-label.ts';
+import { isBuiltIn, type RegisterAlgorithm } from '../../../model/algorithms.ts';
 import type { LiveNode } from '../../../model/view.ts';
-import type { NodeDetail } from '../../../node/contract.ts';
+import type { CustomDetail, NodeDetail } from '../../../node/contract.ts';
 import type { Cells, StageScene } from '../common/scene.ts';
 import { newestRegister, registerCells, spokenRegisters, tagOnCard } from './registers.ts';
+import * as text from '../../texts/ring/registers.ts';
 import { registersRead } from '../../texts/stage/card.ts';
 import { registers } from '../../texts/stage/logs.ts';
+
+/** The minimum width of a column of a module's stored values, in em. */
+const STORED_WIDTH = 17;
 
 /** How the stage draws what the members store, for an algorithm without a log. */
 interface StoreView {
@@ -28,4 +34,60 @@ export const STORES: Record<RegisterAlgorithm, StoreView> = {
     restored: ({ detail: { restored } }) => (restored?.registers ? registersRead(restored.registers) : null),
     spoken: spokenRegisters,
   },
+  custom: {
+    title: text.stored,
+    cells: storedCells,
+    // The page cannot tell how a module's stored values relate to its clients' values.
+    copy: () => undefined,
+    label: (_, { detail: { custom } }) =>
+      html`<span class="term"
+        >${custom ? text.storedKeys(custom.held.length, custom.hasMore) : nothing}</span
+      >`,
+    restored: () => null,
+    spoken: ({ detail: { custom } }) =>
+      (custom?.held ?? []).map(({ key, value }) => text.storedValue(shortKey(key), value)).join(' '),
+  },
 };
+
+/** What each member's module has stored under the newest keys. Within a column, equal values have the same tint. */
+function storedCells(scene: StageScene, room: number): Cells {
+  const held = scene.figures.map(({ live }) => live?.detail.custom?.held ?? []);
+  const keys = newestKeys(scene, held)
+    .slice(0, Math.max(1, Math.floor(room / STORED_WIDTH)))
+    .sort();
+  const width = room / keys.length;
+  const place = (content: unknown, at: number): unknown =>
+    html`<span class="place" style="--left: ${at * width}; --width: ${width}">${content}</span>`;
+  const boxOf = ({ held: own, hasMore }: CustomDetail, key: string): unknown => {
+    const value = own.find((one) => one.key === key)?.value;
+    if (value === undefined) return html`<i class="box none">${hasMore ? text.notKnown : nothing}</i>`;
+    const values = new Set(held.flat().flatMap((one) => (one.key === key ? one.value : [])));
+    // Skip tint 1, which is red and would look like an error.
+    const tint = 2 + ([...values].indexOf(value) % 3);
+    return html`<i class="box write committed" style="--term: ${tint}" title=${value}
+      ><bdi>${value}</bdi></i
+    >`;
+  };
+  return {
+    note: keys.length === 0 ? text.nothingStored : text.aboutStored,
+    signs: [],
+    heading: html`<div class="track"></div>
+      <div class="track">${keys.map((key, at) => place(shortKey(key), at))}</div>`,
+    of({ live }) {
+      const custom = live?.detail.custom;
+      return custom && html`<div class="track">${keys.map((key, at) => place(boxOf(custom, key), at))}</div>`;
+    },
+  };
+}
+
+/** The stored keys: first those that this page's client has used, and then the others, each newest first. */
+function newestKeys({ calls }: StageScene, held: readonly CustomDetail['held'][]): string[] {
+  const stored = held
+    .flatMap((own) => own.map(({ key }, at) => ({ key, age: own.length - at })))
+    .sort((one, other) => one.age - other.age)
+    .map(({ key }) => key);
+  const asked = calls.flatMap(({ algorithm, key }) =>
+    !isBuiltIn(algorithm) && stored.includes(key) ? key : [],
+  );
+  return [...new Set([...asked.reverse(), ...stored])];
+}

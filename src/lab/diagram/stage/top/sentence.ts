@@ -28,7 +28,8 @@ export function sentenceFor(
 ): Sentence {
   const { lead, outlook, awaited, learners } = summary;
   const damage = text.damage(summary.damage);
-  const aboutLearners = outlook.kind === 'no-majority' ? text.learnersDoNotVote(learners) : '';
+  const aboutLearners =
+    outlook.kind === 'no-majority' || outlook.kind === 'running' ? text.learnersDoNotVote(learners) : '';
   const restored = figures.filter(
     ({ state, live }) => state === 'running' && live?.detail.restored !== undefined,
   );
@@ -38,7 +39,13 @@ export function sentenceFor(
     if (own !== undefined) return { head: text.isBack(own.name), tail: joined(damage, waits) };
     return { head: joined(damage, lead.kind === 'nobody' ? '' : text.lead(lead)), tail: waits };
   }
-  const areAllBack = isNews && figures.length > 1 && restored.length === figures.length && damage === '';
+  // The page cannot tell whether a user's module has recovered its data.
+  const areAllBack =
+    lead.kind !== 'unknown' &&
+    isNews &&
+    figures.length > 1 &&
+    restored.length === figures.length &&
+    damage === '';
   return {
     head: joined(areAllBack ? text.allAreBack : damage, text.lead(lead)),
     tail: joined(text.outlook(outlook), aboutLearners),

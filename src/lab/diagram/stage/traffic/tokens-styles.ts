@@ -68,6 +68,7 @@ export const tokenStyles = css`
   }
   .shape.heartbeat::before,
   .shape.plain::before,
+  .shape.custom::before,
   .shape.other::before {
     border-radius: 50%;
     scale: 0.7;

@@ -1,3 +1,4 @@
+import { userTypeOf } from '../../../../instruments/trace/events/describe.ts';
 import { flightKind, type Flight, type FlightKind } from '../../../playback/flights.ts';
 import { between, edgeOf, type Place, type Point, type Size } from '../../layout/places.ts';
 import { boxAt } from '../../findings/columns.ts';
@@ -15,6 +16,8 @@ const DROPPED_AT = 0.28;
 export const CLIENT = { x: 2.6, y: -1.9, width: 5.2, height: 1.9 };
 /** How many of an append's last entries to search for a write to label it with. */
 const MAX_SEARCHED = 16;
+/** The distance between the labels on one link, and how many of them get a place of their own. */
+const STACK = { stepEm: 1.6, most: 3 };
 
 /** A message as drawn on the stage, with its position. */
 export interface Token extends Point {
@@ -41,7 +44,8 @@ export function tokenOf(scene: StageScene, flight: Flight): Token[] {
   const shape = scene.host.showsDetails ? flightKind(flight.type) : 'plain';
   const kind = write === null ? shape : 'write';
   const look = end !== 'arrives' && progress >= DROPPED_AT ? end : kind;
-  const label = write?.label ?? (scene.host.showsDetails ? '' : wordsOf(flight));
+  const label =
+    write?.label ?? userLabelOf(scene, flight) ?? (scene.host.showsDetails ? '' : wordsOf(flight));
   return [{ ...point, key: keyOf(flight), look, label, term: write?.term ?? 0, flight }];
 }
 
@@ -102,6 +106,25 @@ function writeIn(
     if (label.kind === 'write' && term !== null) return { label: label.text, term };
   }
   return null;
+}
+
+/** The type of a message from a user's module. A response has no label, as in Raft and ABD. */
+function userLabelOf({ host }: StageScene, { type, facts }: Flight): string | null {
+  const userType = userTypeOf(type, facts);
+  return userType === null || userType.endsWith('Response') ? null : pillLabel(userType, host.room);
+}
+
+/** Moves the labels of a module's messages apart if they share a link, because its phases follow within milliseconds. */
+export function stacked(tokens: readonly Token[]): Token[] {
+  const labelsByLink = new Map<string, Set<string>>();
+  return tokens.map((token) => {
+    const { flight, label } = token;
+    if (flight?.type !== 'custom' || label === '') return token;
+    const link = `${flight.from} ${flight.to}`;
+    const labels = (labelsByLink.get(link) ?? new Set()).add(label);
+    labelsByLink.set(link, labels);
+    return { ...token, y: token.y + STACK.stepEm * ([...labels].indexOf(label) % STACK.most) };
+  });
 }
 
 function wordsOf({ type, facts }: Flight): string {

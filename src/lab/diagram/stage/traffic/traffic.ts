@@ -1,4 +1,5 @@
 import { html, nothing, render, type ReactiveController } from 'lit';
+import { userTypeOf } from '../../../../instruments/trace/events/describe.ts';
 import { repeat } from '../../../common/look/repeat.ts';
 import { VisibilityObserver } from '../../../common/visibility-observer.ts';
 import { isCalm } from '../../../common/look/reduced-motion.ts';
@@ -8,7 +9,7 @@ import type { StageHost } from '../common/host.ts';
 import { createLayer } from './layer.ts';
 import type { StageScene } from '../common/scene.ts';
 import type { SlowMotion } from './slow-motion.ts';
-import { isTelling, keyOf, tokenOf, tokensOfWrite, type Token, pillLabel } from './tokens.ts';
+import { isTelling, keyOf, stacked, tokenOf, tokensOfWrite, type Token, pillLabel } from './tokens.ts';
 
 /** How often cards and rows are updated during playback or slow motion, in milliseconds. */
 const RENEW_MS = 60;
@@ -75,7 +76,7 @@ export class Traffic implements ReactiveController {
     const rankOf = (flight: Flight): number => (this.#drawn.has(keyOf(flight)) ? -1 : flight.progress);
     const chosen = new Map<string, Flight>();
     for (const flight of flights) {
-      const link = `${flight.from} ${flight.to} ${flightKind(flight.type)}`;
+      const link = `${flight.from} ${flight.to} ${userTypeOf(flight.type, flight.facts) ?? flightKind(flight.type)}`;
       const rival = chosen.get(link);
       if (rival === undefined || rankOf(flight) < rankOf(rival)) chosen.set(link, flight);
     }
@@ -117,7 +118,7 @@ export class Traffic implements ReactiveController {
     const { scene, slowMotion } = this;
     if (scene === null) return;
     const tokens = [
-      ...this.#visible().flatMap((flight) => tokenOf(scene, flight)),
+      ...stacked(this.#visible().flatMap((flight) => tokenOf(scene, flight))),
       ...(slowMotion.followed === null ? [] : tokensOfWrite(scene, slowMotion.followed, slowMotion.now())),
     ];
     // Keep one token per key, because both copies of a duplicated message have the same key.

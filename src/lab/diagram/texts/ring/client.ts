@@ -6,6 +6,7 @@ export const onlyOthers = 'Other clients are active.';
 export const waits = 'waiting…';
 export const absent = 'nothing';
 
+const OWNERS = { raft: 'Raft', abd: 'ABD', custom: 'Your' };
 const VERBS = { write: 'write', read: 'read', 'local-read': 'local read' };
 
 /** Describes a client's call. `what` is the write, such as `x=1`, or the key being read. */
@@ -18,6 +19,6 @@ export function told(answer: string): string {
 }
 
 /** Adds the algorithm to a call description returned by `asked()`. */
-export function withAlgorithm(name: string, call: string): string {
-  return `${name} ${call}`;
+export function withAlgorithm(algorithm: ClientCall['algorithm'], call: string): string {
+  return `${OWNERS[algorithm]} ${call}`;
 }

@@ -48,7 +48,7 @@ export const about: Readonly<Record<MessageType, string>> = {
   pong: 'answers a ping.',
 };
 
-export function title(type: MessageType, from: string, to: string): string {
+export function title(type: string, from: string, to: string): string {
   return `${type} from ${from} to ${to}`;
 }
 
@@ -56,7 +56,7 @@ export function another(inFlight: number): string {
   return `Another (${inFlight} in flight)`;
 }
 
-export function ofNext(deed: string, type: MessageType, from: string, to: string): string {
+export function ofNext(deed: string, type: string, from: string, to: string): string {
   return `${deed}: ${title(type, from, to)}`;
 }
 

@@ -1,4 +1,5 @@
 import type { Phases, Tagged } from '../../../node/contract.ts';
+import { plural } from '../../../model/texts/format.ts';
 
 export const phases = 'latest operation';
 export const deleted = 'deleted';
@@ -32,4 +33,17 @@ export function secondPhase({ storing, stored, outcome }: Phases, isLong: boolea
   }
   const what = isLong ? `the value as ${tag(storing)}` : tag(storing);
   return stored.length === 0 ? `Sent ${what}${end}` : `Stored ${what} on ${stored.join(' ')}${end}`;
+}
+
+/** The rows of a user's module. */
+export const stored = 'Storage';
+export const aboutStored = 'The newest keys in node.storage.';
+export const nothingStored = 'Values in node.storage will appear here.';
+
+export function storedKeys(count: number, hasMore: boolean): string {
+  return hasMore ? `${count}+ keys` : plural(count, 'key');
+}
+
+export function storedValue(key: string, json: string): string {
+  return `It stores ${json} under ${key}.`;
 }

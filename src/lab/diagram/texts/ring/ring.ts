@@ -13,6 +13,7 @@ export const flights: Readonly<Record<FlightKind, string>> = {
   other: '+ other',
   query: '○ query',
   store: '■ store',
+  custom: '● response to a call',
 };
 
 /** `untold`: the number of messages that the nodes did not report. */

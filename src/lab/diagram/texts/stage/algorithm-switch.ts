@@ -1,6 +1,7 @@
-export const name = 'Raft or ABD';
+export const name = 'Algorithm';
 
 export const about = {
   raft: 'A leader orders all writes in one log',
   abd: 'No leader: each operation contacts a majority',
+  custom: 'The module that you passed with --algorithm',
 };

@@ -43,6 +43,8 @@ export function lead(who: Lead): string {
       return 'There is no leader.';
     case 'not-needed':
       return 'ABD needs no leader.';
+    case 'unknown':
+      return 'The tabs run your algorithm.';
   }
 }
 
@@ -65,6 +67,9 @@ export function outlook(what: Outlook): string {
     case 'majority':
       if (what.able === what.voters) return 'Any majority can read and write.';
       return `${capital(what.able)} of ${word(what.voters)} can still write.`;
+    case 'running':
+      if (what.voters === 1) return `Its only voter is ${what.running === 1 ? 'up' : 'down'}.`;
+      return `${what.running === 0 ? 'None' : capital(what.running)} of its ${word(what.voters)} voters ${what.running === 1 ? 'is' : 'are'} up.`;
     case 'electable':
       return 'Writes wait until a majority elects a leader.';
     case 'no-majority':

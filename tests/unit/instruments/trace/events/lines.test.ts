@@ -58,6 +58,12 @@ describe('a trace line', () => {
     expect(describeTraceEvent(event, names.of)).toBe(told);
   });
 
+  it('names a module’s message by the user’s type, and keeps its body on one line', () => {
+    const facts = { type: 'store', body: '["x",\n1]' };
+    const event = eventOf({ kind: 'send', to: B, message: 'custom', facts });
+    expect(describeTraceEvent(event, () => 'B')).toMatch(/^sends custom:store to B: \["x",.+1]$/);
+  });
+
   it('with a missing or wrongly typed field is rejected with the field’s name', () => {
     for (const detail of DETAILS)
       for (const field of ['seq', 'node', 'name', 'time', 'clock', ...Object.keys(detail)]) {

@@ -283,3 +283,15 @@ it('a lane is stopped from a crash that the page saw, but not in a later silence
     '60 stopped',
   ]);
 });
+
+it('labels the arrows of a module’s messages with the user’s type, even if they are dropped', () => {
+  const facts = { type: 'store', body: '1' };
+  const received = { kind: 'receive', from: A, sent: 1, sentAt: 1 } as const;
+  const events = [
+    at(2, { ...received, message: 'custom', facts: { ...facts, type: 'query' } }, 1, B),
+    at(3, { ...received, message: 'forwardRequest', facts }, 2, B),
+    at(4, { kind: 'send', to: B, message: 'custom', facts }, 3),
+    at(4, { kind: 'proxy', act: 'dropped', to: B, message: 'custom', sent: 3 }, 4),
+  ];
+  expect(timelineModel(events, new Map()).arrows.map(({ label }) => label)).toEqual(['query', null, 'store']);
+});
