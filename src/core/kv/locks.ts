@@ -27,12 +27,25 @@ export interface LockParameters {
 /** The limit on lock requests, which guards against a buggy client. Apps need far fewer. */
 const MAX_REQUESTS = 65_536;
 
+type Queued = Omit<LockRequest, 'token'> & { token: number | null };
+
+interface Lock {
+  /** One exclusive request, or any number of shared ones. */
+  readonly holders: Set<Queued>;
+  /** The mode of the holders. */
+  mode: LockMode;
+  /** In the order in which they get the lock. */
+  readonly waiting: Set<Queued>;
+}
+
 /**
- * Locks by name, granted in the order of the requests. The requests of a lock are in one queue, with its holders at the
- * front.
+ * Locks by name, granted in the order of the requests. Each change returns the ids of the requests that it affects, and
+ * costs no more than their number.
  */
 export class LockTable {
-  readonly #queues = new Map<string, LockRequest[]>();
+  readonly #locks = new Map<string, Lock>();
+  /** The requests by `keyOf`. Two have the same key only if one transaction asks for a lock twice. */
+  readonly #requests = new Map<string, Queued[]>();
   /** The sessions that hold locks or wait for them. */
   readonly owners = new OwnerIndex();
   #count = 0;
@@ -49,49 +62,51 @@ export class LockTable {
   }
 
   /** `revision` is the index of the entry that requests the lock. */
-  request(name: string, { owner, mode, ifAvailable, steal }: LockParameters, revision: number): void {
-    const queue = this.#queues.get(name) ?? [];
-    const request: LockRequest = { id: revision, owner, mode, token: null };
-    const isFree = queue.every((other) => other.token !== null && areCompatible(other, request));
-    if (!steal && ifAvailable && !isFree) return;
-    this.owners.add(owner, name);
-    if (!steal) this.#replace(name, [...queue, request], revision);
-    else this.#replace(name, [request, ...this.#without(name, ({ token }) => token !== null)], revision);
+  request(name: string, { owner, mode, ifAvailable, steal }: LockParameters, revision: number): number[] {
+    const lock = this.#lockOf(name);
+    const isFree = lock.waiting.size === 0 && admits(lock, mode);
+    if (!steal && ifAvailable && !isFree) return [revision];
+    const robbed = steal ? [...lock.holders] : [];
+    this.#add(name, lock, { id: revision, owner, mode, token: steal || isFree ? revision : null });
+    return [...this.#remove(name, robbed, revision), revision];
   }
 
   /** Removes a request, granted or not. */
-  release(name: string, id: number, revision: number): void {
-    const left = this.#without(name, (request) => request.id === id);
-    this.#replace(name, left, revision);
+  release(name: string, id: number, revision: number): number[] {
+    return this.#remove(name, this.#requests.get(keyOf(name, id)) ?? [], revision);
   }
 
-  /** Releases the locks of sessions that have ended. Returns the names of these locks. */
-  releaseAllOf(owners: readonly number[], revision: number): string[] {
-    const names = this.owners.namesOf(owners);
-    for (const name of names) {
-      const left = this.#without(name, ({ owner }) => owners.includes(owner));
-      this.#replace(name, left, revision);
-    }
-    return names;
+  /** Releases the locks of sessions that have ended. */
+  releaseAllOf(owners: readonly number[], revision: number): [name: string, ids: number[]][] {
+    return this.owners.namesOf(owners).map((name) => {
+      const ended = this.#queueOf(name).filter(({ owner }) => owners.includes(owner));
+      return [name, this.#remove(name, ended, revision)];
+    });
   }
 
   /** Whether the lock is still held with this token. */
   isHeld(name: string, token: number): boolean {
-    return this.queueOf(name).some((request) => request.token === token);
+    for (const holder of this.#locks.get(name)?.holders ?? []) if (holder.token === token) return true;
+    return false;
   }
 
-  /** The holders first, then the waiting requests in the order in which they get the lock. */
+  find(name: string, id: number): LockRequest | undefined {
+    return this.#requests.get(keyOf(name, id))?.[0];
+  }
+
+  /** A copy of the holders, and then of the waiting requests in the order in which they get the lock. */
   queueOf(name: string): readonly LockRequest[] {
-    return this.#queues.get(name) ?? [];
+    return this.#queueOf(name).map((request) => ({ ...request }));
   }
 
-  queues(): IterableIterator<[string, readonly LockRequest[]]> {
-    return this.#queues.entries();
+  *queues(): IterableIterator<[string, readonly LockRequest[]]> {
+    for (const name of this.#locks.keys()) yield [name, this.queueOf(name)];
   }
 
   snapshot(writer: Writer): void {
-    writer.integer(this.#queues.size);
-    for (const [name, queue] of this.#queues) {
+    writer.integer(this.#locks.size);
+    for (const name of this.#locks.keys()) {
+      const queue = this.#queueOf(name);
       writer.text(name);
       writer.integer(queue.length);
       for (const { id, owner, mode, token } of queue) {
@@ -102,56 +117,84 @@ export class LockTable {
 
   /** Throws `DecodeError`. */
   restore(reader: Reader): void {
-    this.#queues.clear();
+    this.#locks.clear();
+    this.#requests.clear();
     this.owners.clear();
     this.#count = 0;
     this.#bytes = 0;
     for (let left = reader.count(MAX_REQUESTS); left > 0; left -= 1) {
       const name = reader.text(MAX_TEXT_BYTES);
-      const queue: LockRequest[] = [];
       for (let requests = reader.count(MAX_REQUESTS); requests > 0; requests -= 1) {
         const id = reader.integer();
         const owner = reader.integer();
         const mode = LOCK_MODES[reader.integer()];
         const token = reader.integer();
         if (mode === undefined) throw new DecodeError('a lock in a snapshot has no known mode');
-        queue.push({ id, owner, mode, token: token === 0 ? null : token });
-        this.owners.add(owner, name);
+        this.#add(name, this.#lockOf(name), { id, owner, mode, token: token === 0 ? null : token });
       }
-      this.#queues.set(name, queue);
-      this.#resize(name, queue.length);
     }
   }
 
-  /** Returns the lock's queue without the requests that match `isGone`, and removes those from `owners`. */
-  #without(name: string, isGone: (request: LockRequest) => boolean): LockRequest[] {
-    return this.queueOf(name).filter((request) => {
-      if (!isGone(request)) return true;
+  #queueOf(name: string): Queued[] {
+    const { holders, waiting } = this.#lockOf(name);
+    return [...holders, ...waiting];
+  }
+
+  /** A lock that nobody has requested enters the table only with `#add`. */
+  #lockOf(name: string): Lock {
+    return this.#locks.get(name) ?? { holders: new Set(), mode: 'shared', waiting: new Set() };
+  }
+
+  #add(name: string, lock: Lock, request: Queued): void {
+    const key = keyOf(name, request.id);
+    this.#locks.set(name, lock);
+    this.#requests.set(key, [...(this.#requests.get(key) ?? []), request]);
+    if (request.token === null) lock.waiting.add(request);
+    else hold(lock, request);
+    this.owners.add(request.owner, name);
+    this.#resize(name, 1);
+  }
+
+  /** Removes requests, and grants the lock to those at the front that it then admits. Returns the ids of both. */
+  #remove(name: string, requests: readonly Queued[], revision: number): number[] {
+    const lock = this.#lockOf(name);
+    const ids = requests.map(({ id }) => id);
+    for (const request of requests) {
+      const key = keyOf(name, request.id);
+      const twins = this.#requests.get(key)?.filter((other) => other !== request) ?? [];
+      if (twins.length === 0) this.#requests.delete(key);
+      else this.#requests.set(key, twins);
+      lock.holders.delete(request);
+      lock.waiting.delete(request);
       this.owners.remove(request.owner, name);
-      return false;
-    });
+    }
+    this.#resize(name, -requests.length);
+    for (const request of lock.waiting) {
+      if (!admits(lock, request.mode)) break;
+      lock.waiting.delete(request);
+      request.token = revision;
+      hold(lock, request);
+      ids.push(request.id);
+    }
+    if (lock.holders.size === 0) this.#locks.delete(name);
+    return ids;
   }
 
   #resize(name: string, added: number): void {
     this.#count += added;
     this.#bytes += added * entryBytes(name, '');
   }
-
-  /**
-   * Replaces a lock's queue, and grants the lock to the first request, or to all leading requests if they are shared.
-   */
-  #replace(name: string, queue: readonly LockRequest[], revision: number): void {
-    this.#resize(name, queue.length - this.queueOf(name).length);
-    const granted: LockRequest[] = [];
-    for (const request of queue) {
-      if (!granted.every((other) => areCompatible(other, request))) break;
-      granted.push({ ...request, token: request.token ?? revision });
-    }
-    if (queue.length === 0) this.#queues.delete(name);
-    else this.#queues.set(name, [...granted, ...queue.slice(granted.length)]);
-  }
 }
 
-function areCompatible(one: LockRequest, other: LockRequest): boolean {
-  return one.mode === 'shared' && other.mode === 'shared';
+function keyOf(name: string, id: number): string {
+  return `${id} ${name}`;
+}
+
+function admits(lock: Lock, mode: LockMode): boolean {
+  return lock.holders.size === 0 || (lock.mode === 'shared' && mode === 'shared');
+}
+
+function hold(lock: Lock, request: Queued): void {
+  lock.holders.add(request);
+  lock.mode = request.mode;
 }

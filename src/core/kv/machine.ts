@@ -65,8 +65,8 @@ export class KeyValueMachine {
   /** Counts key changes and lock instructions, but not lease renewals. Snapshots do not store this counter. */
   changeCount = 0;
   listener: KeyValueListener | null = null;
-  /** Called when a lock is requested, granted or released. If `name` is null, any lock may have changed. */
-  onLock: (name: string | null) => void = () => undefined;
+  /** Called when the requests `ids` are made, granted or released. If `name` is null, any lock may have changed. */
+  onLock: (name: string | null, ids: readonly number[]) => void = () => undefined;
 
   /** `historyChanges` is how many recent changes to keep for watches. It must be the same on all nodes of a cluster. */
   constructor(historyChanges?: number) {
@@ -286,7 +286,7 @@ export class KeyValueMachine {
       this.#history.startAt(0);
     }
     this.listener?.onRestored(before);
-    this.onLock(null);
+    this.onLock(null, []);
   }
 
   /** Sets a key, or deletes it if `value` is null. The bytes are copied, so the command's buffer is not retained. */
@@ -320,13 +320,15 @@ export class KeyValueMachine {
       this.#release([change.owner]);
       return;
     }
-    if (change.op === 'LOCK') this.locks.request(change.key, change, this.#revision);
-    else this.locks.release(change.key, change.id, this.#revision);
-    this.onLock(change.key);
+    const ids =
+      change.op === 'LOCK'
+        ? this.locks.request(change.key, change, this.#revision)
+        : this.locks.release(change.key, change.id, this.#revision);
+    this.onLock(change.key, ids);
   }
 
   #release(owners: readonly number[]): void {
     for (const key of this.#owned.namesOf(owners)) this.#set(key, null, 0);
-    for (const name of this.locks.releaseAllOf(owners, this.#revision)) this.onLock(name);
+    for (const [name, ids] of this.locks.releaseAllOf(owners, this.#revision)) this.onLock(name, ids);
   }
 }

@@ -1,6 +1,6 @@
 import { dueAt, type Timeout, type TransferProgress } from '../../shared/base/deadline.ts';
 import { encodeTransaction } from '../../core/kv/instruction.ts';
-import type { LockRequest, LockParameters } from '../../core/kv/locks.ts';
+import type { LockParameters } from '../../core/kv/locks.ts';
 import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import { decodeResult } from '../../core/kv/transaction.ts';
 import type { Clock } from '../../shared/base/clock.ts';
@@ -21,7 +21,7 @@ export const LOCK_RULES = {
    * Whether a request in the replicated lock queue is a stray that must be released. A stray has no client on this
    * node: it was aborted in flight, or it seemed lost and the client has made a new request.
    */
-  isStray(id: number, known: ReadonlySet<number | null>): boolean {
+  isStray(id: number, known: ReadonlyMap<number, unknown>): boolean {
     return !known.has(id);
   },
 };
@@ -80,6 +80,10 @@ export interface HeldLocksDeps {
 export class HeldLocks {
   /** The requests that were sent to the cluster, in their order. */
   readonly #requests = new Set<Request>();
+  /** Those of them whose id is known. */
+  readonly #byId = new Map<number, Request>();
+  /** By lock, the ids that may have become strays since `#releaseStrays` last ran. */
+  readonly #suspects = new Map<string, Set<number>>();
   /** The requests without a response, by the sequence number of their command. */
   readonly #inFlight = new Map<number, Request>();
   /** The ids of the requests that are being released. */
@@ -136,19 +140,18 @@ export class HeldLocks {
    */
   beforeCommand(sequence: number, revision: number): void {
     const request = this.#inFlight.get(sequence);
-    if (request !== undefined) request.id = revision;
+    if (request !== undefined) this.#identify(request, revision);
   }
 
-  /** Called when the queue of the lock `name` has changed. If `name` is null, any lock's queue may have changed. */
-  onLock(name: string | null): void {
-    const tokens = name === null || !this.isUsed ? undefined : this.#tokensOf(name);
-    for (const request of this.#requests)
-      if (name === null || request.name === name) this.#check(request, tokens);
-    const { clock, values, lease } = this.deps;
+  /** Called when the requests `ids` for the lock `name` have changed. If `name` is null, any request may have changed. */
+  onLock(name: string | null, ids: readonly number[]): void {
+    const changed = name === null ? this.#requests : ids.flatMap((id) => this.#byId.get(id) ?? []);
+    for (const request of changed) this.#check(request);
+    if (name !== null) this.#suspect(name, ids);
     // Defer the releases, because this runs while the driver applies entries, when it accepts no requests.
-    clock.soon(() => {
-      for (const each of name === null ? values.locks.owners.namesOf([lease.id ?? 0]) : [name])
-        this.#releaseStrays(each);
+    this.deps.clock.soon(() => {
+      if (name === null) this.#releaseAllStrays();
+      else this.#releaseStrays(name);
     });
   }
 
@@ -186,7 +189,7 @@ export class HeldLocks {
     }
     const response = decodeResult(result.value);
     if (response.applied) {
-      request.id = result.revision ?? result.index;
+      this.#identify(request, result.revision ?? result.index);
       request.stage = 'accepted';
       if (this.#requests.has(request)) this.#check(request);
     } else if ('malformed' in response) fail('invalid', response.malformed);
@@ -195,11 +198,11 @@ export class HeldLocks {
   }
 
   /** Looks up the request in its lock's replicated queue, and tells the client if it was queued, granted or lost. */
-  #check(request: Request, tokens = this.#tokensOf(request.name)): void {
+  #check(request: Request): void {
     const { id, stage, wish } = request;
     // Wait until this node has applied the request's entry. The leader's response can arrive before that.
     if (id === null || this.deps.values.revision < id) return;
-    const token = tokens.get(id);
+    const token = this.deps.values.locks.find(request.name, id)?.token;
     if (token === null) {
       request.stage = 'accepted';
       if (!request.isQueued) request.notify({ type: 'queued' });
@@ -219,13 +222,13 @@ export class HeldLocks {
     if (!this.#requests.has(request)) done();
     else if (request.id === null) return false;
     else this.#unlock(request.name, request.id, done);
-    this.#requests.delete(request);
+    this.#forget(request);
     return true;
   }
 
   /** Sends an `UNLOCK` command, and repeats it until the request has left the lock's queue. */
   #unlock(name: string, id: number, done?: () => void): void {
-    const { clock, session, lease, progress } = this.deps;
+    const { clock, session, lease, progress, values } = this.deps;
     this.#leaving.add(id);
     session.command(
       encodeTransaction([{ op: 'UNLOCK', key: name, id }]),
@@ -235,7 +238,7 @@ export class HeldLocks {
         // Give this node time to apply the release before checking whether to retry.
         clock.after(RETRY_MS, () => {
           this.#leaving.delete(id);
-          if (this.#queueOf(name).some((queued) => queued.id === id)) this.#unlock(name, id);
+          if (values.locks.find(name, id) !== undefined) this.#unlock(name, id);
         });
       },
     );
@@ -246,23 +249,48 @@ export class HeldLocks {
    * late, and would block other tabs.
    */
   #releaseStrays(name: string): void {
-    const { lease, rules } = this.deps;
-    const known = new Set<number | null>();
-    for (const request of this.#requests) if (request.name === name) known.add(request.id);
+    const strays = [...(this.#suspects.get(name) ?? [])].filter((id) => this.#isStray(name, id));
+    this.#suspects.delete(name);
+    if (strays.length === 0) return;
     // A request in flight has no id yet and would look like a stray, so wait for its response.
-    if (known.has(null)) return;
-    for (const { id, owner } of this.#queueOf(name)) {
-      const isOwn = owner === lease.id || (owner === this.#former?.owner && !this.#former.granted.has(id));
-      if (isOwn && rules.isStray(id, known) && !this.#leaving.has(id)) this.#unlock(name, id);
+    if ([...this.#requests].some((each) => each.name === name && each.id === null))
+      this.#suspect(name, strays);
+    else for (const id of strays) this.#unlock(name, id);
+  }
+
+  #releaseAllStrays(): void {
+    const { values, lease } = this.deps;
+    for (const name of values.locks.owners.namesOf([lease.id ?? 0, this.#former?.owner ?? 0])) {
+      const ids = values.locks.queueOf(name).map(({ id }) => id);
+      this.#suspect(name, ids);
+      this.#releaseStrays(name);
     }
   }
 
-  #tokensOf(name: string): Map<number, number | null> {
-    return new Map(this.#queueOf(name).map(({ id, token }) => [id, token]));
+  #isStray(name: string, id: number): boolean {
+    const { lease, rules, values } = this.deps;
+    const queued = values.locks.find(name, id);
+    if (queued === undefined || this.#leaving.has(id)) return false;
+    const isFormer = queued.owner === this.#former?.owner && !this.#former.granted.has(id);
+    return (queued.owner === lease.id || isFormer) && rules.isStray(id, this.#byId);
   }
 
-  #queueOf(name: string): readonly LockRequest[] {
-    return this.deps.values.locks.queueOf(name);
+  #suspect(name: string, ids: readonly number[]): void {
+    const suspects = this.#suspects.get(name) ?? new Set();
+    for (const id of ids) suspects.add(id);
+    this.#suspects.set(name, suspects);
+  }
+
+  #identify(request: Request, id: number): void {
+    if (request.id !== null) this.#byId.delete(request.id);
+    request.id = id;
+    if (this.#requests.has(request)) this.#byId.set(id, request);
+  }
+
+  /** Returns false if the request had already ended. */
+  #forget(request: Request): boolean {
+    if (request.id !== null) this.#byId.delete(request.id);
+    return this.#requests.delete(request);
   }
 
   #lose(request: Request, failure: Failure): void {
@@ -270,6 +298,9 @@ export class HeldLocks {
   }
 
   #end(request: Request, message: LockMessage): void {
-    if (this.#requests.delete(request)) request.notify(message);
+    if (!this.#forget(request)) return;
+    const { name, id } = request;
+    if (id !== null && this.deps.values.locks.find(name, id) !== undefined) this.#suspect(name, [id]);
+    request.notify(message);
   }
 }

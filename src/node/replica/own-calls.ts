@@ -48,7 +48,7 @@ export function createOwnCalls(deps: OwnCallsDeps): OwnCalls & { readonly onTurn
   const calls = new OrderedCalls({ ...deps, lease, reads });
   const progress = new TransferProgress(clock);
   const locks = new HeldLocks({ ...deps, progress, lease, calls, isLeaseExpired });
-  values.onLock = (name) => locks.onLock(name);
+  values.onLock = (name, ids) => locks.onLock(name, ids);
   machine.beforeCommand = (id, sequence, revision) => {
     if (id !== session.id) return;
     reads.beforeCommand(sequence);

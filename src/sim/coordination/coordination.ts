@@ -101,9 +101,9 @@ export class Coordination extends Referee {
     const { onLock } = values;
     const changed = new Set<string>();
     this.#changed.set(values, changed);
-    values.onLock = (lock) => {
+    values.onLock = (lock, ids) => {
       if (lock !== null) changed.add(lock);
-      onLock(lock);
+      onLock(lock, ids);
     };
     const page = new NodePage(this.time, assembled, () => (this.#hasPageRun = true));
     this.#pages.set(assembled.process, page);

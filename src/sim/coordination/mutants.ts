@@ -124,6 +124,7 @@ export const COORDINATION_MUTANTS: readonly Mutant[] = [
       const withSession = (request: LockRequest): LockRequest =>
         request.token === null ? request : { ...request, token: request.owner };
       values.locks.queueOf = (name) => queueOf(name).map(withSession);
+      values.locks.find = (name, id) => values.locks.queueOf(name).find((request) => request.id === id);
     },
   },
   {

@@ -69,7 +69,7 @@ it('the lock table matches a plain list, even after a snapshot replaces its stat
         model.remove((request) => request.id === id, revision);
       } else if (act === 'end') {
         const names = NAMES.filter((each) => model.of(each).some((request) => request.owner === owner));
-        expect(table.releaseAllOf([owner], revision)).toEqual(names.sort());
+        expect(table.releaseAllOf([owner], revision).map(([each]) => each)).toEqual(names.sort());
         model.remove((request) => request.owner === owner, revision);
       } else if (act === 'restore') {
         const bytes = bytesOf(table);

@@ -89,10 +89,13 @@ class Rig {
     const { instruction, sequence = 0 } = this.sent[at] ?? {};
     const revision = (this.values.revision += 1);
     if (!bySnapshot) this.locks.beforeCommand(sequence, revision);
+    let ids: number[] = [];
     if (instruction?.op === 'LOCK')
-      this.values.locks.request(instruction.key, { ...instruction, owner: OWN }, revision);
-    if (instruction?.op === 'UNLOCK') this.values.locks.release(instruction.key, instruction.id, revision);
-    this.locks.onLock(bySnapshot ? null : (instruction?.key ?? null));
+      ids = this.values.locks.request(instruction.key, { ...instruction, owner: OWN }, revision);
+    if (instruction?.op === 'UNLOCK')
+      ids = this.values.locks.release(instruction.key, instruction.id, revision);
+    if (bySnapshot) this.locks.onLock(null, []);
+    else this.locks.onLock(instruction?.key ?? null, ids);
     this.clock.settle();
   }
 
@@ -107,8 +110,8 @@ class Rig {
   }
 
   other(wish: Partial<RequestOptions> = {}): void {
-    this.values.locks.request('job', { ...PLAIN, ...wish, owner: OTHER }, (this.values.revision += 1));
-    this.locks.onLock('job');
+    const revision = (this.values.revision += 1);
+    this.locks.onLock('job', this.values.locks.request('job', { ...PLAIN, ...wish, owner: OTHER }, revision));
     this.clock.settle();
   }
 
@@ -142,18 +145,23 @@ describe('a lock request in the node', () => {
     }
   });
 
-  it('shares a single queue read with other requests for the same lock', () => {
-    const readsWith = (requests: number): number => {
+  it.each(['shared', 'exclusive'] as const)('costs the same beside any number of %s requests', (mode) => {
+    const readsWith = (requests: number): number[] => {
       const rig = new Rig();
-      for (let at = 0; at < requests; at += 1) {
-        rig.request();
+      const first = rig.request({ mode });
+      rig.apply(0);
+      for (let at = 1; at < requests; at += 1) {
+        rig.request({ mode });
         rig.apply(at);
       }
-      const queueOf = vi.spyOn(rig.values.locks, 'queueOf');
-      rig.locks.onLock('job');
-      return queueOf.mock.calls.length;
+      const reads = [vi.spyOn(rig.values.locks, 'queueOf'), vi.spyOn(rig.values.locks, 'find')];
+      rig.request({ mode });
+      rig.apply(requests);
+      first.release();
+      rig.apply(requests + 1);
+      return reads.map(({ mock }) => mock.calls.length);
     };
-    expect([readsWith(1), readsWith(20)]).toEqual([1, 1]);
+    expect(readsWith(20)).toEqual([0, readsWith(2)[1]]);
   });
 
   it('is found in a snapshot by the revision of its first attempt', () => {
