@@ -30,6 +30,8 @@ export class ControlChannel {
   #joiner = new PartJoiner();
   /** The path over which this page sends. */
   #current: Path | null = null;
+  /** The path that `#current` has replaced. The nodes may use it until it closes. */
+  #former: Path | null = null;
   /** The queue of lossy messages for the current path. */
   #lossy: LossyQueue | null = null;
   readonly #queues = new WeakMap<Path, PacedQueue>();
@@ -64,6 +66,7 @@ export class ControlChannel {
   greet(path: Path, former: Path | null): void {
     const unsent = former === null ? [] : this.#queueOf(former).takeWaiting();
     this.#current = path;
+    this.#former = former;
     if (former !== null) this.send(former, { type: 'moved' });
     const lossy = new LossyQueue(this.context.web, (lines) => {
       if (lossy === this.#lossy) this.#sender.send(path, lines);
@@ -159,6 +162,10 @@ export class ControlChannel {
         this.memberId = message.memberId;
         this.#capabilities = message.node;
         context.host.setCapabilities(path.link, this.#capabilities);
+        // If this greeting has overtaken the one on the former path, that one is never delivered.
+        const former = this.#former;
+        if (former !== path && former?.isOpen === true)
+          context.host.setCapabilities(former.link, message.node);
         this.#queueOf(path).start();
         for (const early of this.early.take()) this.#lossy?.add(early);
       }

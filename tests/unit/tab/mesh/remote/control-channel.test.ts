@@ -6,9 +6,15 @@ import { memberOf } from '../../../../support/mesh-pages.ts';
 
 const NOTHING = (): void => undefined;
 
-function createPath() {
+function createPath(link = '') {
   const sent: string[] = [];
-  return { sent, bufferedBytes: 0, sendControl: (text: string) => sent.push(text) > 0 } as unknown as Path & {
+  return {
+    link,
+    isOpen: true,
+    sent,
+    bufferedBytes: 0,
+    sendControl: (text: string) => sent.push(text) > 0,
+  } as unknown as Path & {
     sent: string[];
   };
 }
@@ -17,17 +23,25 @@ function createPath() {
 function createEnd(name: string) {
   const received: object[] = [];
   const rejections: string[] = [];
+  const greeted = new Set<string>();
   const context = {
     web: { clock: { now: () => 0 } },
     memberId: memberOf(name),
-    host: { setCapabilities: NOTHING },
+    host: { setCapabilities: (link: string) => greeted.add(link) },
     onControl: (_page: string, message: { type: string }) =>
       message.type === 'topic' && received.push(message),
     onRejected: (_what: string, reason: string) => rejections.push(reason),
     onOther: (_page: string, message: object) => received.push(message),
   };
   const channel = new ControlChannel('other', context as unknown as RemoteContext, NOTHING);
-  return { channel, received, rejections, circuit: createPath(), connection: createPath() };
+  return {
+    channel,
+    received,
+    rejections,
+    greeted,
+    circuit: createPath('circuit'),
+    connection: createPath('connection'),
+  };
 }
 
 type End = ReturnType<typeof createEnd>;
@@ -53,6 +67,20 @@ it.each(['before', 'after'])(
     expect(b.received).toEqual([{ type: 'first' }, { type: 'second' }]);
   },
 );
+
+it.each([
+  ['circuit', 'connection'],
+  ['connection', 'circuit'],
+] as const)('the node may use both links if the greeting on the %s precedes that on the %s', (...paths) => {
+  const a = createEnd('a');
+  const b = createEnd('b');
+  for (const { channel, circuit, connection } of [a, b]) {
+    channel.greet(circuit, null);
+    channel.greet(connection, circuit);
+  }
+  for (const path of paths) carry(a, b, path);
+  expect(b.greeted).toEqual(new Set(paths));
+});
 
 it('ignores everything that follows the greeting of a page that is too old', () => {
   const { channel, circuit, received } = createEnd('a');
