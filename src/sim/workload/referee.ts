@@ -22,6 +22,7 @@ type CheckedLimit =
   | 'pendingRequests'
   | 'receiptAgeMs'
   | 'receiptQuotaChars'
+  | 'sentCallChars'
   | 'sessionTtlMs';
 
 /** How long a fault may have effects after it ends: long enough for an election and a lease expiry. */

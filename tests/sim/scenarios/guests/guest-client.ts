@@ -34,6 +34,9 @@ const WIDE_RANGES: readonly Range[] = [
 /** The length of a long action result. In many seeds, a few of these fill an invitation's quota. */
 const LONG_RESULT_CHARS = 500;
 
+/** The longest that one action takes without faults, once those before it are done. */
+const TURN_MS = 2000;
+
 /** The calls of one opening of a guest, and their checks. */
 export class GuestClient {
   /** The channels on which a member's value has arrived. */
@@ -43,6 +46,7 @@ export class GuestClient {
   readonly #presences: PresenceClient[] = [];
   readonly #channelOrder: ChannelOrder;
   #pendingActions = 0;
+  #lastDoneAt = -Infinity;
 
   constructor(
     readonly app: App<Guest>,
@@ -170,6 +174,7 @@ export class GuestClient {
       causes,
     );
     this.#pendingActions -= 1;
+    if (!(end instanceof ClusterError)) this.#lastDoneAt = app.referee.time.now;
     effects.end(deed, end instanceof ClusterError ? end : { result: end });
     app.referee.note(`guest action ${end instanceof ClusterError ? end.outcome : 'done'}`);
   }
@@ -206,8 +211,13 @@ export class GuestClient {
     const causes = causesOfAction(app, this.#pendingActions);
     const mayHaveBeenFull = (calledAt: number): boolean =>
       scenario.effects.quota.mayHaveBeenFull(app.cluster.status.invitation?.id ?? '', calledAt);
+    const { referee } = app;
+    // With a lowered limit, the tab sends one call at a time. An explicit timeout includes the wait for that turn.
+    const timedOut = (calledAt: number): boolean =>
+      !referee.isCalmSince(calledAt) || app.isTurnedAway() || referee.time.now - this.#lastDoneAt < TURN_MS;
     return {
       ...causes,
+      ...(referee.limits.sentCallChars !== undefined && { 'timed-out': timedOut }),
       overloaded: (calledAt, error) => causes.overloaded(calledAt, error) || mayHaveBeenFull(calledAt),
     };
   }
