@@ -62,11 +62,13 @@ export function laneOf(message: object): string | null {
 const ControlSchema = v.variant('type', [
   /**
    * The greeting, which is the first message on every connection. `memberId` is the member that the sender runs, and
-   * `node` holds its node's `Capabilities`. `reads` is its `CAPABILITIES`.
+   * `node` holds its node's `Capabilities`. `reads` is its `CAPABILITIES`. `follows` means that the page has sent
+   * `moved` on the path that this one replaces.
    */
   v.object({
     type: v.literal('hello'),
     memberId: Id,
+    follows: v.exactOptional(v.boolean()),
     reads: v.pipe(v.array(v.pipe(v.string(), v.maxLength(32))), v.maxLength(64)),
     node: v.object({
       level: Version,

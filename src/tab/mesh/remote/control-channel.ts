@@ -32,6 +32,8 @@ export class ControlChannel {
   #current: Path | null = null;
   /** The path that `#current` has replaced. The nodes may use it until it closes. */
   #former: Path | null = null;
+  /** The last path whose incoming messages have ended. */
+  #ended: Path | null = null;
   /** The queue of lossy messages for the current path. */
   #lossy: LossyQueue | null = null;
   readonly #queues = new WeakMap<Path, PacedQueue>();
@@ -74,7 +76,7 @@ export class ControlChannel {
     // Move unsent lossy messages to the new path. The queue sends in a later task, so they follow the greeting.
     if (former !== null) for (const text of this.#lossy?.takeWaiting() ?? []) lossy.add(text);
     this.#lossy = lossy;
-    this.send(path, this.hello);
+    this.send(path, { ...this.hello, ...(former !== null && { follows: true }) });
     for (const message of unsent) this.#queueOf(path).add(message);
     // Give the node the known capabilities now, because the peer's new greeting may be held until the old path drains.
     if (this.#capabilities !== null) this.context.host.setCapabilities(path.link, this.#capabilities);
@@ -110,6 +112,7 @@ export class ControlChannel {
   /** Handles the end of a path's incoming messages, and delivers the messages that were held from other paths. */
   onEnd(path: Path): void {
     if (path === this.#heard) {
+      this.#ended = path;
       this.#heard = null;
       this.#joiner = new PartJoiner();
     }
@@ -162,10 +165,12 @@ export class ControlChannel {
         this.memberId = message.memberId;
         this.#capabilities = message.node;
         context.host.setCapabilities(path.link, this.#capabilities);
-        // If this greeting has overtaken the one on the former path, that one is never delivered.
         const former = this.#former;
-        if (former !== path && former?.isOpen === true)
+        if (former !== path && former !== this.#ended && former?.isOpen === true) {
+          // This greeting has overtaken the one on the former path, whose messages come first.
           context.host.setCapabilities(former.link, message.node);
+          if (message.follows === true) this.#heard = former;
+        }
         this.#queueOf(path).start();
         for (const early of this.early.take()) this.#lossy?.add(early);
       }

@@ -68,6 +68,51 @@ it.each(['before', 'after'])(
   },
 );
 
+it.each(['before', 'after'])(
+  'messages on a circuit come first if they arrive %s those on the connection that replaces it',
+  (order) => {
+    const a = createEnd('a');
+    const b = createEnd('b');
+    for (const { channel, circuit } of [a, b]) channel.greet(circuit, null);
+    a.channel.send(a.circuit, { type: 'first' });
+    a.channel.greet(a.connection, a.circuit);
+    a.channel.send(a.connection, { type: 'second' });
+
+    if (order === 'before') carry(a, b, 'circuit');
+    b.channel.greet(b.connection, b.circuit);
+    carry(a, b, 'connection');
+    carry(a, b, 'circuit');
+    expect(b.received).toEqual([{ type: 'first' }, { type: 'second' }]);
+  },
+);
+
+it('a connection does not wait for a circuit that the other page never opened', () => {
+  const a = createEnd('a');
+  const b = createEnd('b');
+  b.channel.greet(b.circuit, null);
+  b.channel.greet(b.connection, b.circuit);
+  a.channel.greet(a.connection, null);
+  a.channel.send(a.connection, { type: 'first' });
+
+  carry(a, b, 'connection');
+  expect(b.received).toEqual([{ type: 'first' }]);
+});
+
+it('a connection stops waiting for an overtaken circuit when that closes', () => {
+  const a = createEnd('a');
+  const b = createEnd('b');
+  for (const { channel, circuit, connection } of [a, b]) {
+    channel.greet(circuit, null);
+    channel.greet(connection, circuit);
+  }
+  a.channel.send(a.connection, { type: 'first' });
+
+  carry(a, b, 'connection');
+  expect(b.received).toEqual([]);
+  b.channel.onEnd(b.circuit);
+  expect(b.received).toEqual([{ type: 'first' }]);
+});
+
 it.each([
   ['circuit', 'connection'],
   ['connection', 'circuit'],
