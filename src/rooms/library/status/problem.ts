@@ -53,7 +53,9 @@ const FORK_STEPS = {
 const STARTED_ANEW = 'Too many tabs have left, and another tab has started anew';
 const REPLACED =
   'Too many tabs have left, and the room was restored from a backup elsewhere. Ask its owner for the new link.';
-const KEEPER_LOST = 'If that storage is lost for good, this tab can start anew.';
+const MAY_START_ANEW = 'this tab can start anew, but the latest changes may be lost.';
+const KEEPER_LOST = `If that storage is lost for good, ${MAY_START_ANEW}`;
+const VOTERS_LOST = `If that will not happen, ${MAY_START_ANEW}`;
 const RENEWING =
   'This tab is replacing its data with another tab’s copy, because a browser was restored or copied.';
 
@@ -128,7 +130,8 @@ function withoutMajority(message: string, cause: Outage['cause'], sources: Statu
   if (isKeeperAway && !(isKeeper && status?.role === 'joining')) return { message, advice: 'ask-owner' };
   if (move === null || move === 'start-anew') {
     if (isKeeperAway) return { message: `${message} ${KEEPER_LOST}`, advice: 'start-anew' };
-    if (status === null || !mayBeSplit(status, sources)) return { message, advice: 'start-anew' };
+    if (status === null || !mayBeSplit(status, sources))
+      return { message: `${message} ${VOTERS_LOST}`, advice: 'start-anew' };
     return follow(withReason(describeSilent(outageOf(status, sources)), lossOf(sources.signaling)));
   }
   return {

@@ -138,7 +138,7 @@ describe('while the keeper is down', () => {
       expect(wiped.cluster.status).toMatchObject({
         phase: 'joining',
         advice: 'start-anew',
-        message: `${awayMessage('A')} If that storage is lost for good, this tab can start anew.`,
+        message: `${awayMessage('A')} If that storage is lost for good, this tab can start anew, but the latest changes may be lost.`,
       });
       expect(guest.status.code).toBe('no-quorum');
 

@@ -375,12 +375,11 @@ it(
     });
     ada.tab.browser.sleep();
     await tabs.until(() => bob.cluster.status.advice === 'start-anew');
-    expect([...messages]).toEqual(
-      ['is not responding', 'has left'].map(
-        (state) =>
-          `Tab A ${state}. Ask its user to return to the app. Nothing can be changed until it is back.`,
-      ),
-    );
+    const wait = 'Ask its user to return to the app. Nothing can be changed until it is back.';
+    expect([...messages]).toEqual([
+      `Tab A is not responding. ${wait}`,
+      `Tab A has left. ${wait} If that will not happen, this tab can start anew, but the latest changes may be lost.`,
+    ]);
   }),
 );
 
