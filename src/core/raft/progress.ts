@@ -65,6 +65,7 @@ export interface Progress {
    */
   roundEndIndex: number;
   roundBeganAtTick: number;
+  hasFinishedRound: boolean;
   /** Whether the last round took no longer than the shortest election timeout. */
   isCaughtUp: boolean;
 }
@@ -89,6 +90,7 @@ export function createProgress(nextIndex: number, tick: number): Progress {
     askedAtTick: null,
     roundEndIndex: nextIndex,
     roundBeganAtTick: tick,
+    hasFinishedRound: false,
     isCaughtUp: false,
   };
 }
@@ -227,6 +229,7 @@ export function recordRound(
   maxRoundTicks: number,
 ): void {
   if (progress.matchIndex < progress.roundEndIndex) return;
+  progress.hasFinishedRound = true;
   progress.isCaughtUp = tick - progress.roundBeganAtTick <= maxRoundTicks;
   progress.roundEndIndex = lastIndex;
   progress.roundBeganAtTick = tick;

@@ -119,6 +119,24 @@ describe.each(Object.keys(LOADS) as Load[])('during %s', (load) => {
 });
 
 it(
+  'the only member does not wait for a phone that downloads the room',
+  inTabs(
+    async (tabs) => {
+      const [writer] = (await openRoom(tabs, 'a')).members;
+      for (let n = 0; n < 20; n++) await writer.cluster.put(`photo/${n}`, noise(String(n), 30_000));
+      const tab = tabs.openTab();
+      TROUBLES['is a slow phone'](tab.browser);
+      const phone = await tabs.open(tab);
+      const saves = await repeat(tabs, 8000, 1000, () => writer.cluster.put('doc', noise('text', 30_000)));
+      expect(phone.cluster.status.phase).toBe('joining');
+      expect(Math.max(...saves)).toBeLessThan(MARGIN_MS);
+      await phone.cluster.ready();
+    },
+    { networkMs: [15, 25] },
+  ),
+);
+
+it(
   'a write that needs a lagging phone, because the fast voter has closed, waits for it and succeeds',
   inTabs(
     async (tabs) => {
