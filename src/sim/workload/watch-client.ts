@@ -138,7 +138,7 @@ export class WatchClient {
       (sum, { key, value, previous }) => sum + key.length + (value?.length ?? 0) + (previous?.length ?? 0),
       0,
     );
-    if (isFromThePast && skippedChars > HISTORY_CHARS) return;
+    if ((isFromThePast || hasResumed?.() === true) && skippedChars > HISTORY_CHARS) return;
     const isHistoryShort = hasBulk || historyChanges < Infinity;
     const isExcused = isHistoryShort && (isFromThePast || !referee.isCalmSince(this.#startedAt));
     referee.check(isExcused, 'watch', `${name} kept up, but missed changes`);
