@@ -11,7 +11,7 @@ const UNHASHED = /(?<=\b(?:href|src)="\.\/)[\w-][\w.-]*(?=")/g;
 
 /**
  * Completes a build so that it works offline: `sw.js` is the service worker, and `build.json` lists the files that the
- * page may load, with their hashes. docs/internals/lab.md has the design.
+ * page may load, with their hashes. docs/decisions/lab.md has the design.
  */
 export function offlineBuild(): Plugin {
   return {

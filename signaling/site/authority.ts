@@ -83,7 +83,11 @@ export async function issueFor(
   return toPem(certificate, keys);
 }
 
-/** Loads the library on demand, because the server usually has a certificate already. */
+/**
+ * Loads the library on demand, because the server usually has a certificate already.
+ *
+ * Node cannot create certificates, `selfsigned` lacks name constraints, and Windows lacks `openssl`.
+ */
 async function load(): Promise<typeof X509> {
   // The library throws on import without this polyfill.
   await import('reflect-metadata');

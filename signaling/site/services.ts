@@ -114,6 +114,7 @@ export function startServices(services: ServiceOptions): Services {
       } else if (path.startsWith('/algorithm/') && algorithm !== null) {
         algorithm.serve(path, response);
       } else if (path === '/healthz' && new URLSearchParams(query).has('address')) {
+        // This is a query, because a new path could shadow an app's route.
         respond(response, 200, { address: signaling.addressOf(request) }, 'no-store');
       } else if (path === '/healthz') {
         const uptimeSeconds = Math.floor((performance.now() - startedAtMs) / 1000);

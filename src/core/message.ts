@@ -16,7 +16,7 @@ interface Probe {
   readonly rest?: IdleNote;
 }
 
-/** The payload of a ping or pong in a quiescent room (docs/decisions/idle-rooms.md). */
+/** The payload of a ping or pong in a quiescent room (docs/decisions/time.md). */
 export interface IdleNote {
   /** The term of the leader that sends the pings. */
   readonly term: number;

@@ -1,6 +1,6 @@
 /**
  * The page-side exports for the lab, which opens a tab with its own configuration and worker, and sends its own
- * messages between pages (docs/decisions/library.md). The node simulator, which the lab includes, uses them too. The
+ * messages between pages (docs/internals/architecture.md). The node simulator, which the lab includes, uses them too. The
  * package does not export this module.
  */
 

@@ -9,7 +9,7 @@ export const read: Benchmark = {
   name: 'read',
   about: 'linearizable reads, one at a time and 256 in flight, through the leader and a follower',
   note: `The baseline starts in the worker, but an app's read starts in the page. A read at the leader also wakes three workers for one round of
-ReadIndex messages. A lease would save that round, but a frozen tab would break it (docs/decisions/reads.md).`,
+ReadIndex messages. A lease would save that round, but a frozen tab would break it (docs/decisions/consensus.md).`,
   run: async (context) => {
     const rows: Row[] = [];
     for (const through of ['leader', 'follower'] as const)

@@ -278,7 +278,19 @@ export class Registers {
 
   /**
    * Creates the copy for `#missedEpoch`. One source is enough, because a member responds only if it is ready for that
-   * epoch, and so holds every write of the earlier ones (docs/decisions/registers.md).
+   * epoch, and so holds every write of the earlier ones.
+   *
+   * Safety rests on one invariant: if a member's stored state says that it is ready for epoch n, no write can still
+   * complete in an earlier epoch, and the member stores every write that did, or a later one for the same key. A copy
+   * inherits both from its source, and seals nothing. It may miss writes of n itself, like a replica that lost their
+   * messages, so no quorum becomes smaller.
+   *
+   * - The source consults its own durable state, never the log's list of ready replicas.
+   * - Readiness is stored with or after the last page, so a receiver that crashes starts again. The values that it has
+   *   kept are real writes, as after an unfinished write-back.
+   * - Pages name their epoch, and count only in key order, per source. A handover's page never counts for a copy.
+   *
+   * Delaying the next epoch until more replicas are ready would not repair a stuck cluster.
    */
   #createCopy(sources: RegistersImage['transfer']): RegisterTransfer | null {
     const missed = this.#missedEpoch;

@@ -2,7 +2,7 @@ import { deflateSync, Inflate, inflateSync } from 'fflate';
 import { DecodeError, Writer, type Reader } from './bytes.ts';
 
 /**
- * Compresses large commands with DEFLATE (docs/decisions/snapshots.md). Everything here is synchronous, because a node that
+ * Compresses large commands with DEFLATE. Everything here is synchronous, because a node that
  * applies its log cannot wait.
  */
 

@@ -7,11 +7,14 @@ import { isHidden } from './reserved.ts';
 import { BLOCK_SLOTS, NO_RECORD, RecordBlock } from './record-block.ts';
 
 /**
- * Stores all keys and their items in creation order (docs/decisions/snapshots.md). Each key is one record, encoded as
+ * Stores all keys and their items in creation order. Each key is one record, encoded as
  * in a snapshot, and records are grouped into blocks. A million objects would take several times the memory, and cause
  * long garbage collection pauses.
  *
  * A key's id locates its record: `id = block number * BLOCK_SLOTS + slot`.
+ *
+ * In exchange, every read decodes its value, and startup sorts the keys. Blocks are never merged. Compressing them or
+ * keeping values on disk would save more memory, but slow every read.
  */
 export class ItemTable {
   /** The blocks by number, oldest first. */

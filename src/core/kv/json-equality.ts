@@ -8,6 +8,8 @@ const MAX_DIGITS = 20;
 /**
  * Whether two strings hold the same JSON value. All nodes must get the same result, so a string that is not JSON, or that
  * engines may parse differently, equals only itself.
+ *
+ * Sorting properties on write instead would change what apps read back, and would not match stored data.
  */
 export function isSameJson(one: string, other: string): boolean {
   if (one === other) return true;

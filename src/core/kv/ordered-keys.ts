@@ -18,6 +18,8 @@ interface Leaf {
  * full key through `keyOf` only if they are equal.
  *
  * Unlike a growing hash table, it never has to visit all keys in one operation.
+ *
+ * Libraries such as sorted-btree do not fit, because they need every key as a string.
  */
 export class OrderedKeys {
   readonly #leaves: Leaf[] = [];

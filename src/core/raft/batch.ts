@@ -3,7 +3,7 @@ import { MAX_COMMAND_BYTES } from './log-entry.ts';
 import type { CommandOperation } from './message.ts';
 
 /**
- * The maximum number of commands in a batch, which is one request with several commands (docs/decisions/writes.md). The
+ * The maximum number of commands in a batch, which is one request with several commands (docs/decisions/consensus.md). The
  * leader appends them as consecutive entries. The result holds the last entry's index and all the replies.
  */
 

@@ -18,7 +18,7 @@ import {
 } from './state.ts';
 
 /**
- * The parent's side of the observer protocol (docs/decisions/large-clusters.md). Any server can supply committed
+ * The parent's side of the observer protocol (docs/decisions/membership.md). Any server can supply committed
  * entries to a few observers, called its children. It sends only on request, so it needs no timers for them.
  */
 

@@ -244,7 +244,9 @@ export function handlePreVoteRequest(raft: Raft, message: PreVoteRequest): void 
 /**
  * Prevents a split vote when two servers request pre-votes at the same time. The server with the less up-to-date log
  * withdraws or, if the logs are equal, the one with the higher id. Its election timer keeps running, in case the rival
- * fails (docs/decisions/slow-networks.md).
+ * fails.
+ *
+ * A wider timeout range would slow every failover, and a quick retry would interrupt elections whose votes are late.
  */
 function yieldToRival(raft: Raft, rival: PreVoteRequest): void {
   if (raft.options.yieldsToRival !== true || raft.role !== 'preCandidate') return;

@@ -6,7 +6,7 @@ import type { Progress } from './progress.ts';
 import type { Raft } from './state.ts';
 
 /**
- * Idle learners must not slow the voters down (docs/decisions/large-clusters.md). In a cluster with more than a few learners, the
+ * Idle learners must not slow the voters down (docs/decisions/membership.md). In a cluster with more than a few learners, the
  * leader sends them new entries in batches.
  */
 

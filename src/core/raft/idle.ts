@@ -6,7 +6,7 @@ import { configurationInForce, ownKind, type Leadership, type Parent, type Raft 
 import { dueChanges, isAway } from './server-placement.ts';
 
 /**
- * Reduces the work of an idle cluster (docs/decisions/idle-rooms.md). A leader sends fewer heartbeats once its
+ * Reduces the work of an idle cluster (docs/decisions/time.md). A leader sends fewer heartbeats once its
  * followers have everything. The driver need not wake for ticks at which nothing is due.
  */
 

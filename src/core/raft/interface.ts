@@ -290,7 +290,7 @@ export interface RaftOptions {
    * get no ordinary offers, because they and the leader alone are not a quorum.
    */
   readonly offersCommitted?: true;
-  /** Of two servers that ask for pre-votes at the same time, only one campaigns (docs/decisions/slow-networks.md). */
+  /** Of two servers that ask for pre-votes at the same time, only one campaigns (docs/decisions/network.md). */
   readonly yieldsToRival?: true;
   /** A voter that is silent for longer than this is replaced by a caught-up learner. Null disables replacement. */
   readonly replaceVoterTicks: number | null;

@@ -6,7 +6,7 @@ import type { MemberId } from '../common/ids.ts';
  */
 export const MAX_COMMAND_BYTES = 16 * 1024 * 1024;
 export const MAX_MEMBERS = 100;
-/** The maximum number of other observers between an observer and the nearest member (docs/decisions/large-clusters.md). */
+/** The maximum number of other observers between an observer and the nearest member (docs/decisions/membership.md). */
 export const MAX_ANCESTORS = 4;
 
 /**

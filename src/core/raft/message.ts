@@ -101,7 +101,7 @@ export interface VoteResponse extends Envelope {
 }
 
 /**
- * Describes how an observer's parent is connected to the leader (docs/decisions/large-clusters.md). `leader` is null if
+ * Describes how an observer's parent is connected to the leader (docs/decisions/membership.md). `leader` is null if
  * the parent knows no leader. `ancestors` lists the observers through which the log reaches the receiver, starting with
  * the parent. It is empty if the parent is a member.
  */
@@ -216,7 +216,7 @@ export const MAX_PLACEMENTS = 1024;
 /**
  * Allows the receiver to commit the entries up to `storedIndex` as soon as it has stored them, and then to respond to
  * its own clients. This is safe because the leader has stored the entries and forms a quorum with the receiver, or
- * because they are already committed (docs/decisions/commits.md).
+ * because they are already committed (docs/decisions/consensus.md).
  */
 export interface CommitOffer extends Envelope {
   readonly type: 'commitOffer';

@@ -18,7 +18,7 @@ import {
 
 /**
  * An observer is a server that cannot join because the cluster has reached its member limit
- * (docs/decisions/large-clusters.md). It gets committed entries and snapshots from a parent, and forwards its
+ * (docs/decisions/membership.md). It gets committed entries and snapshots from a parent, and forwards its
  * operations to the parent as a follower does to the leader. It has no vote and counts towards no quorum.
  */
 

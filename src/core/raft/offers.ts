@@ -7,7 +7,7 @@ import { configurationInForce, send, waitFor, type Leadership, type Origin, type
 
 /**
  * Commit offers save a round trip: a follower that forms a quorum with the leader commits entries as soon as both have
- * stored them (docs/decisions/commits.md). The leader still commits and responds as usual, so losing an offer only
+ * stored them (docs/decisions/consensus.md). The leader still commits and responds as usual, so losing an offer only
  * costs that round trip.
  */
 

@@ -32,7 +32,7 @@ export const MAX_ROUND_TRIP_MS = 1500;
 
 /**
  * Returns the election timeout range for the given round-trip time. The timeouts are never shorter than the configured
- * ones (docs/decisions/slow-networks.md).
+ * ones (docs/decisions/network.md).
  */
 export function timeoutsFor(
   { electionTimeoutTicks: [min, max], tickMs }: RaftOptions,
@@ -63,7 +63,7 @@ export function idleHeartbeatTicks({
 
 /**
  * Returns the factor by which a learner's heartbeat interval exceeds the idle interval, in a cluster with many learners
- * (docs/decisions/large-clusters.md).
+ * (docs/decisions/membership.md).
  */
 function learnerHeartbeatFactor(options: RaftOptions): number {
   return options.idleHeartbeatTicks === undefined ? 3 : 2;

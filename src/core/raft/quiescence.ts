@@ -8,7 +8,7 @@ import { dueChanges } from './server-placement.ts';
 import { configurationInForce, isFull, resetElectionTimer, type Raft } from './state.ts';
 
 /**
- * The core of a quiescent room gets no ticks (docs/decisions/idle-rooms.md). To Raft that is a pause, which is always
+ * The core of a quiescent room gets no ticks (docs/decisions/time.md). To Raft that is a pause, which is always
  * safe. This file decides when ticks can stop, and adjusts the timers and log time when they resume.
  */
 

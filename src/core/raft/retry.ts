@@ -2,7 +2,7 @@ import type { MemberId } from '../common/ids.ts';
 import type { Raft } from './state.ts';
 
 /**
- * Decides when to resend data in flight (docs/decisions/slow-networks.md). Heartbeats can overtake entries and snapshot
+ * Decides when to resend data in flight (docs/decisions/network.md). Heartbeats can overtake entries and snapshot
  * chunks, so a heartbeat response does not prove that unacknowledged data was lost. Resending immediately would fill a
  * slow link with duplicates, and make it even slower.
  */

@@ -135,7 +135,7 @@ export const RULES = {
 
   /**
    * A commit offer covers only entries on the leader's disk, although the leader sends entries before it has stored
-   * them (docs/decisions/commits.md).
+   * them (docs/decisions/consensus.md).
    */
   offeredIndex(durableIndex: number, lastIndex: number): number {
     return Math.min(durableIndex, lastIndex);
@@ -171,7 +171,7 @@ export const RULES = {
 
   /**
    * The last entry that may be sent to an observer. An observer gets only committed entries, so it can switch to any
-   * other parent (docs/decisions/large-clusters.md).
+   * other parent (docs/decisions/membership.md).
    */
   lastForObserver(_lastIndex: number, commitIndex: number): number {
     return commitIndex;

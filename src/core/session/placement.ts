@@ -3,7 +3,7 @@ import type { DepartureIntent, VotingPolicy } from './voting.ts';
 import type { ConfigurationChange, LeaderOperation } from '../raft/message.ts';
 
 /**
- * Decides which tabs should vote, and the leader's next step towards that goal (docs/decisions/voters.md). Votes are
+ * Decides which tabs should vote, and the leader's next step towards that goal (docs/decisions/membership.md). Votes are
  * spread across browsers, because the tabs of one browser often close together. With a `fixed` quorum, an absent
  * browser keeps its vote until another browser replaces it. With a `dynamic` quorum, the number of voters falls as
  * browsers leave.
@@ -32,7 +32,7 @@ export interface PlacedMember {
   /** False if the member has reconnected several times recently. It is then promoted only to replace another voter. */
   readonly isSteady: boolean;
   /**
-   * True if the member's browser is a keeper, which stays open to keep the room available (docs/decisions/keepers.md).
+   * True if the member's browser is a keeper, which stays open to keep the room available (docs/decisions/membership.md).
    */
   readonly isKeeper: boolean;
 }

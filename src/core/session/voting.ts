@@ -5,7 +5,7 @@ export const QUORUMS = ['fixed', 'dynamic'] as const;
 export type Quorum = (typeof QUORUMS)[number];
 
 /**
- * Determines how the voters change as tabs open and close (docs/decisions/voters.md). The cluster's creator sets it.
+ * Determines how the voters change as tabs open and close (docs/decisions/membership.md). The cluster's creator sets it.
  */
 export interface VotingPolicy {
   readonly quorum: Quorum;

@@ -22,7 +22,7 @@ export function isTooLongToDecode({ payload }: LogEntry): boolean {
 
 /**
  * Finds the entries that have no effect: duplicates of a retried command, and commands that overtook an earlier one
- * (docs/decisions/writes.md). `entries` must be consecutive. The result is conservative: it omits any entry that cannot
+ * (docs/decisions/consensus.md). `entries` must be consecutive. The result is conservative: it omits any entry that cannot
  * be proven to be ignored from `entries` alone.
  */
 export function ignoredAmong(entries: readonly LogEntry[]): Set<LogEntry> {

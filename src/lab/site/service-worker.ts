@@ -3,7 +3,7 @@ import { Builds } from './builds.ts';
 import { buildIn, type KeepResponse } from './offline-contract.ts';
 import { ask, serverTimeoutMs, within } from './server.ts';
 
-// The service worker that lets the page load offline. See docs/internals/lab.md for the design.
+// The service worker that lets the page load offline. See docs/decisions/lab.md for the design.
 
 /** The part of a service worker's scope that this script uses. TypeScript's library for pages does not have it. */
 interface ServiceWorkerScope {

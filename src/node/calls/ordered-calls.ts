@@ -39,7 +39,7 @@ const RETRY_MS = 500;
 const UPGRADE_MS = 500;
 
 /**
- * Starts the calls of this tab in their order (docs/decisions/reads.md). A write may have to wait for the lease, or until
+ * Starts the calls of this tab in their order (docs/decisions/consensus.md). A write may have to wait for the lease, or until
  * the node knows the cluster version.
  */
 export class OrderedCalls {

@@ -29,7 +29,7 @@ const BLOCKED = timedOut('An earlier write of this tab did not complete in time.
 const OVERTAKEN = timedOut('This tab was behind, and caught up beyond a write that it made after this read.');
 
 /**
- * Linearizable reads that see this node's earlier commands, and none of its later ones (docs/decisions/reads.md). Commands
+ * Linearizable reads that see this node's earlier commands, and none of its later ones (docs/decisions/consensus.md). Commands
  * never wait for reads.
  */
 export class OrderedReads {

@@ -1,4 +1,4 @@
-/** Windows let a watch deliver only the first keys of a range (docs/decisions/views.md). */
+/** Windows let a watch deliver only the first keys of a range (docs/decisions/actions.md). */
 
 import { isWithin, keyAfter, type Bounds, type KeyRange } from '../../core/kv/range.ts';
 import type { ItemView } from './item-view.ts';

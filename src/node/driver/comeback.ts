@@ -11,7 +11,7 @@ interface SteppedDown {
 }
 
 /**
- * Re-elects a leader that stepped down only because responses were late (docs/decisions/slow-networks.md). Once late
+ * Re-elects a leader that stepped down only because responses were late. Once late
  * responses for its term have arrived from a majority, the node treats them as a successful pre-vote and campaigns
  * immediately. The vote does not split, because the other voters have not timed out yet, or have only just started
  * their pre-votes.

@@ -8,7 +8,7 @@ const IDLE_MS = 250;
 /**
  * Stores the commit index of an idle node, so that after a restart the node can reapply its committed entries without a
  * majority. A busy node needs no separate write, because it stores the commit index along with new entries
- * (docs/decisions/commits.md).
+ * (docs/decisions/consensus.md).
  */
 export class CommitIndexWriter {
   /** The last commit index that this class queued for writing. The core's `writtenHardState` does not reflect it. */

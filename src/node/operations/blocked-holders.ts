@@ -15,7 +15,7 @@ interface BlockedHoldersDeps {
  * Forwards lease terms (the periods for which the lease is guaranteed) to the page, and revokes locks if the page is
  * blocked. A lock is revoked only if another tab is waiting for it and its holder has taken its abort signal. Checking
  * that signal after the block would abort it, so keeping the lock would only delay the other tabs
- * (docs/decisions/leases.md).
+ * (docs/decisions/time.md).
  */
 export class BlockedHolders {
   /** The names of the locks whose holders have taken their signals, by request id. */

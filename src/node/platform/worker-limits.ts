@@ -5,7 +5,7 @@ import { SESSION_LIMITS } from '../session/session.ts';
 
 /**
  * The limits and long durations that a worker gets from its platform. Only tests lower them
- * (docs/decisions/testing.md).
+ * (docs/decisions/lab.md).
  */
 export const WORKER_LIMITS = {
   ...SESSION_LIMITS,

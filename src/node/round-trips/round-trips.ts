@@ -3,7 +3,7 @@ import { voters } from '../../core/raft/configuration.ts';
 import { configurationInForce, type Raft } from '../../core/raft/state.ts';
 import type { Pinger } from './pinger.ts';
 
-/** The round-trip estimates on which a node's timeouts are based (docs/internals/time-and-limits.md). */
+/** The round-trip estimates on which a node's timeouts are based (docs/decisions/time.md). */
 
 type Measured = Pick<Pinger, 'typicalMs' | 'provenMs' | 'cautiousMs' | 'isReachable'>;
 

@@ -20,7 +20,7 @@ const SLOWEST_BYTES_PER_MS = 32;
 
 /**
  * Runs observers' requests as if they came from this node's own clients, and sends back the responses
- * (docs/decisions/large-clusters.md). The proxy never confirms a request by itself: like any other request, it goes to
+ * (docs/decisions/membership.md). The proxy never confirms a request by itself: like any other request, it goes to
  * this node's parent or leader.
  */
 export class ObserverProxy {

@@ -64,7 +64,7 @@ export interface SessionDeps {
 
 /**
  * Runs this node's commands in a session, which is opened on first use. Commands take effect at most once, in call
- * order (docs/decisions/writes.md). Even a command that ends as `unknown` never takes effect after a later one.
+ * order (docs/decisions/consensus.md). Even a command that ends as `unknown` never takes effect after a later one.
  *
  * This class does all the retries. The core only reports that a request seems lost.
  */

@@ -4,7 +4,7 @@ import { privateRoot } from './common/private-files.ts';
 
 /**
  * Tells a browser without OPFS from one whose OPFS has failed. Both reject `getDirectory()`, with the same errors, so an
- * empty database records that the site has used OPFS (docs/decisions/storage.md).
+ * empty database records that the site has used OPFS.
  */
 
 const DATABASE = 'tabraft-opfs';

@@ -42,7 +42,7 @@ const STARTING: KeptState = { state: 'starting', message: null };
  * Keeps one room open for `tabraft keep`: it loads the app's page, reports the room's state, and writes backups.
  * Whenever that *serving* page fails, it closes, and a new one opens after a backoff. After a deploy of the app or a
  * change of its link, a second page opens as a *trial*, and replaces the serving page only if it works
- * (docs/decisions/keepers.md).
+ * (docs/decisions/membership.md).
  */
 export class KeptRoom {
   /** The serving page's last diagnosis. Null: no page has the room open. */

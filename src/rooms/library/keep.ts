@@ -1,4 +1,4 @@
-/** The library's exports for `tabraft keep` (docs/decisions/keepers.md). The package does not export this module. */
+/** The library's exports for `tabraft keep` (docs/decisions/membership.md). The package does not export this module. */
 
 export { isGuestLink } from './api/guest-link.ts';
 export { DAMAGED_LINK, parseFragment } from '../../tab/net/fragment.ts';

@@ -1,6 +1,6 @@
 /**
  * The library internals that the simulator and the test kits use to replace the browser, observe tabs and inject faults
- * (docs/decisions/library.md). The package does not export this module.
+ * (docs/internals/architecture.md). The package does not export this module.
  */
 
 // Interfaces that a platform implements

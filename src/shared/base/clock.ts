@@ -13,7 +13,11 @@ export interface Clock {
   soon(callback: () => void): void;
   /** Like `after(0, callback)`, but is not throttled in a hidden tab. If absent, use `after`. */
   inNextTask?(callback: () => void): void;
-  /** Registers counters that must return to zero once the page or worker is idle. Only the simulator implements it. */
+  /**
+   * Registers counters that must return to zero once the page or worker is idle. Only the simulator implements it.
+   *
+   * Each page and worker has its own clock, which saves a chain of getters through every class that owns a queue.
+   */
   watchCounters?(read: ReadCounters): void;
 }
 

@@ -2,7 +2,7 @@ import type { MemberId } from '../../core/common/ids.ts';
 import type { SimNode } from '../nodes/node.ts';
 import type { InvariantName } from '../common/invariant-names.ts';
 
-/** Checks that an observer gets only entries that a member has committed (docs/decisions/large-clusters.md). */
+/** Checks that an observer gets only entries that a member has committed (docs/decisions/membership.md). */
 export class ObserverInvariants {
   /** The highest commit index of any member. */
   #committed = 0;

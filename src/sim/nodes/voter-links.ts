@@ -14,7 +14,7 @@ export interface VoterLinksDeps {
   onChange(): void;
 }
 
-/** Links the nodes of a large cluster as their pages do: only voters are linked to all nodes (docs/decisions/large-clusters.md). */
+/** Links the nodes of a large cluster as their pages do: only voters are linked to all nodes (docs/decisions/membership.md). */
 export class VoterLinks {
   #voters: ReadonlySet<MemberId> = new Set();
 

@@ -61,7 +61,7 @@ async function disturb(world: World, random: Random): Promise<void> {
   world.settleRegisters();
 }
 
-/** Whether the other members provably have the data, by the conditions in docs/decisions/registers.md. */
+/** Whether the other members provably have the data, by the conditions in docs/decisions/consensus.md. */
 function canLose(world: World, lost: SimNode): boolean {
   const others = world.members().filter((node) => node !== lost);
   const { number, replicas, previous } = world.newestEpoch();

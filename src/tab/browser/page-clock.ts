@@ -12,7 +12,7 @@ let pausedMs = 0;
 const taskTime = withoutStepsBack(() => deviceClock.now());
 
 /**
- * The page's clock, which an app's tests may fake (docs/decisions/leases.md). Advancing the fake clock advances the
+ * The page's clock, which an app's tests may fake. Advancing the fake clock advances the
  * library's timers and `now`. Pausing it does not stop them, because the worker and the other tabs keep running.
  * Pausing does stop `exactNow`, `deviceNow` and the time that the app sees.
  */

@@ -4,7 +4,7 @@ export type WebCrypto = Pick<Crypto, 'subtle' | 'getRandomValues'>;
 
 /**
  * The browser APIs used by the mesh and the guest network. Neither uses global timers, clocks or randomness, so the
- * simulator can run both by replacing only this interface (docs/decisions/testing.md).
+ * simulator can run both by replacing only this interface (docs/decisions/lab.md).
  */
 export interface Web {
   readonly clock: DeviceClock;

@@ -177,7 +177,7 @@ export class OperationCalls {
     });
   }
 
-  /** Stops the node, and passes the calls that are safe to retry to `onHandedBack` (docs/decisions/membership.md). */
+  /** Stops the node, and passes the calls that are safe to retry to `onHandedBack`. */
   async retire(): Promise<void> {
     if (this.hasEnded || this.#pending.size === 0) return;
     this.#isRetiring = true;

@@ -1,4 +1,4 @@
-/** The limits that a tab gets from its platform. Only the simulator lowers them (docs/decisions/testing.md). */
+/** The limits that a tab gets from its platform. Only the simulator lowers them (docs/decisions/lab.md). */
 export const TAB_LIMITS = {
   /**
    * If the cluster's data is larger than this, a page waits briefly for WebRTC before it uses the relay. The relay can

@@ -154,7 +154,7 @@ test('a cluster’s trace follows a write from the client to all logs, in causal
   const committed = (name: string | null): number =>
     place(name, (event) => event.kind === 'commit' && event.to >= index);
   const expectOrder = (...order: number[]): void => expect(order).toEqual([...order].sort((a, b) => a - b));
-  // The caller's node may commit before the leader, by an offer (docs/decisions/commits.md). Either commit needs two logs.
+  // The caller's node may commit before the leader, by an offer (docs/decisions/consensus.md). Either commit needs two logs.
   expectOrder(
     place(asked, (event) => event.kind === 'invoke' && event.keys.includes('colour')),
     appended(first),

@@ -35,6 +35,9 @@ const timeOf = ({ recorded: { step, member } }: Mistake): number => (member === 
 /**
  * Finds the call that the replay's violation depends on: the run still fails if all earlier differences are corrected,
  * but no longer if this one is too. Returns null if the shipped rules fail in the same way.
+ *
+ * The first difference is often harmless, and the last one is a symptom, so this searches among them. Correcting one
+ * call at a time would find nothing if the rule repeats its mistake. The result is a fact about this run only.
  */
 export function locateMistake(edit: Edit, bounds: Bounds, replay: Replay): Mistake | null {
   if (replay.violation === null) return null;

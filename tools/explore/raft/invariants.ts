@@ -78,7 +78,12 @@ export function nameOf({ index, term }: Pick<LogEntry, 'index' | 'term'>): strin
   return `entry ${index} of term ${term}`;
 }
 
-/** The index of the latest applied write, or 0. Other entries change no value, so a read may miss them. */
+/**
+ * The index of the latest applied write, or 0. Other entries change no value, so a read may miss them.
+ *
+ * A read must see even an unacknowledged write, because watchers and local reads already show it. Requiring an
+ * acknowledgement would lengthen counterexamples, and let walks miss bugs.
+ */
 function lastWriteIn(committed: History['committed']): number {
   return committed.findLastIndex(({ entry }) => entry.payload.kind === 'command') + 1;
 }

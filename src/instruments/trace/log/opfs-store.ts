@@ -42,6 +42,9 @@ export async function deleteStoredTrace(clusterId: string, memberId: MemberId): 
  * Opens or creates a node's trace in OPFS, and starts a new run. The trace alternates between two files of up to
  * `maxBytes / 2` each. When one is full, the other is emptied and reused, which drops the oldest events. The caller
  * must first check that OPFS is available (`whyNoPrivateFiles`).
+ *
+ * A busy node records thousands of events a second. Writing them to IndexedDB as JSON would cost a third of its
+ * throughput.
  */
 export async function openOpfsTrace(
   clusterId: string,

@@ -185,7 +185,7 @@ export class Scenario {
 
   /**
    * Makes the leader append a write, and waits for the write to time out so that it is not resent to the next leader. A
-   * large write that times out during its preload is never appended (docs/decisions/slow-networks.md), so on slow links
+   * large write that times out during its preload is never appended (docs/decisions/network.md), so on slow links
    * this retries with longer timeouts.
    */
   async #append(client: TestClient, write: Write): Promise<void> {

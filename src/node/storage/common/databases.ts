@@ -3,7 +3,7 @@ import { databaseError } from './errors.ts';
 
 /**
  * Finds out which databases exist. `indexedDB.databases()` alone is no evidence: once WebKit has lost its network
- * process, it resolves with an empty list, while `open()` fails (docs/decisions/storage.md).
+ * process, it resolves with an empty list, while `open()` fails.
  */
 
 /** No database has this name. */

@@ -15,7 +15,7 @@ const CHECKSUM_AT = 12;
 
 /**
  * Records how far the log is known to be durable. Without it, a log that has lost its tail would look like one whose
- * last write was torn, and its member would forget votes and entries (docs/decisions/storage.md).
+ * last write was torn, and its member would forget votes and entries.
  *
  * The position is written after the log's flush, and needs no flush of its own: an older position is still true.
  */

@@ -24,6 +24,9 @@ export const NO_INIT = `The keeper is process 1, so exited browser processes wil
 /**
  * Finds Playwright and a Chromium when `tabraft keep` first needs a page. If one is missing, it throws an error that
  * says what to install.
+ *
+ * The advice is to install the system's browser, because Playwright's download gets no security updates, and has no
+ * sandbox on Ubuntu.
  */
 export function findInstallation(): Pick<Playwright, 'chromium'> & { readonly executablePath: string } {
   const { chromium } = loadPlaywright(INSTALL_PLAYWRIGHT);

@@ -17,6 +17,8 @@ const IS_WINDOWS = process.platform === 'win32';
 /**
  * Locks the profile. Each command listens before it looks for others, so if two start together, at least one sees the
  * other. `answer` handles a one-line request, and must not reject.
+ *
+ * The lock cannot detect an orphaned browser in another container.
  */
 export async function lockProfile(
   folder: string,

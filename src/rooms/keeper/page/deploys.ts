@@ -55,7 +55,12 @@ function typeIn(attributes: string): string {
   return (type?.slice(2).join('') ?? '').trim();
 }
 
-/** Compares the code that a page has loaded with what its server has now (docs/decisions/keepers.md). */
+/**
+ * Compares the code that a page has loaded with what its server has now.
+ *
+ * Comparing the HTML would miss unhashed scripts, and react to per-request tokens. Unhashed third-party scripts and
+ * inline scripts with tokens are blind spots, so a member with newer actions also triggers an update.
+ */
 export class DeployWatch {
   /** The new code that the last check has found. */
   #seen: readonly string[] = [];

@@ -22,7 +22,7 @@ interface PageLifeDeps {
 /**
  * Stops a page's nodes before the browser unloads, freezes or suspends the page, and restarts the tab's own node when
  * the page resumes. Otherwise a frozen worker would keep its member's Web Lock, and no other tab could run that member
- * (docs/decisions/voters.md).
+ * (docs/decisions/membership.md).
  *
  * A node *departs* by sending a goodbye to the other tabs and terminating its worker immediately.
  */

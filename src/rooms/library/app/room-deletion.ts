@@ -40,7 +40,18 @@ interface Family {
 /**
  * Deletes an app's rooms from this browser in three steps: it *records* the request in the task of the call, *hides* the
  * rooms, and *finishes* each by handing it over and erasing it. Any page can take over from the previous step's result
- * (docs/decisions/deletion.md).
+ * (docs/decisions/storage.md).
+ *
+ * Its four invariants hold for these reasons:
+ *
+ * 1. Every opening and `listClusters` first waits for the recorded requests. Only a later call with the room's link
+ *    reveals a hidden room. The notice closes the openings that began earlier, and empties their views.
+ * 2. Only `giveUp` declares a room spare. Otherwise it is kept, and the call throws `not-handed-over`.
+ * 3. A room's catalog entry and state are erased last. Notified tabs and later openings finish hidden rooms too, except
+ *    for kept ones, or each page load would start workers for members that may never return.
+ * 4. No node starts between a request and the hiding of its rooms, and a page erases a room only while it is hidden and
+ *    locked. Timestamps would not do, because the date can be set back. A generation number would need space on a full
+ *    disk, and outlast a sign-out.
  */
 export class RoomDeletion {
   readonly locks: DeletionLocks;

@@ -17,7 +17,21 @@ const SILENCE_MS = 8000;
 const HEARTBEAT_MS = 1000;
 const POLL_MS = 50;
 
-/** Waits for a room's nodes to stop, and erases what the browser stores for it. */
+/**
+ * Waits for a room's nodes to stop, and erases what the browser stores for it.
+ *
+ * Only this class deletes whole rooms, and its callers hold the deletion lock from their check to the deletion. Workers
+ * delete single replicas through `deleteMember`, under the member's lock, in these cases:
+ *
+ * - The worker's own member leaves, is wiped, or fails to be created or downloaded.
+ * - `leave()` finds a removed member, or a corrupt one whose vote the room does not need.
+ * - `Siblings` finds a closed member that was removed or runs elsewhere, and has no writes of its own.
+ * - Recovery has saved or given up a diverged member's writes, or does not need a new member.
+ * - A member's storage is gone, and only an empty database remains.
+ *
+ * All other deletions concern data that no node uses: surplus rollbacks, scratch databases, the disk reserve, guests'
+ * secrets and caches, and a keeper's files.
+ */
 export class RoomEraser {
   #erasing: Promise<unknown> = Promise.resolve();
 

@@ -44,7 +44,7 @@ const FIND_ROLE = [
   String.raw`const isMember = !isGuest && /\bc=[\w-]{22}/.test(link);`,
 ];
 
-/** Returns tags that preload the files, or open the socket, that a page will need (docs/decisions/guests.md). */
+/** Returns tags that preload the files, or open the socket, that a page will need. */
 export function hintsOf(
   entry: BuiltFile,
   bundle: BuiltFiles,

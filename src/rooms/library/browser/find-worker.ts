@@ -81,7 +81,11 @@ function bundledWorker(): Worker {
 
 /**
  * Intercepts the arguments of a global constructor while `start` runs. This is the only way to access the worker's URL,
- * because bundlers insert it directly into `new Worker(new URL(...))` (docs/decisions/library.md).
+ * because bundlers insert it directly into `new Worker(new URL(...))`.
+ *
+ * That expression fails across origins, and a page with frozen globals needs a same-origin worker. A second `new URL`
+ * would make bundlers emit an incomplete copy. Inlining the worker would double the page's script, and require
+ * `worker-src blob:` in every app.
  */
 function withArguments<N extends 'Worker' | 'URL'>(
   name: N,

@@ -2,6 +2,8 @@
  * The number of log indexes that `startAnew()` skips between the source replica and the successor's log. The old room
  * may have accepted writes that the replica lacks. The gap keeps the successor's revisions and lock tokens above those
  * of such writes.
+ *
+ * A random gap would separate twins too, but tabs derive the common history and the number of recoveries from it.
  */
 export const REVISION_GAP = 2 ** 24;
 

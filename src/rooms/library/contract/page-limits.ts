@@ -2,7 +2,7 @@ import { TAB_LIMITS } from '../../../tab/supervisor/tab-limits.ts';
 
 /**
  * The page's limits, as used in browsers. The simulator substitutes smaller random values, so that short runs also
- * reach the limits (docs/decisions/testing.md).
+ * reach the limits (docs/decisions/lab.md).
  */
 export const PAGE_LIMITS = {
   ...TAB_LIMITS,

@@ -42,7 +42,7 @@ export interface RoomStatus extends NodeStatus {
   readonly hasGuestKeys?: true;
 }
 
-/** The result of comparing a node's replica with those of its peers (docs/decisions/copied-replicas.md). */
+/** The result of comparing a node's replica with those of its peers (docs/decisions/recovery.md). */
 export interface CopiesStatus {
   /** The links that carry no Raft messages, because the replicas at their ends are incompatible. */
   readonly apart: readonly string[];

@@ -43,7 +43,7 @@ interface AppHandleOptions extends HandleOptions<RoomConfig> {
 /**
  * The page's handle on one *run* of an app's member: the lifetime of its Raft node in a worker, from start to end. Tabs
  * close often, so a run *hands over* its vote to another member before it ends. It then sends a *goodbye*, so that the
- * other tabs need not wait for a timeout (docs/decisions/voters.md).
+ * other tabs need not wait for a timeout (docs/decisions/membership.md).
  */
 export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   /** This browser's record of the cluster's predecessors, successor and forks. */

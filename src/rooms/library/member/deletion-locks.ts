@@ -18,7 +18,7 @@ const DECIDED = '/decided';
 type LockPlatform = Pick<RoomPlatform, 'clock' | 'holdLock' | 'heldLocks' | 'hasReplica' | 'onPageEvent'>;
 
 /**
- * Keeps a room's nodes from starting while the room is being deleted (docs/decisions/deletion.md). Each side takes its own
+ * Keeps a room's nodes from starting while the room is being deleted (docs/decisions/storage.md). Each side takes its own
  * lock and then looks for the other's, so at least one of them sees the other. All these locks are shared, so that a
  * frozen tab never keeps another from deleting, and a starting tab never delays another.
  */
@@ -50,7 +50,12 @@ export class DeletionLocks {
     }
   }
 
-  /** True once the page has been in the back/forward cache during a deletion. WebKit resumes it without its locks. */
+  /**
+   * True once the page has been in the back/forward cache during a deletion. WebKit resumes it without its locks.
+   *
+   * The deletion then stops at its next step. Firefox does not cache a page that holds a lock, and Chromium discards it
+   * when another page queries the locks.
+   */
   get isLost(): boolean {
     return this.#isLost;
   }

@@ -11,7 +11,10 @@ export type Verdict = 'spare' | 'kept' | null;
 /**
  * Makes the members in `runs` leave a room that the browser is deleting, and ends their runs. `stored` lists all of the
  * browser's members. A replica is spare if the room has confirmed its removal, if it has no vote, or if no other browser
- * has a member (docs/decisions/deletion.md).
+ * has a member (docs/decisions/storage.md).
+ *
+ * A voter needs the confirmation even if the other voters could form a majority, because they may have signed out by
+ * the same reasoning. The remaining voters commit the removal, so they have every acknowledged write.
  */
 export async function giveUp(runs: readonly AppHandle[], stored: readonly string[]): Promise<Verdict> {
   // The status of a run that has departed is outdated, because another worker may have run its member since.
@@ -55,7 +58,12 @@ export async function giveUp(runs: readonly AppHandle[], stored: readonly string
   return remaining.some((run) => isNeeded(run, stored)) ? 'kept' : 'spare';
 }
 
-/** Like `giveUp`, for members that no tab runs. It starts them all, because each may need the others' votes. Throws if one does not start. */
+/**
+ * Like `giveUp`, for members that no tab runs. It starts them all, because each may need the others' votes. Throws if
+ * one does not start.
+ *
+ * A stored flag for rooms that are not shared would save these workers, but an earlier release would not update it.
+ */
 export async function giveUpStored(
   stored: readonly string[],
   createRun: (options: Omit<RunOptions, 'keys'>) => AppHandle,

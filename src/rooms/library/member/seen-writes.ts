@@ -8,7 +8,7 @@ import type { HintStorage } from '../../../tab/supervisor/platform.ts';
  * member's *note*, tells the node after a restart that the write was committed.
  *
  * The node persists its commit index only after a delay. If the tab closes first, the write looks uncommitted, and a
- * leader in a copied or reverted browser profile could overwrite it unnoticed (docs/decisions/copied-replicas.md).
+ * leader in a copied or reverted browser profile could overwrite it unnoticed (docs/decisions/recovery.md).
  */
 export class SeenWrites {
   /** The member whose writes are recorded. Null before `open` and after `close`. */

@@ -50,7 +50,7 @@ interface Failures {
 
 /**
  * Runs the members of this browser's closed tabs while the cluster needs their votes. Otherwise a user who had three
- * tabs yesterday and has one today could not write (docs/decisions/voters.md).
+ * tabs yesterday and has one today could not write (docs/decisions/membership.md).
  *
  * A *stand-in* is an extra worker that runs such a member from its stored replica. To Raft, this is an ordinary
  * restart. The member's Web Lock prevents it from running twice. The node status lists the eligible members in

@@ -1,7 +1,7 @@
 import type { Cluster, KnownCluster } from '../api/types.ts';
 
 /**
- * The name of the global hook through which `tabraft keep` attaches to the library (docs/decisions/keepers.md). Only a
+ * The name of the global hook through which `tabraft keep` attaches to the library (docs/decisions/membership.md). Only a
  * script in this page can set the hook. Increase the version suffix when `tabraft keep` becomes incompatible with pages
  * of an earlier release.
  */

@@ -5,7 +5,7 @@ import type { RoomPlatform } from '../common/room-platform.ts';
 
 /**
  * The global hook through which `tabraft/testing` and `tabraft/playwright` attach to the library
- * (docs/decisions/testing.md). Only a script in this page can set the hook. Increase the version suffix when a test kit
+ * (docs/decisions/lab.md). Only a script in this page can set the hook. Increase the version suffix when a test kit
  * becomes incompatible with pages of an earlier release.
  */
 export const TEST_HOOK = Symbol.for('tabraft/test-hook/1');

@@ -12,7 +12,7 @@ export function newerCopy(): ClusterError {
 
 /**
  * Joins the other side of a fork caused by a restored or copied browser profile, where both sides have the same secret
- * (docs/decisions/copied-replicas.md). This requires `dropsWrites`, unless the node has already abandoned its replica
+ * (docs/decisions/recovery.md). This requires `dropsWrites`, unless the node has already abandoned its replica
  * and so has no writes to lose.
  */
 export async function changeCopy<V>(

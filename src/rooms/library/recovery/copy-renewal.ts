@@ -5,7 +5,7 @@ import type { RoomTab } from '../member/room-tab.ts';
 
 /**
  * Replaces the tab's member when a log conflict has made its replica outdated. The new member starts from another tab's
- * replica (docs/decisions/copied-replicas.md).
+ * replica (docs/decisions/recovery.md).
  */
 export class CopyRenewal<V> {
   #last: { readonly run: AppHandle; readonly done: Promise<boolean> } | null = null;

@@ -1,6 +1,5 @@
 /**
- * Advice for a page with outdated code. It escalates from reloading, to closing all tabs, to asking the site's owner
- * (docs/decisions/actions.md).
+ * Advice for a page with outdated code. It escalates from reloading, to closing all tabs, to asking the site's owner.
  */
 
 import { STORAGE_KEYS } from '../../../shared/base/storage-keys.ts';

@@ -1,7 +1,11 @@
 import { GUEST_ID } from '../contract/invitation-terms.ts';
 import type { ChannelPacket } from './channel-packet.ts';
 
-/** Beyond this limit, the least recently active stream is evicted. */
+/**
+ * Beyond this limit, the least recently active stream is evicted.
+ *
+ * That can only let a late value through, so a guest that invents tab ids cannot block another.
+ */
 const MAX_STREAMS = 4096;
 
 /**
@@ -18,6 +22,7 @@ export class SenderOrder {
   }
 
   accepts({ channel, from, tab, count }: ChannelPacket): boolean {
+    // Values between members overtake each other only when their route changes. Dropping them would lose messages.
     if (!this.#isGuest && !GUEST_ID.test(from)) return true;
     const stream = `${tab}/${channel}`;
     const lastCount = this.#lastCounts.get(stream) ?? -1;

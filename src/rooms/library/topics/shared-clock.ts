@@ -67,7 +67,7 @@ interface SharedClockDeps {
 }
 
 /**
- * The cluster's shared time (docs/decisions/leases.md). It starts at the wall-clock time of the room's creator, and
+ * The cluster's shared time (docs/decisions/time.md). It starts at the wall-clock time of the room's creator, and
  * each tab then synchronizes with the leader's page by Cristian's algorithm.
  *
  * A tab that has just started or woken can only guess the time from its wall clock. A tab that has tracked the time

@@ -39,7 +39,7 @@ export interface Claim {
 }
 
 /**
- * Keeps transactions from starving (docs/decisions/views.md). A transaction that has lost a conflict claims the keys that it
+ * Keeps transactions from starving (docs/decisions/actions.md). A transaction that has lost a conflict claims the keys that it
  * read, and all tabs hold back their later writes of these keys. Safety never depends on a claim.
  */
 export class Claims {

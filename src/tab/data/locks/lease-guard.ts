@@ -18,7 +18,7 @@ const FRESH_MS = 2500;
 
 /**
  * Tracks the lease's expiry in the page, so that locks expire even if the worker hangs or has ended
- * (docs/decisions/leases.md). The worker reports each renewal as a *lease term*: how long the lease is sure to last.
+ * (docs/decisions/time.md). The worker reports each renewal as a *lease term*: how long the lease is sure to last.
  */
 export class LeaseGuard {
   #endsAt = -Infinity;
@@ -58,7 +58,7 @@ export class LeaseGuard {
 
   /**
    * Treats the lease as expired if the wall clock has jumped relative to the monotonic clock. Backward jumps count too,
-   * because setting the date back can hide a device sleep of any length (docs/decisions/leases.md).
+   * because setting the date back can hide a device sleep of any length (docs/decisions/time.md).
    */
   compareClocks(): void {
     const { clock } = this;

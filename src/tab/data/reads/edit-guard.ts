@@ -20,13 +20,17 @@ export interface PartialRead {
   readonly property: UnknownProperty;
 }
 
-/** Refuses a read-modify-write that would erase a property unknown to this page's schemas (docs/decisions/views.md). */
+/** Refuses a read-modify-write that would erase a property unknown to this page's schemas (docs/decisions/actions.md). */
 export class EditGuard<V> {
   /** The read behind the last refusal, for the status. It is cleared once this page can edit that key. */
   refused: PartialRead | null = null;
   /** Called after a change of `refused`. */
   onChange: () => void = () => undefined;
-  /** The keys whose newest value that the app has got is partial. A compare-and-swap may be based on it. */
+  /**
+   * The keys whose newest value that the app has got is partial. A compare-and-swap may be based on it.
+   *
+   * Reading the key inside `transact` instead would delay the write, and break the order of calls.
+   */
   readonly #newest = new Map<string, PartialRead & Omit<StoredValue, 'value'>>();
 
   constructor(

@@ -61,7 +61,7 @@ export function isOpening(payload: Bytes): boolean {
 }
 
 /**
- * A path through the signaling server (docs/decisions/connections.md). It opens once the other page has proved that it
+ * A path through the signaling server (docs/decisions/network.md). It opens once the other page has proved that it
  * has the cluster's secret. It closes at the first payload that is missing, repeated, altered or out of order. Only its
  * check for silence uses a timer, so it works at full speed in a hidden page.
  */

@@ -10,7 +10,7 @@ interface LastWordsDeps {
 }
 
 /**
- * Sends a closing page's goodbye through the signaling server (docs/decisions/connections.md), because Chromium
+ * Sends a closing page's goodbye through the signaling server (docs/decisions/network.md), because Chromium
  * sometimes drops data channel messages sent during unload. An unloading page cannot wait for WebCrypto, so the goodbye
  * is encrypted in advance.
  */

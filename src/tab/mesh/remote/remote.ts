@@ -51,7 +51,7 @@ const TOO_OLD = 'another tab runs a release of tabraft before 1.0.0, and cannot 
 type Timer = 'dial' | 'fallback' | 'answer' | 'overlap' | 'taken';
 
 /**
- * Manages the connection to one other page (docs/decisions/connections.md). It first opens a *fallback*: a local path
+ * Manages the connection to one other page (docs/decisions/network.md). It first opens a *fallback*: a local path
  * within one browser, or else a circuit. WebRTC replaces the fallback once it connects. A fallback never replaces a
  * working WebRTC connection.
  */

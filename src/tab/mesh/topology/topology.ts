@@ -39,7 +39,7 @@ export interface KnownPage {
 }
 
 /**
- * Decides which tabs this tab needs connections to (docs/decisions/large-clusters.md). In a large cluster, the voters
+ * Decides which tabs this tab needs connections to (docs/decisions/membership.md). In a large cluster, the voters
  * connect to all members, and the other members wait for those connections. An observer connects to its parent and a
  * few other tabs.
  */

@@ -26,7 +26,7 @@ const PLACEMENT_MS = 3000;
 const POLL_MS = 100;
 /** The longest one-way delay between two members. */
 const MAX_DELAY_MS = 100;
-/** Locks outlast a sudden slowdown only on shorter paths, which hold less data (docs/decisions/slow-networks.md). */
+/** Locks outlast a sudden slowdown only on shorter paths, which hold less data (docs/decisions/network.md). */
 const SLOWDOWN_DELAY_MS = 40;
 
 export const EPISODES = ['departure', 'slowdown', 'trickle', 'stuck-call', 'turmoil'] as const;

@@ -1,6 +1,6 @@
 /**
  * Detects actions that use `tx` after they have returned, with one task's wait for several runs. On a busy page, a wait
- * per run would allow only one action per animation frame (docs/decisions/views.md).
+ * per run would allow only one action per animation frame (docs/decisions/actions.md).
  */
 export class LateCalls {
   /** The actions that have made a late call. From then on, each of their runs waits for its own task. */

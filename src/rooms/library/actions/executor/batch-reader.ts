@@ -44,6 +44,8 @@ interface KeysRequest {
  * loop.
  *
  * The results may be stale, in which case the conditions of the batch's commit fail.
+ *
+ * Finding the keys by a dry run would double the CPU cost, and mirroring all keys would double the memory.
  */
 export class BatchReader implements Source {
   trips = 0;

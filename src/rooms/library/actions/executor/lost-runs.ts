@@ -32,6 +32,8 @@ interface Losses {
  * Counts failed commits per action, so that an action that can never commit does not block all others. A failed commit
  * does not reveal which of its actions is responsible, so each is retried in its own batch. An action fails only if it
  * cannot commit there either.
+ *
+ * A longer claim would make plain writes time out.
  */
 export class LostRuns {
   /** The failed commits of each call or timer, keyed by its id in `ActionBatch.runIds`. */

@@ -6,7 +6,9 @@ const REPORT_MS = 5 * 60_000;
 
 /**
  * Tells the members that a guest has a higher actions version, because its calls fail until one of them reloads. The
- * guest may be lying, so its report affects only the status, and is never stored (docs/decisions/actions.md).
+ * guest may be lying, so its report affects only the status, and is never stored.
+ *
+ * The advice is `follow-message`, because an app that follows `reload` would let a guest reload its members forever.
  */
 export class NewerGuests {
   #report: { readonly version: number; readonly until: number } | null = null;

@@ -7,6 +7,8 @@ export const EMPTY_RECEIPT_CHARS = 150;
 /**
  * Limits the total size of the receipts of each invitation's guests. Receipts take up replicated state even if the
  * actions write nothing.
+ *
+ * Calls beyond the quota are rejected, because evicting receipts would make other invitations' calls ambiguous.
  */
 export class ReceiptQuota {
   /** The total receipt size by invitation id, or null if it must be recounted. */

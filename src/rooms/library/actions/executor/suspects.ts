@@ -23,6 +23,9 @@ export type TimerStanding = 'trusted' | 'suspect' | 'on-trial' | 'guilty';
  * Identifies a timer that blocks its executors (docs/decisions/actions.md). A blocked page cannot report what it is
  * running, so the next executor gives each timer that was already due a *trial*: it commits the timer's name, runs the
  * timer in isolation, and removes the name. If a later executor still finds the name, the attempt has failed.
+ *
+ * An executor that loses its quorum during a trial counts as blocked, because its successor cannot tell the difference.
+ * Recording every timer would add a commit to each, and counting takeovers could not identify one within a batch.
  */
 export class TimerSuspects {
   /** Timers due up to this cluster time are suspects, because a previous executor may have started them. */

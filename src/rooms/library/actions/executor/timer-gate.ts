@@ -19,7 +19,7 @@ interface Drain {
 }
 
 /**
- * Delays a due timer until the page has handled its queued messages (docs/decisions/actions.md). The page cannot tell
+ * Delays a due timer until the page has handled its queued messages. The page cannot tell
  * when they arrived, so their calls count as arriving before the timer.
  */
 export class TimerGate {

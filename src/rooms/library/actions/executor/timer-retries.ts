@@ -14,7 +14,12 @@ export const FULL_ROOM_RETRY_MS = 30_000;
 
 export type FailureCause = keyof typeof BACKOFFS;
 
-/** Returns the timer to store after a failed attempt (docs/decisions/actions.md). */
+/**
+ * Returns the timer to store after a failed attempt (docs/decisions/actions.md).
+ *
+ * The backoff is stored, so it survives a takeover. A higher version reads the timer as due at its original time. An
+ * executor of 1.0.0 waits for the backoff too, but deletes the timer if that attempt fails.
+ */
 export function retryOf(
   timer: ScheduledTimer,
   now: number,

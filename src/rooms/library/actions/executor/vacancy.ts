@@ -6,7 +6,7 @@ const TAKEOVER_MS = 3 * TICK_MS;
 
 /**
  * Lets an outdated tab detect that no open member can execute actions. Members do not announce their versions, so it
- * asks them to replace the missing executor, and waits to see whether one does (docs/decisions/actions.md).
+ * asks them to replace the missing executor, and waits to see whether one does.
  */
 export class ExecutorVacancy {
   /** The number of consecutive ticks in which this tab has asked for an executor without success. */

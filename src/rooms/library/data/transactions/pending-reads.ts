@@ -17,7 +17,9 @@ interface Read extends ReadUsage {
 
 /**
  * Tracks a transaction callback's reads, to detect a missing `await`. A commit waits until a task has ended with no read
- * pending. By then, all code that waits only for reads has ended, however deeply it is nested (docs/decisions/views.md).
+ * pending. By then, all code that waits only for reads has ended, however deeply it is nested (docs/decisions/actions.md).
+ *
+ * Including late writes would hide the bug, and counting microtasks would make the outcome depend on the data's size.
  */
 export class PendingReads {
   /** The number of reads so far. */

@@ -40,10 +40,13 @@ export interface StartedView<V> extends ViewStore<V, PredictedSnapshot<V>> {
   readonly entries: ViewEntries<V>;
   /**
    * Whether a loading view must keep its entries, because an unconfirmed state at `revision` would undo a change that
-   * it or a replaced view has shown (docs/decisions/views.md). `getItems` returns that state's items, if they are
+   * it or a replaced view has shown. `getItems` returns that state's items, if they are
    * known.
    *
    * Do not call this for a confirmed state. That always wins, because the room may have been restored from a backup.
+   *
+   * A revision says nothing about other ranges, so an older state of another range is shown if it agrees wherever they
+   * overlap. If not, showing it would undo a change, and merging the two could show half of a transaction.
    */
   readonly keepsNewerThan: (revision: number, getItems?: () => readonly KeyRevision[]) => boolean;
 }

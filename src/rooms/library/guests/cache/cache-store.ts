@@ -34,7 +34,12 @@ export interface CacheStoreDeps {
   warn(text: string): void;
 }
 
-/** Reads and writes one invitation's cache record, which all tabs of a browser share. No method throws. */
+/**
+ * Reads and writes one invitation's cache record, which all tabs of a browser share. No method throws.
+ *
+ * It uses `localStorage`, because synchronous access fills the first render and works while the page closes. The cached
+ * terms serve only the UI, and grant nothing.
+ */
 export class CacheStore {
   readonly #key: BrowserKey;
   /** Caches the decoded record, because a page opens many views at once and each reads it. */

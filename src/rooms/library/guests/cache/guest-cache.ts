@@ -8,7 +8,7 @@ import type { CacheRecord, CacheStore, StoredView } from './cache-store.ts';
 const WRITE_DELAY_MS = 250;
 
 /**
- * A guest tab's cache (docs/decisions/guests.md). Only a member's `welcome` creates a record, so a tab that is unaware
+ * A guest tab's cache. Only a member's `welcome` creates a record, so a tab that is unaware
  * of a revocation cannot restore what another tab has erased.
  */
 export class GuestCache implements ViewCache {

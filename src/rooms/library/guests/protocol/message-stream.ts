@@ -118,6 +118,7 @@ export class MessageStream {
     private readonly limits?: StreamLimits,
   ) {
     this.#uplink = limits?.uplink ?? { unacknowledgedBytes: 0 };
+    // A member's streams share its uplink with its heartbeats, so guests that load together share one initial burst.
     const initialBytes = (): number => INITIAL_BURST_BYTES - this.#uplink.unacknowledgedBytes;
     // A guest (no `limits`) uses a larger minimum window. It has no Raft heartbeats to protect from queuing, and late
     // acks may only mean that the member is throttling it.

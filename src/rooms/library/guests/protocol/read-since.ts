@@ -8,6 +8,8 @@ import { invitationIn, type ReadSince } from './grants.ts';
 /**
  * Returns the revision at which each entry of a stored invitation was granted. An entry without a valid record counts
  * from the invitation's last write, which is never too early.
+ *
+ * With one revision per invitation, adding a prefix would interrupt the watches of the others.
  */
 export function readSinceOf(item: ItemView): ReadSince {
   const { terms, updatedAt, readSince } = invitationIn(item);

@@ -16,6 +16,10 @@ interface SightingDeps<V> {
 /**
  * Issues this room's sightings, and examines those that guests bring from related rooms. This reveals a fork whose two
  * sides are never open at the same time (docs/decisions/recovery.md).
+ *
+ * A sighting is safe to accept from a guest: only members can create one, it holds no secret, and it changes only the
+ * advisory report. It does not describe data, so it may report a side without writes of its own, and it misses the
+ * writes that a recovery from an older copy loses.
  */
 export class Sightings<V> {
   /** The history ids of related rooms, keyed by their secrets. */
@@ -63,7 +67,12 @@ export class Sightings<V> {
     run.survivors?.forks.onSighting(time);
   }
 
-  /** Signs with the secret of the original room, which the members of all its successors know, and no guest does. */
+  /**
+   * Signs with the secret of the original room, which the members of all its successors know, and no guest does.
+   *
+   * The signature is a SHA-256 hash, truncated to 128 bits. The guests' private key would not do, because backups can
+   * contain it.
+   */
   async #sign(history: string, time: number): Promise<string> {
     const { keys, run } = this.deps.tab.supervisor;
     const { secret } = run?.lineage.ancestors()[0] ?? keys;

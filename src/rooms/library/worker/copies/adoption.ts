@@ -11,7 +11,7 @@ import { copyOf, type ReadCopy, type StoredCopies } from './stored-copies.ts';
 /**
  * Replaces a node's abandoned copy (its stored log and state) with one that its page has fetched from another node. The
  * fetched copy is stored under a new member id, because the old member may have lost a vote or an entry that others
- * rely on. This can happen when a browser profile is copied or reverted (docs/decisions/copied-replicas.md).
+ * rely on. This can happen when a browser profile is copied or reverted (docs/decisions/recovery.md).
  */
 export class Adoption {
   readonly adopted: ReadCopy;

@@ -5,7 +5,7 @@ import { MARKED_TERMS, type LeaderMark } from './marks.ts';
  *
  * If a browser profile is copied or reverted, its member can become leader twice in the same term, which Raft does not
  * detect. Each leader therefore starts with a "mark": an entry with a random number chosen when its node started. Logs
- * that share a mark are equal up to that entry (docs/decisions/copied-replicas.md).
+ * that share a mark are equal up to that entry (docs/decisions/recovery.md).
  */
 
 /** The history of one copy, at one moment. */

@@ -34,7 +34,7 @@ interface GuardDeps extends Pick<Replica, 'raft' | 'driver' | 'values'> {
  * Lets a node communicate only with nodes that share its history. A copied or reverted browser profile can produce
  * different entries with the same index and term, and Raft would mix such logs. On a conflict, one node abandons its
  * copy (its stored log and state). If each has writes that the other lacks, the room has forked, and the user chooses a
- * side (docs/decisions/copied-replicas.md).
+ * side (docs/decisions/recovery.md).
  *
  * Nodes exchange summaries, which list their marks (each leader's first entry). A node sends a summary before its first
  * message on a link, and again before the next message whenever its marks change. Links preserve order, so the receiver

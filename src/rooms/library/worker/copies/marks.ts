@@ -14,7 +14,7 @@ import { decodeEnvelope, encodeEnvelope } from '../../../../core/session/envelop
 /**
  * A leader's first entry, which nodes compare to detect diverged logs. The term alone is not enough, because a member
  * whose browser profile was copied or reverted can lead the same term twice. A mark is an ordinary write to a reserved
- * key, so snapshots preserve it (docs/decisions/copied-replicas.md).
+ * key, so snapshots preserve it (docs/decisions/recovery.md).
  */
 export interface LeaderMark {
   readonly index: number;

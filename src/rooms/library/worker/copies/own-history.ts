@@ -12,7 +12,7 @@ import { lastWriteIn, marksInState, shortId, withMarksOf, type StoredMark } from
  *
  * The stored commit index can lag behind the applied writes. The page therefore records the last applied write
  * separately, and passes it to the member's next run. This is called the "seen" write
- * (docs/decisions/copied-replicas.md).
+ * (docs/decisions/recovery.md).
  */
 export class OwnHistory implements CopyHistory {
   #marks: readonly StoredMark[] = [];

@@ -33,7 +33,7 @@ interface Responded {
   readonly confirmEarlier: ConfirmTerm | null;
 }
 
-/** One node's side of quiescence (docs/decisions/idle-rooms.md). The leader runs it too, and receives its own pings. */
+/** One node's side of quiescence (docs/decisions/time.md). The leader runs it too, and receives its own pings. */
 export class IdleNode {
   #responded: Responded | null = null;
   /**
@@ -105,7 +105,7 @@ export class IdleNode {
   /**
    * How long this node's lease is guaranteed to last, measured from its second-to-last pong. A full round has completed
    * since that pong, so all participants still followed this leader `ROUND_MS` later. The leader then reset its log
-   * time to that of the newest entry, at which the lease has `leftMsOf` remaining (docs/decisions/idle-rooms.md).
+   * time to that of the newest entry, at which the lease has `leftMsOf` remaining (docs/decisions/time.md).
    */
   leaseMs(): number {
     const { machine, lease } = this.deps;

@@ -31,7 +31,7 @@ interface Round {
   readonly leases: Map<MemberId, number>;
 }
 
-/** The leader's ping rounds, which start and maintain quiescence (docs/decisions/idle-rooms.md). */
+/** The leader's ping rounds, which start and maintain quiescence (docs/decisions/time.md). */
 export class IdleRounds {
   #round: Round | null = null;
   /** The number of the newest round. */

@@ -5,7 +5,7 @@ import { IdleNode, WAKE_NONCE } from './idle-node.ts';
 
 /**
  * Makes an idle room quiescent: periodic ping rounds replace heartbeats, ordinary pings and lease renewals
- * (docs/decisions/idle-rooms.md). Any input to the Raft core wakes the node.
+ * (docs/decisions/time.md). Any input to the Raft core wakes the node.
  */
 export class Quiescence {
   readonly #node: IdleNode;

@@ -34,7 +34,7 @@ interface DeparturesDeps {
   onNotice?(notice: NodeNotice): void;
 }
 
-/** The worker's side of keeping a cluster working while its tabs open and close (docs/decisions/voters.md). */
+/** The worker's side of keeping a cluster working while its tabs open and close (docs/decisions/membership.md). */
 export class Departures {
   /** Incremented on each change of `status` that the page must act on at once. */
   version = 0;

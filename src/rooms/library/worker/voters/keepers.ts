@@ -29,7 +29,7 @@ interface KeepersDeps {
 /**
  * Tracks which members are in the browsers of keepers. A keeper is a browser that stays open to keep a room available,
  * and while a room has keepers, only they vote. A tab asks for that role with the option `keeper`. The list is stored
- * in a reserved key, so a keeper keeps its role while it is away (docs/decisions/keepers.md).
+ * in a reserved key, so a keeper keeps its role while it is away (docs/decisions/membership.md).
  */
 export class Keepers {
   #isStoring = false;

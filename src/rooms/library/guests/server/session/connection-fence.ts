@@ -18,6 +18,10 @@ interface Marker {
 /**
  * Builds the conditions that stop a connection's presence changes once a later connection of the same tab has made one
  * (docs/decisions/guests.md).
+ *
+ * A marker belongs to its member's lease. If it expires, the guest's next write fails, and the guest reconnects with a
+ * higher number. The member cannot store it again, because it cannot tell that case from a successor that has come and
+ * gone. An entry can disappear meanwhile, until the guest writes its newest value again.
  */
 export class ConnectionFence {
   readonly marker: Marker;
