@@ -3,11 +3,11 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, posix } from 'node:path';
-import { parseArgs } from 'node:util';
+import { Command } from 'commander';
 import { gzipSync } from 'node:zlib';
 import { build } from 'vite';
 import { buildLibrary } from './package/build-library.mjs';
-import { reportUsageError, USAGE_STATUS } from '../src/cli/common/usage-error.mjs';
+import { USAGE_STATUS } from '../src/cli/common/usage-error.mjs';
 
 const KB = 1024;
 /**
@@ -26,32 +26,20 @@ const BUDGET_KB = {
 };
 const ROOT = join(import.meta.dirname, '..');
 
-const HELP = `Usage: npm run size [-- --json]
-
-Measures the lab's page and the library, minified and gzipped, and fails if a part exceeds its budget.
-The page's size includes everything that it loads at startup: its scripts, their static imports and its worker.
-The library and its worker share a budget of ${BUDGET_KB['library and worker']} KB. The OPFS module, which loads on demand,
-tabraft/actions, tabraft/guest and tabraft/devtools are listed separately.
-
-  --json   print JSON: parts with their limits, and files with their sizes, in bytes
-  --help   print this text`;
+const DESCRIPTION = `Measures the lab's page and the library, minified and gzipped, and fails if a part exceeds its budget. The page's size includes everything that it loads at startup: its scripts, their static imports and its worker. The library and its worker share a budget of ${BUDGET_KB['library and worker']} KB. The OPFS module, which loads on demand, tabraft/actions, tabraft/guest and tabraft/devtools are listed separately.`;
 
 /** Matches the imports of a built script, except those on demand. */
 const IMPORTS = /(?:^|[;}\n])\s*(?:import|export)\b[^'"()]*["'](\.[^'"]+\.js)["']/g;
 /** Matches the node's script, as the page names it: relative to its own folder, `assets`. */
 const WORKER = /(?<![\w-])worker-[\w-]+\.js/g;
 
-let options;
-try {
-  options = parseArgs({
-    options: { help: { type: 'boolean', short: 'h' }, json: { type: 'boolean' } },
-  }).values;
-} catch (error) {
-  if (!reportUsageError(error, 'npm run size -- --help')) throw error;
-  process.exit(USAGE_STATUS);
-}
-if (options.help) console.log(HELP);
-else await main();
+const options = new Command('npm run size --')
+  .description(DESCRIPTION)
+  .option('--json', 'print JSON: parts with their limits, and files with their sizes, in bytes')
+  .exitOverride(({ exitCode }) => process.exit(exitCode === 0 ? 0 : USAGE_STATUS))
+  .parse()
+  .opts();
+await main();
 
 async function main() {
   const outDir = mkdtempSync(join(tmpdir(), 'tabraft-size-'));

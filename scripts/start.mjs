@@ -3,14 +3,15 @@
 import { join } from 'node:path';
 import { endWithNpmShell } from '../src/cli/common/npm-shell.mjs';
 import { build, ROOT, setUp } from './setup/setup.mjs';
-import { changedCommandLine, runCommand } from '../src/cli/common/start-options.mjs';
 
 endWithNpmShell('node scripts/start.mjs');
+// The options' parser is a package too.
+setUp();
+const { register } = await import('tsx/esm/api');
+register();
+const { changedCommandLine, runCommand } = await import('../src/cli/common/start-options.ts');
 await runCommand('start', async (options) => {
-  setUp();
   if (options.appDir === null) await build();
-  const { register } = await import('tsx/esm/api');
-  register();
   const { serve } = await import('../signaling/main.ts');
   await serve({
     ...options,

@@ -1,7 +1,6 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { chromium, type BrowserContext, type Locator, type Page } from 'playwright';
 import { BROWSER_ARGS, findOrInstallBrowser } from '../browser.mjs';
 import { build, ROOT } from '../setup/setup.mjs';
@@ -10,19 +9,20 @@ import { gifOf } from './gif.ts';
 import { filmTabs, untilSaid } from './tab-film.ts';
 import { startServer } from '../../signaling/http.ts';
 import { untilLoaded, untilReady } from '../../src/cli/drive/browser.ts';
-import { exitStatusOf } from '../../src/cli/commands/usage.ts';
+import { exitStatusOf, toolCommand } from '../../src/cli/commands/usage.ts';
+import { parse } from '../../src/cli/common/flags.ts';
 
-const HELP = `Usage: npm run screenshots [-- --output DIR]
+const DESCRIPTION =
+  "Builds the page, and forms a cluster of three tabs. It films a write, a crash, a new leader and a reload as a GIF. Then it takes pictures of the first screen at widths of 390, 1280 and 1920 pixels, light and dark, and one each of Details, a lesson, Use, Timeline, Faults, Present, Figure 8's story and a counterexample.";
 
-Builds the page, and forms a cluster of three tabs. It films a write, a crash, a new leader and a reload as
-a GIF. Then it takes pictures of the first screen at widths of 390, 1280 and 1920 pixels, light and dark, and
-one each of Details, a lesson, Use, Timeline, Faults, Present, Figure 8's story and a counterexample.
-
-  --output DIR  the directory for the pictures (default: docs/screenshots)
-  --help        print this text
-
-WebRTC needs a network interface besides loopback (docs/testing/consistency-tests.md).
+const NOTES = `WebRTC needs a network interface besides loopback (docs/testing/consistency-tests.md).
 Exit status: 0 success; 1 failure; 2 bad usage.`;
+
+const COMMAND = toolCommand('screenshots', DESCRIPTION, NOTES).option(
+  '--output <dir>',
+  'the directory for the pictures',
+  join(ROOT, 'docs/screenshots'),
+);
 
 const SIZES = [
   [390, 844],
@@ -39,16 +39,7 @@ const READY_TIMEOUT_MS = 60_000;
 process.exitCode = await exitStatusOf('screenshots', main);
 
 async function main(): Promise<number> {
-  const { values } = parseArgs({
-    options: {
-      output: { type: 'string', default: join(ROOT, 'docs/screenshots') },
-      help: { type: 'boolean', default: false },
-    },
-  });
-  if (values.help) {
-    console.log(HELP);
-    return 0;
-  }
+  const { output } = parse(COMMAND).opts();
   await build();
   const profile = await mkdtemp(join(tmpdir(), 'tabraft-screenshots-'));
   const server = await startServer({
@@ -62,9 +53,9 @@ async function main(): Promise<number> {
     args: BROWSER_ARGS,
   });
   try {
-    await mkdir(values.output, { recursive: true });
+    await mkdir(output, { recursive: true });
     const url = `http://localhost:${server.port}/`;
-    await takeAll(context, url, values.output);
+    await takeAll(context, url, output);
     return 0;
   } finally {
     await context.close();

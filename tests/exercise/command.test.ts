@@ -68,7 +68,7 @@ test.each([
   ['election', 'Expected one of elections,'],
   ['--file missing.ts', 'There is no file'],
   ['--port 1', 'only to tabs'],
-  ['tabs --port x', 'expected a number'],
+  ['tabs --port x', 'Expected a number'],
 ])('"%s" is rejected, and creates nothing', async (args, message) => {
   const root = temporaryFolder();
   await expect(command(args.split(' '), root)).rejects.toThrow(message);

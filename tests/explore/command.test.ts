@@ -89,17 +89,17 @@ it('--all adds the deeper bounds to the default ones', () => {
 });
 
 it.each([
-  ['--members 3+3', '--members: expected 1 to 5'],
-  ['--members 0+1', '--members: expected 1 to 5'],
-  ['--operations 0', '--operations: expected a number from 1 to 9'],
-  ['--operations write,jump', 'received "jump"'],
+  ['--members 3+3', 'Expected 1 to 5'],
+  ['--members 0+1', 'Expected 1 to 5'],
+  ['--operations 0', "--operations '0' is invalid. Expected a number from 1 to 9"],
+  ['--operations write,jump', "'jump' is invalid"],
   ['--operations campaign,delete', 'no protocol has all of "campaign,delete"'],
   ['--operations write --among read', '--among needs a number'],
-  ['--protocol abd --operations campaign', 'received "campaign"'],
-  ['--protocol lab --mutant abd-amnesia', '--protocol: expected one of abd'],
+  ['--protocol abd --operations campaign', "'campaign' is invalid"],
+  ['--protocol lab --mutant abd-amnesia', "--protocol 'lab' is invalid. Expected one of abd"],
   ['--mutant applies-twice', 'the core has no mutant'],
-  ['--slow many', '--slow: expected'],
-  ['--all --members 2', '--all cannot be combined'],
+  ['--slow many', 'Expected a number or all'],
+  ['--all --members 2', "'--all' cannot be used with option '--members"],
   ['--replay 000000', '--replay needs'],
   ['--protocol lab --operations write --replay x', '--replay: expected'],
 ])('%s is rejected', (flags, message) => {

@@ -202,13 +202,13 @@ describe('random walks', () => {
   });
 
   it.each([
-    ['--walks 0', '--walks: expected a number from 1'],
-    ['--walks 1 --all', '--all cannot be combined with --walks'],
-    ['--walks 1 --operations 2', '--operations cannot be combined with --walks'],
+    ['--walks 0', 'Expected a number from 1'],
+    ['--walks 1 --all', "'--walks <n>' cannot be used with option '--all'"],
+    ['--walks 1 --operations 2', "'--walks <n>' cannot be used with option '--operations"],
     ['--members 3 --seed 2', '--seed needs --walks'],
     ['--rounds', '--rounds needs --walks'],
     ['--walks 1 --among duplicate', 'an operation other than duplicate'],
-    ['--walks 1 --members 6', '--members: expected 1 to 5'],
+    ['--walks 1 --members 6', 'Expected 1 to 5'],
   ])('reject %s', (flags, message) => {
     expect(() => command(flags)).toThrow(message);
   });

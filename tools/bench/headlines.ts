@@ -11,7 +11,7 @@ export interface HeadlineTable {
 }
 
 /** The defaults of `--headlines`. They keep the run to about 15 minutes, so that every release can repeat it. */
-export const HEADLINE_DEFAULTS = { runs: '5', duration: '1s' };
+export const HEADLINE_DEFAULTS = { runs: 5, durationMs: 1000 };
 
 export const HEADLINE_TABLES: readonly HeadlineTable[] = [
   {

@@ -1,10 +1,11 @@
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
+import { InvalidArgumentError, Option } from 'commander';
 import { ROOT } from '../../scripts/setup/setup.mjs';
 import { messageOf } from '../../src/core/common/error-text.ts';
 import { parseJson } from '../../src/shared/text/json.ts';
 import { readWhole } from '../../src/cli/commands/read-text.ts';
-import { durationOf, exitStatusOf, integerOf, UsageError } from '../../src/cli/commands/usage.ts';
+import { exitStatusOf, toolCommand, UsageError } from '../../src/cli/commands/usage.ts';
+import { duration, integer, parse } from '../../src/cli/common/flags.ts';
 import { against, REGRESSION_FACTOR } from './against.ts';
 import type { BenchContext, Benchmark, Row } from './benchmark.ts';
 import { BENCHMARKS } from './catalog.ts';
@@ -16,43 +17,62 @@ import { readSaved, save, writePages } from './save.ts';
 
 const LONG = BENCHMARKS.filter(({ isLong }) => isLong);
 const PAIRED = BENCHMARKS.filter(({ pairedLoads }) => pairedLoads !== undefined);
-const DEFAULTS = { runs: '7', duration: '1500ms' };
-const QUICK_DEFAULTS = { runs: '3', duration: '300ms' };
+const DEFAULTS = { runs: 7, durationMs: 1500 };
+const QUICK_DEFAULTS = { runs: 3, durationMs: 300 };
 
-const HELP = `Usage: npm run bench [-- [--quick] [--runs N] [--duration TIME] [--json] [--compare FILE] [--save]
-                         [--all | --headlines | NAME...]]
-       npm run bench -- --against COMMIT [--quick] [--runs N] [--duration TIME] [--json] [--all | NAME...]
-       npm run bench -- --results [NAME...] | --targets [NAME...] | --pages
+const DESCRIPTION =
+  'Measures a cluster in real browser tabs and prints a table. Each figure is the median of several runs. Most have a baseline, such as the same tabs without Raft, which is measured alternately in the same browser.';
 
-Measures a cluster in real browser tabs and prints a table. Each figure is the median of several runs. Most
-have a baseline, such as the same tabs without Raft, which is measured alternately in the same browser.
+const NOTES = `Benchmarks:
+${BENCHMARKS.map(({ name, about }) => `  ${name.padEnd(14)}${about}`).join('\n')}
 
-${BENCHMARKS.map(({ name, about }) => `  ${name.padEnd(16)}${about}`).join('\n')}
-
-By default, all benchmarks run except the long ones: ${namesOf(LONG)}.
-
-  --all           include the long benchmarks, but skip those whose packages are not installed
-  --headlines     run the benchmarks of the performance page, which takes about 15 minutes
-  --quick         check that a benchmark works, with too few runs and too little data for meaningful figures
-  --runs N        runs per figure (default: ${DEFAULTS.runs}; --headlines: ${HEADLINE_DEFAULTS.runs}; --quick: ${QUICK_DEFAULTS.runs})
-  --duration TIME length of each run under load (default: ${DEFAULTS.duration}; --headlines: ${HEADLINE_DEFAULTS.duration}; --quick: ${QUICK_DEFAULTS.duration})
-  --json          print one JSON object instead of the table (use npm run -s to silence npm)
-  --compare FILE  compare each figure with the one in FILE, which --json or --save wrote
-  --save          after each benchmark, update docs/performance/results.json and the figures in the docs
-  --results       print the saved results with their method, without measuring
-  --targets       print which targets the saved results meet, without measuring
-  --pages         update the figures in the docs from the saved results, without measuring
-  --against COMMIT
-                  build COMMIT in a temporary folder with this checkout's packages, and measure both builds. The
-                  ratio is this checkout's figure divided by the commit's. Requires git.
-                  The default benchmarks, ${namesOf(PAIRED)}, alternate between the builds
-                  and compare only the library. Other benchmarks run completely in one build, then in the other.
-                  A figure is a regression if two measurements find it more than ${REGRESSION_FACTOR} times worse and outside
-                  the commit's range. With --quick, no regressions are reported
-  --help          print this text
+With --against, the ratio is this checkout's figure divided by the commit's. The default benchmarks,
+${namesOf(PAIRED)}, alternate between the builds and compare only the library. Others run completely in one
+build, then in the other. A figure is a regression if two measurements find it more than ${REGRESSION_FACTOR} times worse
+and outside the commit's range. With --quick, no regressions are reported.
 
 The page is built first. Progress goes to standard error.
 Exit status: 0 success; 1 a benchmark failed, or --against found a regression; 2 bad usage; 130 interrupted.`;
+
+const COMMAND = toolCommand('bench', DESCRIPTION, NOTES)
+  .argument('[name...]', `the benchmarks to run (default: all except the long ones, ${namesOf(LONG)})`)
+  .option('--all', 'include the long benchmarks, but skip those whose packages are not installed')
+  .option('--headlines', 'run the benchmarks of the performance page, which takes about 15 minutes')
+  .option(
+    '--quick',
+    'check that a benchmark works, with too few runs and too little data for meaningful figures',
+  )
+  .option(
+    '--runs <n>',
+    `runs per figure (default: ${DEFAULTS.runs}; --headlines: ${HEADLINE_DEFAULTS.runs}; --quick: ${QUICK_DEFAULTS.runs})`,
+    integer(1),
+  )
+  .option(
+    '--duration <time>',
+    `length of each run under load (default: ${DEFAULTS.durationMs}ms; --headlines: ${HEADLINE_DEFAULTS.durationMs}ms; --quick: ${QUICK_DEFAULTS.durationMs}ms)`,
+    duration(300, 60_000),
+  )
+  .option('--json', 'print one JSON object instead of the table (use npm run -s to silence npm)')
+  .option(
+    '--compare <file>',
+    'compare each figure with the one in this file, which --json or --save wrote',
+    readResults,
+  )
+  .addOption(
+    new Option(
+      '--save',
+      'after each benchmark, update docs/performance/results.json and the figures in the docs',
+    ).conflicts('quick'),
+  )
+  .addOption(
+    new Option(
+      '--against <commit>',
+      "build this commit in a temporary folder with this checkout's packages, and measure both builds; requires git",
+    ).conflicts(['save', 'compare']),
+  )
+  .option('--results', 'print the saved results with their method, without measuring')
+  .option('--targets', 'print which targets the saved results meet, without measuring')
+  .option('--pages', 'update the figures in the docs from the saved results, without measuring');
 
 /** These flags use the saved results, and measure nothing. */
 const SAVED_MODES = ['results', 'targets', 'pages'] as const;
@@ -81,10 +101,6 @@ process.exitCode = await exitStatusOf('bench', main);
 
 async function main(): Promise<number> {
   const options = readOptions();
-  if (options === null) {
-    console.log(HELP);
-    return 0;
-  }
   if ('mode' in options) {
     await useSaved(options);
     return 0;
@@ -123,46 +139,23 @@ async function inTestbed<T>(use: (testbed: Testbed) => Promise<T>): Promise<T> {
   }
 }
 
-/** Returns null for `--help`. */
-function readOptions(): Options | SavedOptions | null {
-  const { values, positionals } = parseArgs({
-    allowPositionals: true,
-    options: {
-      quick: { type: 'boolean', default: false },
-      runs: { type: 'string' },
-      duration: { type: 'string' },
-      json: { type: 'boolean', default: false },
-      compare: { type: 'string' },
-      against: { type: 'string' },
-      all: { type: 'boolean', default: false },
-      headlines: { type: 'boolean', default: false },
-      results: { type: 'boolean', default: false },
-      targets: { type: 'boolean', default: false },
-      pages: { type: 'boolean', default: false },
-      save: { type: 'boolean', default: false },
-      help: { type: 'boolean', short: 'h', default: false },
-    },
-  });
-  if (values.help) return null;
-  const mode = SAVED_MODES.find((flag) => values[flag]);
-  if (mode !== undefined) return savedOptionsOf(mode, positionals);
-  if (values.save && values.quick) throw new UsageError('--save cannot be combined with --quick');
-  const isAgainst = values.against !== undefined;
-  if (isAgainst && (values.save || values.compare !== undefined))
-    throw new UsageError('--against cannot be combined with --save or --compare');
-  const names = values.headlines ? [...HEADLINE_BENCHMARKS, ...positionals] : positionals;
-  if (values.all && names.length > 0)
-    throw new UsageError('--all cannot be combined with --headlines or a NAME');
-  const defaults = values.quick ? QUICK_DEFAULTS : values.headlines ? HEADLINE_DEFAULTS : DEFAULTS;
+function readOptions(): Options | SavedOptions {
+  const flags = parse(COMMAND).opts();
+  const mode = SAVED_MODES.find((flag) => flags[flag]);
+  if (mode !== undefined) return savedOptionsOf(mode, COMMAND.args);
+  const names = flags.headlines ? [...HEADLINE_BENCHMARKS, ...COMMAND.args] : COMMAND.args;
+  if (flags.all && names.length > 0)
+    throw new UsageError('--all cannot be combined with --headlines or a name');
+  const defaults = flags.quick ? QUICK_DEFAULTS : flags.headlines ? HEADLINE_DEFAULTS : DEFAULTS;
   return {
-    chosen: values.all ? installedBenchmarks() : choose(names, isAgainst),
-    isQuick: values.quick,
-    runs: integerOf('--runs', values.runs ?? defaults.runs, 1),
-    durationMs: durationOf('--duration', values.duration ?? defaults.duration, 300, 60_000),
-    json: values.json,
-    before: values.compare === undefined ? null : readResults(values.compare),
-    commit: values.against === undefined ? null : findCommit(values.against),
-    isSaved: values.save,
+    chosen: flags.all ? installedBenchmarks() : choose(names, flags.against !== undefined),
+    isQuick: flags.quick ?? false,
+    runs: flags.runs ?? defaults.runs,
+    durationMs: flags.duration ?? defaults.durationMs,
+    json: flags.json ?? false,
+    before: flags.compare ?? null,
+    commit: flags.against === undefined ? null : findCommit(flags.against),
+    isSaved: flags.save ?? false,
   };
 }
 
@@ -210,9 +203,9 @@ function readResults(file: string): Results {
     const results = parseJson(readWhole(file)) as Results;
     if (Array.isArray(results.rows)) return results;
   } catch (error) {
-    throw new UsageError(`--compare: ${file} cannot be read: ${messageOf(error)}`);
+    throw new InvalidArgumentError(`It cannot be read: ${messageOf(error)}`);
   }
-  throw new UsageError(`--compare: ${file} holds no results from npm run bench -- --json`);
+  throw new InvalidArgumentError('It holds no results from npm run bench -- --json.');
 }
 
 /** Runs the chosen benchmarks. If one fails, the others still run. */

@@ -5,7 +5,7 @@ import { findCommit, gitFolder, type Commit } from '../bench/earlier.ts';
 import { bundleCommit, bundlePlayer, bundleWorkingTree } from './builds.ts';
 import { Cache } from './cache.ts';
 import { nameOf } from './cells.ts';
-import { HELP, parseOptions, type Options } from './options.ts';
+import { parseOptions, type Options } from './options.ts';
 import { Player } from './player.ts';
 import { describeCell, describeTotals } from './report.ts';
 import { tradeOffsFor } from './trade-offs.ts';
@@ -13,8 +13,7 @@ import { exitStatusFor, judge, labelOf, type Label, type PlayRound } from './ver
 
 try {
   const options = parseOptions(process.argv.slice(2));
-  if (options.task === 'help') console.log(HELP);
-  else if (options.task === 'list') console.log(options.cells.map(nameOf).join('\n'));
+  if (options.task === 'list') console.log(options.cells.map(nameOf).join('\n'));
   else process.exitCode = await compare(options);
 } catch (error) {
   if (!reportUsageError(error, 'npm run compare -- --help'))

@@ -1,27 +1,15 @@
-import { parseArgs } from 'node:util';
-import { integerOf, UsageError } from '../../src/cli/commands/usage.ts';
+import { InvalidArgumentError } from 'commander';
+import { toolCommand } from '../../src/cli/commands/usage.ts';
+import { integer, nonEmpty, parse } from '../../src/cli/common/flags.ts';
 import { RELEASE } from '../bench/earlier.ts';
 import { CELLS, nameOf } from './cells.ts';
 import type { Cell } from './play/play.ts';
 import { MAX_SEEDS } from './verdict.ts';
 
-export const HELP = `Usage: npm run compare -- [--against COMMIT] [--candidate COMMIT] [--seeds 1] [--seed-shift 0]
-                          [--all] [--list] [--cache FOLDER] [PATTERN]
+const DESCRIPTION =
+  'Plays ordinary apps, rooms and conditions with two versions of the library, and prints the cells in which users wait longer or see a new anomaly (docs/testing/comparison.md).';
 
-Plays ordinary apps, rooms and conditions with two versions of the library, and prints the cells in
-which users wait longer or see a new anomaly (docs/testing/comparison.md). PATTERN is a regular
-expression that selects cells by their names, which have the form load/room/condition.
-
-  --against COMMIT    the baseline (default: ${RELEASE.commit}, ${RELEASE.name})
-  --candidate COMMIT  the version to judge (default: the working tree)
-  --seeds N           play each cell with at least N seeds, up to ${MAX_SEEDS} (default: 1)
-  --seed-shift N      add N to the candidate's seeds, to measure the noise (default: 0)
-  --all               print every measure of the selected cells
-  --list              print the names of the selected cells, and play nothing
-  --cache FOLDER      where to keep builds and results (default: .git/compare-cache)
-  --help              print this text
-
-Exit status: 0 no cell is worse, apart from tools/compare/trade-offs.ts; 1 a cell is worse, or the
+const NOTES = `Exit status: 0 no cell is worse, apart from tools/compare/trade-offs.ts; 1 a cell is worse, or the
 candidate cannot run it; 2 bad usage, or the versions could not be compared.`;
 
 export interface Options {
@@ -34,36 +22,42 @@ export interface Options {
   readonly showsAll: boolean;
   /** Null: the default folder. */
   readonly cacheFolder: string | null;
-  readonly task: 'compare' | 'list' | 'help';
+  readonly task: 'compare' | 'list';
 }
 
 export function parseOptions(args: string[]): Options {
-  const { values, positionals } = parseArgs({
-    args,
-    allowPositionals: true,
-    options: {
-      against: { type: 'string', default: RELEASE.commit },
-      candidate: { type: 'string' },
-      seeds: { type: 'string', default: '1' },
-      'seed-shift': { type: 'string', default: '0' },
-      all: { type: 'boolean', default: false },
-      list: { type: 'boolean', default: false },
-      cache: { type: 'string' },
-      help: { type: 'boolean', default: false },
-    },
-  });
-  if (positionals.length > 1)
-    throw new UsageError(`Expected one pattern, received ${positionals.length}. Join them with "|".`);
-  if (values.cache === '') throw new UsageError('--cache: expected a folder');
+  const command = toolCommand('compare', DESCRIPTION, NOTES)
+    .argument(
+      '[pattern]',
+      'a regular expression that selects cells by their names, which have the form load/room/condition',
+      cellsMatching,
+    )
+    .option('--against <commit>', `the baseline, which is ${RELEASE.name} unless given`, RELEASE.commit)
+    .option('--candidate <commit>', 'the version to judge (default: the working tree)')
+    .option(
+      '--seeds <n>',
+      `play each cell with at least n seeds, up to ${MAX_SEEDS}`,
+      integer(1, MAX_SEEDS),
+      1,
+    )
+    .option('--seed-shift <n>', "add n to the candidate's seeds, to measure the noise", integer(0), 0)
+    .option('--all', 'print every measure of the selected cells')
+    .option('--list', 'print the names of the selected cells, and play nothing')
+    .option(
+      '--cache <folder>',
+      'where to keep builds and results (default: .git/compare-cache)',
+      nonEmpty('a folder'),
+    );
+  const flags = parse(command, args).opts();
   return {
-    against: values.against,
-    candidate: values.candidate ?? null,
-    cells: cellsMatching(positionals[0] ?? ''),
-    minSeeds: integerOf('--seeds', values.seeds, 1, MAX_SEEDS),
-    seedShift: integerOf('--seed-shift', values['seed-shift'], 0),
-    showsAll: values.all,
-    cacheFolder: values.cache ?? null,
-    task: values.help ? 'help' : values.list ? 'list' : 'compare',
+    against: flags.against,
+    candidate: flags.candidate ?? null,
+    cells: command.processedArgs[0] ?? CELLS,
+    minSeeds: flags.seeds,
+    seedShift: flags.seedShift,
+    showsAll: flags.all ?? false,
+    cacheFolder: flags.cache ?? null,
+    task: flags.list ? 'list' : 'compare',
   };
 }
 
@@ -72,9 +66,9 @@ function cellsMatching(pattern: string): Cell[] {
   try {
     expression = new RegExp(pattern);
   } catch {
-    throw new UsageError(`The pattern "${pattern}" is not a regular expression.`);
+    throw new InvalidArgumentError('It is not a regular expression.');
   }
   const cells = CELLS.filter((cell) => expression.test(nameOf(cell)));
-  if (cells.length === 0) throw new UsageError(`No cell matches "${pattern}". --list prints their names.`);
+  if (cells.length === 0) throw new InvalidArgumentError('No cell matches it. --list prints their names.');
   return cells;
 }

@@ -1,7 +1,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { parseArgs } from 'node:util';
-import { integerOf, UsageError } from '../../src/cli/commands/usage.ts';
+import { toolCommand, UsageError } from '../../src/cli/commands/usage.ts';
+import { integer, oneOf, parse } from '../../src/cli/common/flags.ts';
 import { shellOption } from '../../src/shared/text/shell.mjs';
 import { check, type Print } from './check.ts';
 import { createFile } from './solution/file.ts';
@@ -9,22 +9,13 @@ import { STAGES, TASKS } from './tasks/stages.ts';
 
 const DEFAULT_FILE = 'my-raft/rules.ts';
 /** Another port than the lab's is another origin, so a wrong rule cannot damage the lab's stored data. */
-const DEFAULT_PORT = '5180';
-const STAGE_NAMES = STAGES.map(({ name }) => name).join(', ');
+const DEFAULT_PORT = 5180;
+const STAGE_NAMES = STAGES.map(({ name }) => name);
 
-const HELP = `Usage: npm run exercise -- [STAGE] [--file FILE]
-       npm run exercise -- tabs [--file FILE] [--port N]
+const DESCRIPTION = `Write ${TASKS.length} of Raft's rules yourself (docs/exercise.md). The first run creates ${DEFAULT_FILE}. Later runs check that file, and never change it.`;
 
-Write ${TASKS.length} of Raft's rules yourself (docs/exercise.md).
-The first run creates ${DEFAULT_FILE}. Later runs check that file, and never change it.
-
-  STAGE        check only one of ${STAGE_NAMES}
-  tabs         serve the lab with your rules
-  --file FILE  use another existing file, such as a student's submission
-  --port N     the port for tabs (default: ${DEFAULT_PORT})
-  --help       print this text
-
-Exit status: 0 the rules pass, or the file was created; 1 a rule is blank or wrong; 2 bad usage.`;
+const NOTES =
+  'Exit status: 0 the rules pass, or the file was created; 1 a rule is blank or wrong; 2 bad usage.';
 
 export interface Environment {
   /** The checkout. */
@@ -36,24 +27,21 @@ export interface Environment {
 
 /** Runs `npm run exercise`, and returns its exit status. */
 export async function run(args: string[], { root, cwd, print }: Environment): Promise<number> {
-  const { values, positionals } = parseArgs({
-    args,
-    allowPositionals: true,
-    options: { file: { type: 'string' }, port: { type: 'string' }, help: { type: 'boolean', short: 'h' } },
-  });
-  if (values.help) {
-    print(HELP);
-    return 0;
-  }
-  const target = positionals.join(' ');
-  const stages = STAGES.filter(({ name }) => target === '' || name === target);
-  if (target !== 'tabs' && stages.length === 0)
-    throw new UsageError(`Expected one of ${STAGE_NAMES} or tabs, received "${target}"`);
-  if (target !== 'tabs' && values.port !== undefined) throw new UsageError('--port applies only to tabs');
-  const port = integerOf('--port', values.port ?? DEFAULT_PORT, 0, 65_535);
+  const command = toolCommand('exercise', DESCRIPTION, NOTES)
+    .argument(
+      '[stage]',
+      `check only one of ${STAGE_NAMES.join(', ')}; "tabs" serves the lab with your rules`,
+      oneOf([...STAGE_NAMES, 'tabs']),
+    )
+    .option('--file <file>', "use another existing file, such as a student's submission")
+    .option('--port <n>', `the port for tabs (default: ${DEFAULT_PORT})`, integer(0, 65_535));
+  const flags = parse(command, args).opts();
+  const [target] = command.processedArgs;
+  const stages = STAGES.filter(({ name }) => target === undefined || name === target);
+  if (target !== 'tabs' && flags.port !== undefined) throw new UsageError('--port applies only to tabs');
 
-  const file = values.file === undefined ? join(root, DEFAULT_FILE) : resolve(cwd, values.file);
-  if (values.file === undefined && createFile(file)) {
+  const file = flags.file === undefined ? join(root, DEFAULT_FILE) : resolve(cwd, flags.file);
+  if (flags.file === undefined && createFile(file)) {
     print(
       `Created ${DEFAULT_FILE} with ${TASKS.length} blank rules. Write the first one, then run this command again.`,
     );
@@ -64,12 +52,12 @@ export async function run(args: string[], { root, cwd, print }: Environment): Pr
     const hint = existsSync(`${file}.txt`) ? `, but there is ${file}.txt` : '';
     throw new UsageError(`There is no file ${file}${hint}`);
   }
-  print(`Rules from ${values.file ?? DEFAULT_FILE}\n`);
-  const fileOption = values.file === undefined ? '' : ` ${shellOption('--file', values.file)}`;
+  print(`Rules from ${flags.file ?? DEFAULT_FILE}\n`);
+  const fileOption = flags.file === undefined ? '' : ` ${shellOption('--file', flags.file)}`;
   const tabsCommand = `npm run exercise -- tabs${fileOption}`;
   if (target !== 'tabs') return (await check(file, stages, print, tabsCommand)) ? 0 : 1;
   const { serveTabs } = await import('./tabs.ts');
-  await serveTabs(file, port, tabsCommand, print);
+  await serveTabs(file, flags.port ?? DEFAULT_PORT, tabsCommand, print);
   // The server sets the exit code if it cannot start.
   return Number(process.exitCode ?? 0);
 }

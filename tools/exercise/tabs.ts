@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { build, normalizePath, type Plugin } from 'vite';
 import { ROOT } from '../../scripts/setup/setup.mjs';
 import { serve } from '../../signaling/main.ts';
-import { readStartOptions } from '../../src/cli/common/start-options.mjs';
+import { readStartOptions } from '../../src/cli/common/start-options.ts';
 import type { ExerciseView } from '../../src/lab/model/view.ts';
 import type { Print } from './check.ts';
 import { grade } from './grade.ts';

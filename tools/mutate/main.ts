@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { relative, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { parseArgs } from 'node:util';
 import { plural } from '../../src/shared/text/plural.ts';
 import { shellWord } from '../../src/shared/text/shell.mjs';
 import { AREAS, LAYERS, type Area } from './areas.ts';
@@ -10,57 +9,41 @@ import { diffOf, editsOf, shuffled, type Edit } from './edits.ts';
 import { Sources, type Changes } from './sources.ts';
 import { defaultTestFiles, testFilesIn } from './suites.ts';
 import { Trials, type Verdict } from './trial.ts';
-import { exitStatusOf, integerOf, UsageError } from '../../src/cli/commands/usage.ts';
+import { exitStatusOf, toolCommand, UsageError } from '../../src/cli/commands/usage.ts';
+import { integer, parse, repeated } from '../../src/cli/common/flags.ts';
 
 const NAMES = Object.keys(AREAS);
 /** The product's source files. */
 const SOURCE = /^(src|signaling)\/.*\.(ts|mjs)$/;
-const HELP = `Usage: npm run mutate -- [--count 20] [--seed 1] [--since COMMIT] [--only ID,ID] [--list]
-                         [--tests PATH] [--budget 15] [AREA | PATH]...
-
-Makes small random edits, one at a time, and reports those that no test detects
-(docs/testing/mutants.md). The working tree does not change. A path names a file or a folder.
-The areas are ${NAMES.join(', ')}
-(default: ${LAYERS.join(', ')}).
-
-  --count N       the size of the sample, over all given areas and paths (default: 20)
-  --seed N        chooses the sample (default: 1)
-  --since COMMIT  edit only lines that are new or changed since this commit, and name the changed
-                  source files that get no edit
-  --only IDS      run these edits instead of a sample
-  --list          print the edits, and run nothing
-  --tests PATH    run only the tests of this file or folder; may be repeated
-  --budget N      the seconds of CPU time for the tests of one edit (default: 15)
-  --help          print this text
-
-Exit status: 0 all edits were killed; 1 one was not, or a test fails without an edit;
+const DESCRIPTION =
+  'Makes small random edits, one at a time, and reports those that no test detects (docs/testing/mutants.md). The working tree does not change.';
+const NOTES = `Exit status: 0 all edits were killed; 1 one was not, or a test fails without an edit;
 2 bad usage, or there are no edits to make.`;
+
+const COMMAND = toolCommand('mutate', DESCRIPTION, NOTES)
+  .argument(
+    '[area|path...]',
+    `a file, a folder, or one of ${NAMES.join(', ')} (default: ${LAYERS.join(', ')})`,
+  )
+  .option('--count <n>', 'the size of the sample, over all given areas and paths', integer(1), 20)
+  .option('--seed <n>', 'chooses the sample', integer(0), 1)
+  .option(
+    '--since <commit>',
+    'edit only lines that are new or changed since this commit, and name the changed source files that get no edit',
+  )
+  .option('--only <ids>', 'run these edits, separated by commas, instead of a sample')
+  .option('--list', 'print the edits, and run nothing')
+  .option('--tests <path>', 'run only the tests of this file or folder; may be repeated', repeated(String))
+  .option('--budget <n>', 'the seconds of CPU time for the tests of one edit', integer(1), 15);
 
 const sources = new Sources(resolve(fileURLToPath(new URL('../..', import.meta.url))));
 
 process.exitCode = await exitStatusOf('mutate', main);
 
 async function main(): Promise<number> {
-  const { values, positionals } = parseArgs({
-    allowPositionals: true,
-    options: {
-      count: { type: 'string', default: '20' },
-      seed: { type: 'string', default: '1' },
-      since: { type: 'string' },
-      only: { type: 'string' },
-      list: { type: 'boolean', default: false },
-      tests: { type: 'string', multiple: true },
-      budget: { type: 'string', default: '15' },
-      help: { type: 'boolean', default: false },
-    },
-  });
-  if (values.help) {
-    console.log(HELP);
-    return 0;
-  }
-  const count = integerOf('--count', values.count, 1);
-  const seed = integerOf('--seed', values.seed, 0);
-  const budgetMs = 1000 * integerOf('--budget', values.budget, 1);
+  const values = parse(COMMAND).opts();
+  const { count, seed, budget } = values;
+  const positionals = COMMAND.args;
   const testFiles =
     values.tests === undefined ? defaultTestFiles(sources) : values.tests.flatMap(testFilesAt);
   // Edits of earlier samples may be in any area.
@@ -71,7 +54,7 @@ async function main(): Promise<number> {
   const edits = values.only?.split(',').map((id) => editNamed(id, all)) ?? sampleOf(all, seed, count);
   if (edits.length === 0) throw new UsageError('There are no edits to make, so nothing was tested.');
   console.log(`${edits.length} of ${all.length} edits${values.only === undefined ? `, seed ${seed}` : ''}`);
-  if (!values.list) return judgeAll(edits, testFiles, budgetMs, positionals);
+  if (!values.list) return judgeAll(edits, testFiles, 1000 * budget, positionals);
   for (const edit of edits) console.log(diffOf(edit));
   return 0;
 }

@@ -1,45 +1,53 @@
 import { writeFile } from 'node:fs/promises';
-import { parseArgs } from 'node:util';
+import { Option } from 'commander';
 import type { HistoryProblem, ParsedHistory, ValidHistory } from '../../instruments/check/history/history.ts';
 import { checkFile, type CheckedFile, type FileVerdict } from '../../instruments/check/check-file.ts';
 import { describeOperation } from '../../instruments/check/describe.ts';
 import { explanationOf } from '../../instruments/check/explain.ts';
-import {
-  foreignOperation,
-  isModelName,
-  MODELS,
-  type ModelName,
-} from '../../instruments/check/history/models.ts';
+import { foreignOperation, MODELS, type ModelName } from '../../instruments/check/history/models.ts';
 import { parseInitial } from '../../instruments/check/formats/initial-value.ts';
 import { HistoryReader } from '../../instruments/check/formats/read-history.ts';
 import { renderHtml } from '../../instruments/check/visualize.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { plural } from '../../shared/text/plural.ts';
 import { oneLine } from '../../shared/text/printable.mjs';
+import { duration, oneOf, parse } from '../common/flags.ts';
 import { print, printError } from '../common/print.mjs';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { readChunks } from './read-text.ts';
-import { durationOf, exitStatusOf, UsageError, usageOf } from './usage.ts';
+import { exitStatusOf, toolCommand, UsageError } from './usage.ts';
 
-const HELP = `${usageOf('check', '[--model kv|register|cas-register] [--initial VALUE] [--time-limit 30s]\n[--html FILE] [--json] HISTORY...')}
+const DESCRIPTION = `Checks whether client histories are linearizable. See ${HOME.doc('testing/checker.md')}.`;
 
-Checks whether client histories are linearizable. A history is a file of events: JSON lines, one
-JSON array, or the EDN of Jepsen, Knossos and Porcupine, also saved as JSON. "-" is standard input.
-See ${HOME.doc('testing/checker.md')}.
-
-  --model NAME       kv (all operations), register (get, put) or cas-register (get, put, cas);
-                     each key is a separate register (default: kv)
-  --initial VALUE    the value of every key before the first operation, such as nil, 0 or '""'
-                     (default: nil, a missing key; "" in Porcupine's key-value histories)
-  --time-limit TIME  the limit per history, such as 500ms, 30s or 2m (default: 30s); if it is reached,
-                     the verdict is unknown
-  --html FILE        write a page that shows the histories and the verdicts
-  --json             print one JSON object per file instead of text${HOME.aboutJson}
-  --help             print this text
-
-Exit status: 0 all histories are linearizable; 1 one is not; 2 bad usage, or a file cannot be read,
+const NOTES = `Exit status: 0 all histories are linearizable; 1 one is not; 2 bad usage, or a file cannot be read,
 is ambiguous or has no successful operation; 3 a verdict is unknown; 130 interrupted.`;
+
+const COMMAND = toolCommand('check', DESCRIPTION, NOTES)
+  .argument(
+    '<history...>',
+    'a file of events: JSON lines, one JSON array, or the EDN of Jepsen, Knossos and Porcupine, also saved as JSON; "-" is standard input',
+  )
+  .option(
+    '--model <name>',
+    'kv (all operations), register (get, put) or cas-register (get, put, cas); each key is a separate register',
+    oneOf(Object.keys(MODELS) as ModelName[]),
+    'kv',
+  )
+  .option(
+    '--initial <value>',
+    `the value of every key before the first operation, such as nil, 0 or '""' (default: nil, a missing key; "" in Porcupine's key-value histories)`,
+  )
+  .addOption(
+    new Option(
+      '--time-limit <time>',
+      'the limit per history, such as 500ms, 30s or 2m; if it is reached, the verdict is unknown',
+    )
+      .argParser(duration(1, 86_400_000))
+      .default(30_000, '30s'),
+  )
+  .option('--html <file>', 'write a page that shows the histories and the verdicts')
+  .option('--json', `print one JSON object per file instead of text${HOME.aboutJson}`);
 
 const SUPPORTED_FORMATS = `The supported formats are JSON Lines, a JSON array, and the EDN of Jepsen, Knossos and Porcupine
 for registers and key-value stores. See ${HOME.doc('testing/checker.md')}.`;
@@ -63,38 +71,18 @@ interface Judged extends FileVerdict {
 }
 
 async function main(): Promise<number> {
-  const { values, positionals } = parseArgs({
-    allowPositionals: true,
-    options: {
-      model: { type: 'string', default: 'kv' },
-      'time-limit': { type: 'string', default: '30s' },
-      initial: { type: 'string' },
-      html: { type: 'string' },
-      json: { type: 'boolean', default: false },
-      help: { type: 'boolean', short: 'h', default: false },
-    },
-  });
-  if (values.help) {
-    print(HELP);
-    return 0;
-  }
-  if (!isModelName(values.model))
-    throw new UsageError(
-      `--model: expected one of ${Object.keys(MODELS).join(', ')}, received "${values.model}"`,
-    );
-  if (positionals.length === 0) throw new UsageError('Expected a history.');
-  const timeLimitMs = durationOf('--time-limit', values['time-limit'], 1, 86_400_000);
+  const { model, timeLimit, initial, html, json } = parse(COMMAND).opts();
   const judged: Judged[] = [];
   let isUnreadable = false;
-  for (const file of positionals) {
-    const one = await judge(file, { model: values.model, timeLimitMs, initial: values.initial });
+  for (const file of COMMAND.args) {
+    const one = await judge(file, { model, timeLimitMs: timeLimit, initial });
     if (one === null) isUnreadable = true;
     else {
       judged.push(one);
-      print(values.json ? asJson(one) : asText(one));
+      print(json ? asJson(one) : asText(one));
     }
   }
-  if (values.html !== undefined && !(await writeHtml(values.html, judged))) isUnreadable = true;
+  if (html !== undefined && !(await writeHtml(html, judged))) isUnreadable = true;
   if (isUnreadable || judged.some(({ isTrivial }) => isTrivial)) return 2;
   const verdicts = judged.map(({ result }) => result.verdict);
   if (verdicts.includes('not linearizable')) return 1;

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { parseArgs } from 'node:util';
+import { InvalidArgumentError, Option } from 'commander';
 import { isAlgorithm } from '../../lab/model/algorithms.ts';
 import type { TestReport } from '../../lab/model/api.ts';
 import { formatHistory } from '../../instruments/check/history/history.ts';
@@ -19,41 +19,22 @@ import { parseConfig } from '../../shared/config/schema.ts';
 import { decodeText } from '../../shared/text/decode.ts';
 import { jsonError } from '../../shared/text/json.ts';
 import { plural } from '../../shared/text/plural.ts';
+import { duration, integer, oneOf, parse, repeated } from '../common/flags.ts';
 import { print, printError } from '../common/print.mjs';
 import { HOME } from './home/checkout.ts';
 import type { ToolAssets } from './home/home.ts';
 import { NodeLogs, ProgressLine } from './output.ts';
-import { durationOf, exitStatusOf, integerOf, UsageError, usageOf } from './usage.ts';
+import { exitStatusOf, toolCommand, UsageError } from './usage.ts';
 
 const FAULTS = FAULT_KINDS.map(({ name }) => name);
 
-const USAGE = `[--url URL] [--tabs N] [--algorithm raft|abd|both] [--test NAME]... [--seed N]
-[--duration TIME] [--fault KIND]... [--config FILE] [--log-dir DIR] [--json]`;
+const DESCRIPTION =
+  "Opens tabs in an installed browser, with a separate profile, and runs consistency tests on the cluster that they form. Without --url, it also serves the page. It needs Playwright and Chromium, and tries CHROMIUM_PATH, Playwright's browser and the system's, in that order.";
 
-const helpOf = (assets: ToolAssets): string => `${usageOf('client', USAGE)}
+const NOTES = `Tests:
+${TESTS.map(({ name, about }) => `  ${name}:\n    ${about}`).join('\n')}
 
-Opens tabs in an installed browser, with a separate profile, and runs consistency tests on the cluster
-that they form. Without --url, it also serves the page. It needs Playwright and Chromium, and tries
-CHROMIUM_PATH, Playwright's browser and the system's, in that order.
-
-  --url URL          the address of a running server (${HOME.serverCommand})
-  --tabs N           the number of tabs, from 1 to 9 (default: one per configured server)
-  --algorithm NAME   raft, abd or both (default: both)
-  --test NAME        run only this test; may be repeated (default: all tests that N tabs can run, until one
-                     finds a safety violation):
-${TESTS.map(({ name, about }) => `                     ${name}:\n                       ${about}`).join('\n')}
-  --seed N           the seed for the random choices of the tests (default: a random one)
-  --duration TIME    how long the nemesis injects faults, such as 30s or 2m (default: 30s)
-  --fault KIND       a kind of fault for the nemesis; may be repeated (default: all):
-                     ${FAULTS.slice(0, 9).join(', ')},
-                     ${FAULTS.slice(9).join(', ')}
-  --config FILE      the configuration of the server that it starts (default: ${basename(assets.configFile ?? 'the built-in one')})
-  --log-dir DIR      the directory for histories and logs (default: logs)
-  --json             print one JSON object per test${HOME.aboutJson}; the steps then go to
-                     standard error
-  --help             print this text
-
-Files in DIR:
+Files in the --log-dir:
   history-ALGORITHM-TEST-SEED.jsonl  the history of a test, for ${HOME.command('check')}
   NAME.log                           the console output of a node
   NAME.trace.jsonl                   the events of a node, for ${HOME.command('monitor')}
@@ -65,6 +46,45 @@ WebRTC needs a network interface besides loopback (${HOME.doc('testing/consisten
 
 Exit status: 0 all tests passed; 1 a test failed or was inconclusive, the cluster did not form, or Playwright
 or the browser is missing; 2 bad usage; 130 interrupted.`;
+
+function commandOf(assets: ToolAssets) {
+  return toolCommand('client', DESCRIPTION, NOTES)
+    .option('--url <url>', `the address of a running server (${HOME.serverCommand})`, readUrl)
+    .option(
+      '--tabs <n>',
+      'the number of tabs, from 1 to 9 (default: one per configured server)',
+      integer(1, 9),
+    )
+    .option('--algorithm <name>', 'raft, abd or both', 'both')
+    .option(
+      '--test <name>',
+      'run only this test; may be repeated (default: all tests that the tabs can run, until one finds a safety violation)',
+      repeated(String),
+    )
+    .option(
+      '--seed <n>',
+      'the seed for the random choices of the tests (default: a random one)',
+      integer(0, Number.MAX_SAFE_INTEGER),
+    )
+    .addOption(
+      new Option('--duration <time>', 'how long the nemesis injects faults, such as 30s or 2m')
+        .argParser(duration(1000, 3_600_000))
+        .default(30_000, '30s'),
+    )
+    .option(
+      '--fault <kind>',
+      `a kind of fault for the nemesis; may be repeated (default: all): ${FAULTS.join(', ')}`,
+      repeated(oneOf(FAULTS)),
+    )
+    .addOption(
+      new Option(
+        '--config <file>',
+        `the configuration of the server that it starts (default: ${basename(assets.configFile ?? 'the built-in one')})`,
+      ).conflicts('url'),
+    )
+    .option('--log-dir <dir>', 'the directory for histories and logs', 'logs')
+    .option('--json', `print one JSON object per test${HOME.aboutJson}; the steps then go to standard error`);
+}
 
 const ENDS = {
   passed: 'passed',
@@ -114,53 +134,30 @@ interface Planned {
 }
 
 async function main(assets: ToolAssets): Promise<number> {
-  const { values } = parseArgs({
-    options: {
-      url: { type: 'string' },
-      tabs: { type: 'string' },
-      algorithm: { type: 'string', default: 'both' },
-      test: { type: 'string', multiple: true },
-      seed: { type: 'string', default: String(Math.floor(Math.random() * 1_000_000)) },
-      duration: { type: 'string', default: '30s' },
-      fault: { type: 'string', multiple: true, default: [] },
-      config: { type: 'string' },
-      'log-dir': { type: 'string', default: 'logs' },
-      json: { type: 'boolean', default: false },
-      help: { type: 'boolean', short: 'h', default: false },
-    },
-  });
-  if (values.help) {
-    print(helpOf(assets));
-    return 0;
-  }
-  const { url, config, json } = values;
-  if (url !== undefined && !/^https?:\/\/[^#]+$/.test(url))
-    throw new UsageError(`--url: expected http:// or https://, without a fragment, received "${url}"`);
-  if (url !== undefined && config !== undefined)
-    throw new UsageError('--config cannot be combined with --url');
-  const unknown = values.fault.find((kind) => !FAULTS.includes(kind));
-  if (unknown !== undefined)
-    throw new UsageError(`--fault: expected one of ${FAULTS.join(', ')}, received "${unknown}"`);
-  const algorithms = algorithmsOf(values.algorithm);
-  const tabs = values.tabs === undefined ? null : integerOf('--tabs', values.tabs, 1, 9);
-  const seed = integerOf('--seed', values.seed, 0, Number.MAX_SAFE_INTEGER);
-  const durationMs = durationOf('--duration', values.duration, 1000, 3_600_000);
-  for (const name of values.test ?? []) expectTest(name, algorithms);
+  const flags = parse(commandOf(assets)).opts();
+  const { url, config } = flags;
+  const algorithms = algorithmsOf(flags.algorithm);
+  for (const name of flags.test ?? []) expectTest(name, algorithms);
   const configured = url === undefined ? serversIn(config ?? assets.configFile) : await serversAt(url);
   const servers = configured.map(({ name }) => name);
   return run(assets, {
     url,
-    json,
+    json: flags.json ?? false,
     algorithms,
-    tests: values.test ?? null,
-    tabs: tabs ?? servers.length,
+    tests: flags.test ?? null,
+    tabs: flags.tabs ?? servers.length,
     servers,
-    seed,
-    durationMs,
-    faults: values.fault,
+    seed: flags.seed ?? Math.floor(Math.random() * 1_000_000),
+    durationMs: flags.duration,
+    faults: flags.fault ?? [],
     config,
-    logDir: values['log-dir'],
+    logDir: flags.logDir,
   });
+}
+
+function readUrl(text: string): string {
+  if (/^https?:\/\/[^#]+$/.test(text)) return text;
+  throw new InvalidArgumentError('Expected http:// or https://, without a fragment.');
 }
 
 /** Reads the configured servers. This also checks the configuration before the page is built. */

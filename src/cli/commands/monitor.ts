@@ -1,8 +1,8 @@
 import { statSync } from 'node:fs';
-import { parseArgs } from 'node:util';
 import { messageOf } from '../../core/common/error-text.ts';
 import { TRACE_FORMATS, traceFormat } from '../../instruments/trace/merging/formats.ts';
 import { oneLine, printable } from '../../shared/text/printable.mjs';
+import { oneOf, parse } from '../common/flags.ts';
 import { print, printError } from '../common/print.mjs';
 import { HOME } from './home/checkout.ts';
 import type { ToolAssets } from './home/home.ts';
@@ -11,23 +11,18 @@ import { describeReport } from './monitor-report.ts';
 import { AtomicFile, ProgressLine } from './output.ts';
 import { findTraceFiles } from './trace-files.ts';
 import { CORRECTED_EVENTS, TraceHtmlPage } from './trace-page.ts';
-import { exitStatusOf, UsageError, usageOf } from './usage.ts';
+import { exitStatusOf, toolCommand, UsageError } from './usage.ts';
 
-const HELP = `${usageOf('monitor', '[--log-dir DIR] [--output FILE] [--format text|jsonl|shiviz|html] [--json]')}
+const FORMATS = [...TRACE_FORMATS, 'html'] as const;
+type Format = (typeof FORMATS)[number];
 
-Merges the recorded events of a cluster's nodes into one trace. It orders them by causality, then by time,
-and corrects the differences between the nodes' clocks. It reports missing and damaged events, and the
-Raft invariants that the trace violates. See ${HOME.doc('testing/traces.md')}.
+const DESCRIPTION = `Merges the recorded events of a cluster's nodes into one trace. It orders them by causality, then by time, and corrects the differences between the nodes' clocks. It reports missing and damaged events, and the Raft invariants that the trace violates. See ${HOME.doc('testing/traces.md')}.`;
 
-  --log-dir DIR    the directory with each node's NAME.trace.jsonl and optional NAME.log
-                   (default: logs); ${HOME.command('client')} and ${HOME.command('sim', '--record DIR')} write such files;
-                   traces that the page has exported as jsonl are read too
-  --output FILE    the file for the merged trace (default: standard output)
-  --format NAME    text: one line per event, with the nodes' log messages in between (default);
-                   jsonl: one JSON line per event; shiviz: for ShiViz, with its default expression;
-                   html: a page with the space-time diagram of the last 100,000 events
-  --json           print the report as one JSON object; needs --output
-  --help           print this text
+const NOTES = `Formats:
+  text    one line per event, with the nodes' log messages in between
+  jsonl   one JSON line per event
+  shiviz  for ShiViz, with its default expression
+  html    a page with the space-time diagram of the last 100,000 events
 
 With --output the report goes to standard output, otherwise to standard error. Its last line is the verdict.
 A terminal gets the merged trace only with --format. A pipe or a file always gets it.
@@ -35,8 +30,15 @@ A terminal gets the merged trace only with --format. A pipe or a file always get
 Exit status: 0 the trace shows no violated invariant; 1 it shows one; 2 bad usage; 130 interrupted.
 Missing and damaged events do not change the exit status.`;
 
-const FORMATS = [...TRACE_FORMATS, 'html'] as const;
-type Format = (typeof FORMATS)[number];
+const COMMAND = toolCommand('monitor', DESCRIPTION, NOTES)
+  .option(
+    '--log-dir <dir>',
+    `the directory with each node's NAME.trace.jsonl and optional NAME.log; ${HOME.command('client')} and ${HOME.command('sim', '--record DIR')} write such files; traces that the page has exported as jsonl are read too`,
+    'logs',
+  )
+  .option('--output <file>', 'the file for the merged trace (default: standard output)')
+  .option('--format <name>', 'one of the formats below (default: text)', oneOf(FORMATS))
+  .option('--json', 'print the report as one JSON object; needs --output');
 
 interface Options {
   readonly directory: string;
@@ -61,27 +63,11 @@ export async function runMonitor(assets: ToolAssets): Promise<void> {
 }
 
 async function main(assets: ToolAssets): Promise<number> {
-  const { values } = parseArgs({
-    options: {
-      'log-dir': { type: 'string', default: 'logs' },
-      output: { type: 'string' },
-      format: { type: 'string' },
-      json: { type: 'boolean', default: false },
-      help: { type: 'boolean', short: 'h', default: false },
-    },
-  });
-  if (values.help) {
-    print(HELP);
-    return 0;
-  }
-  const format = FORMATS.find((name) => name === (values.format ?? 'text'));
-  if (format === undefined)
-    throw new UsageError(`--format: expected ${FORMATS.join(', ')}, received "${values.format}"`);
-  if (values.json && values.output === undefined) throw new UsageError('--json requires --output');
-  const output = values.output ?? null;
+  const { logDir, output = null, format, json = false } = parse(COMMAND).opts();
+  if (json && output === null) throw new UsageError('--json requires --output');
   // On a terminal, print only the report by default, because thousands of events would bury it.
-  const isReportOnly = output === null && values.format === undefined && process.stdout.isTTY;
-  return monitor({ directory: values['log-dir'], output, format, json: values.json, isReportOnly }, assets);
+  const isReportOnly = output === null && format === undefined && process.stdout.isTTY;
+  return monitor({ directory: logDir, output, format: format ?? 'text', json, isReportOnly }, assets);
 }
 
 async function monitor(options: Options, assets: ToolAssets): Promise<number> {

@@ -1,4 +1,4 @@
-import { parseArgs } from 'node:util';
+import { InvalidArgumentError, Option } from 'commander';
 import { messageOf } from '../../core/common/error-text.ts';
 import { jsonError } from '../../shared/text/json.ts';
 import { LineSplitter } from '../../shared/text/lines.ts';
@@ -14,27 +14,30 @@ import {
 import { describeState, describeStep } from '../../instruments/trace/recording/replay-text.ts';
 import { plural } from '../../shared/text/plural.ts';
 import { shellWord } from '../../shared/text/shell.mjs';
+import { parse } from '../common/flags.ts';
 import { print } from '../common/print.mjs';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { readWhole } from './read-text.ts';
-import { exitStatusOf, UsageError, usageOf } from './usage.ts';
+import { exitStatusOf, toolCommand, UsageError } from './usage.ts';
 
-const HELP = `${usageOf('replay', 'FILE... [--until STEP|RUN:COUNT] [--steps] [--json]')}
+const DESCRIPTION = `Feeds the recorded inputs of a node's cores to the cores again, and compares the effects of every step with the recorded ones. See ${HOME.doc('testing/traces.md')}.`;
 
-Feeds the recorded inputs of a node's cores to the cores again, and compares the effects of every step
-with the recorded ones. FILE is a recording. ${HOME.command('client')} writes them to logs,
-${HOME.command('sim', '--record DIR')} writes them to DIR, and tabraft.trace.recording() returns one in the
-page's console. See ${HOME.doc('testing/traces.md')}.
-
-  --until WHERE  stop after this step, or after the step of this event (run:count, as in the monitor's
-                 output), and print the node's state there; needs exactly one FILE
-  --steps        print the inputs and effects of every step
-  --json         print one JSON object per file; with --until, it includes the whole state
-  --help         print this text
-
-Exit status: 0 all effects are the same; 1 some differ, or a file is not a recording; 2 a file cannot be
+const NOTES = `Exit status: 0 all effects are the same; 1 some differ, or a file is not a recording; 2 a file cannot be
 read, or bad usage; 130 interrupted.`;
+
+const COMMAND = toolCommand('replay', DESCRIPTION, NOTES)
+  .argument(
+    '<recording...>',
+    `a file that ${HOME.command('client')} writes to logs, that ${HOME.command('sim', '--record DIR')} writes to DIR, or that tabraft.trace.recording() returns in the page's console`,
+  )
+  .option(
+    '--until <step|run:count>',
+    "stop after this step, or after the step of this event in the monitor's output, and print the node's state there; needs exactly one recording",
+    readUntil,
+  )
+  .addOption(new Option('--steps', 'print the inputs and effects of every step').conflicts('json'))
+  .option('--json', 'print one JSON object per file; with --until, it includes the whole state');
 
 let isInterrupted = false;
 process.once('SIGINT', () => {
@@ -61,31 +64,17 @@ interface Outcome {
 }
 
 function main(): Promise<number> {
-  const { values, positionals } = parseArgs({
-    allowPositionals: true,
-    options: {
-      until: { type: 'string' },
-      steps: { type: 'boolean', default: false },
-      json: { type: 'boolean', default: false },
-      help: { type: 'boolean', short: 'h', default: false },
-    },
-  });
-  if (values.help) {
-    print(HELP);
-    return Promise.resolve(0);
-  }
-  if (positionals.length === 0) throw new UsageError('expected a recording');
-  const until = values.until === undefined ? null : readUntil(values.until);
-  if (until !== null && positionals.length > 1) throw new UsageError('--until needs exactly one recording');
-  if (values.steps && values.json) throw new UsageError('--steps prints text and cannot be used with --json');
-  return run(positionals, until, values.steps, values.json);
+  const { until = null, steps = false, json = false } = parse(COMMAND).opts();
+  const files = COMMAND.args;
+  if (until !== null && files.length > 1) throw new UsageError('--until needs exactly one recording');
+  return run(files, until, steps, json);
 }
 
 function readUntil(text: string): Until {
   const [, run, count] = /^(\d{1,6}):(\d{1,10})$/.exec(text) ?? [];
   if (run !== undefined && count !== undefined) return { seq: Number(run) * RUN_LENGTH + Number(count) };
   if (/^\d{1,10}$/.test(text) && Number(text) > 0) return { step: Number(text) };
-  throw new UsageError(`--until: expected a step (12) or an event (3:1042), received "${text}"`);
+  throw new InvalidArgumentError('Expected a step (12) or an event (3:1042).');
 }
 
 async function run(

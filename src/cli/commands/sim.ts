@@ -1,6 +1,6 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
+import { InvalidArgumentError, Option } from 'commander';
 import { algorithmOfMutant, profileOfMutant, sweptMutants } from '../../sim/mutants/selection.ts';
 import type { Mutant } from '../../sim/common/mutant.ts';
 import { ALGORITHMS, drawFaults, isOfTabs, type SimAlgorithm } from '../../sim/common/schedule.ts';
@@ -23,59 +23,92 @@ import { SimTraces } from '../../sim/common/traces.ts';
 import type { Workloads } from '../../sim/workloads.ts';
 import { nameOf } from '../../sim/world/world.ts';
 import { plural } from '../../shared/text/plural.ts';
+import { integer, oneOf, parse, parseValue } from '../common/flags.ts';
 import { print, printError } from '../common/print.mjs';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
-import { exitStatusOf, integerOf, UsageError, usageOf } from './usage.ts';
+import { exitStatusOf, toolCommand, UsageError } from './usage.ts';
 import type { RunResult, SeedOptions } from '../../sim/invariants/result.ts';
 import { describeFailure, describeInvariants, reportFailure, type FailureReport } from './sim-report.ts';
 
-const USAGE = usageOf(
-  'sim',
-  '[--seeds N] [--from N] [--nodes 3|5] [--algorithm NAME] [--profile NAME] [--mutant NAME] [--json]',
-  '[--trace] [--record DIR] [--from N] [--keep LIST] [--nodes 3|5] [--algorithm NAME] [--profile NAME] [--mutant NAME]',
-  '--mutants [--sweeps N] [--max-seeds N] [--from N] [--profile NAME] [--json]',
-  '--invariants | --mutant list',
-);
+const DESCRIPTION = `Runs the production code of a cluster with simulated time, network and disks. Each seed is one run with its own faults. Raft's invariants are checked after every step. See ${HOME.doc('testing/simulator.md')}.`;
 
 const ABOUT_ROOMS = `
-                  The other workloads always form a room.
-  --rooms R       the rooms of those other workloads:
-                    drawn         each seed draws the browsers, the keepers and the quorum (default)
-                    own           each workload forms rooms that suit its faults (default with a mutant)`;
 
-const helpOf = ({ descriptions }: Workloads): string => `${USAGE}
+The other workloads always form a room. Rooms:
+  drawn         each seed draws the browsers, the keepers and the quorum (default)
+  own           each workload forms rooms that suit its faults (default with a mutant)`;
 
-Runs the production code of a cluster with simulated time, network and disks. Each seed is one run with
-its own faults. Raft's invariants are checked after every step. See ${HOME.doc('testing/simulator.md')}.
-
-  --seeds N       the number of runs (default: 100)
-  --from N        the first seed (default: 1)
-  --keep LIST     run one seed with only these of its faults, such as 2,5, or "none"
-  --nodes 3|5     the number of voters at the start (default: the seed chooses); for whole tabs, their limit
-  --algorithm A   the workload (default: raft):
+const notesOf = ({ descriptions }: Workloads): string => `Workloads:
 ${Object.entries(descriptions)
-  .map(([name, about]) => `                    ${name.padEnd(14)}${about}`)
+  .map(([name, about]) => `  ${name.padEnd(14)}${about}`)
   .join('\n')}
-                    both          a mix: of eight seeds, one uses abd, one coordination and the others raft
-  --profile P     the protocol options of raft, abd, coordination and both:
-                    shipped       each seed chooses lab or room (default; a mutant may have its own)
-                    lab           the lab's options
-                    room          the options of an app's room; abd seeds use lab, since rooms have no registers${'tabs' in descriptions ? ABOUT_ROOMS : ''}
-  --mutant NAME   run a mutant, which has a deliberate bug; "--mutant list" prints all names
-  --trace         run one seed and print everything that happens
-  --record DIR    run one seed and write what every node records: its events, for ${HOME.command('monitor')}, and
-                  the inputs of its cores, for ${HOME.command('replay')}
-  --mutants       run each mutant in turn and print how soon it is caught
-  --sweeps N      with --mutants: the number of sweeps for each mutant, from different seeds (default: 5)
-  --max-seeds N   with --mutants: the largest number of seeds in a sweep (default: 3000)
-  --invariants    list the invariants, each with the mutants that must violate it
-  --json          print one JSON object instead of text${HOME.aboutJson}
-  --help          print this text
+  both          a mix: of eight seeds, one uses abd, one coordination and the others raft
+
+Profiles, for raft, abd, coordination and both:
+  shipped       each seed chooses lab or room (default; a mutant may have its own)
+  lab           the lab's options
+  room          the options of an app's room; abd seeds use lab, since rooms have no registers${'tabs' in descriptions ? ABOUT_ROOMS : ''}
 
 Exit status: 0 success; 1 an invariant was violated, a mutant survived, or a sweep of ${MIN_SEEDS_FOR_FULL_COVERAGE} seeds or
 more had insufficient coverage; 2 bad usage; 130 interrupted. A failure prints the command that repeats it, and a
 link to its moment in the lab.`;
+
+const MUTANT_DEFAULTS = { sweeps: 5, maxSeeds: 3000 };
+
+function commandOf(workloads: Workloads) {
+  return toolCommand('sim', DESCRIPTION, notesOf(workloads))
+    .option('--seeds <n>', 'the number of runs (default: 100)', integer(1))
+    .option('--from <n>', 'the first seed', integer(1), 1)
+    .option('--keep <list>', 'run one seed with only these of its faults, such as 2,5, or "none"')
+    .option(
+      '--nodes <3|5>',
+      'the number of voters at the start (default: the seed chooses); for whole tabs, their limit',
+      oneOf(['3', '5']),
+    )
+    .option('--algorithm <name>', 'one of the workloads below (default: raft)', (text) =>
+      readAlgorithm(workloads, text),
+    )
+    .option('--profile <name>', 'the protocol options: one of the profiles below', oneOf(SWEEP_PROFILES))
+    .addOption(
+      new Option('--rooms <name>', 'one of the kinds of room below')
+        .choices(ROOM_CHOICES)
+        .hideHelp(!('tabs' in workloads.descriptions)),
+    )
+    .option('--mutant <name>', 'run a mutant, which has a deliberate bug; "--mutant list" prints all names')
+    .option('--trace', 'run one seed and print everything that happens')
+    .option(
+      '--record <dir>',
+      `run one seed and write what every node records: its events, for ${HOME.command('monitor')}, and the inputs of its cores, for ${HOME.command('replay')}`,
+    )
+    .addOption(
+      new Option('--mutants', 'run each mutant in turn and print how soon it is caught').conflicts([
+        'seeds',
+        'keep',
+        'mutant',
+        'rooms',
+        'trace',
+        'record',
+      ]),
+    )
+    .option(
+      '--sweeps <n>',
+      `with --mutants: the number of sweeps for each mutant, from different seeds (default: ${MUTANT_DEFAULTS.sweeps})`,
+      integer(1),
+    )
+    .option(
+      '--max-seeds <n>',
+      `with --mutants: the largest number of seeds in a sweep (default: ${MUTANT_DEFAULTS.maxSeeds})`,
+      integer(1),
+    )
+    .option('--invariants', 'list the invariants, each with the mutants that must violate it')
+    .addOption(
+      new Option('--json', `print one JSON object instead of text${HOME.aboutJson}`).conflicts([
+        'trace',
+        'record',
+      ]),
+    );
+}
 
 let isInterrupted = false;
 
@@ -101,117 +134,48 @@ interface Settings {
 }
 
 async function main(workloads: Workloads): Promise<number> {
-  const text = { type: 'string' } as const;
-  const flag = { type: 'boolean', default: false } as const;
-  const { values } = parseArgs({
-    options: {
-      seeds: text,
-      from: text,
-      keep: text,
-      nodes: text,
-      algorithm: text,
-      profile: text,
-      rooms: text,
-      mutant: text,
-      record: text,
-      sweeps: text,
-      'max-seeds': text,
-      mutants: flag,
-      invariants: flag,
-      trace: flag,
-      json: flag,
-      help: { ...flag, short: 'h' },
-    },
-  });
-  if (values.help) return printResult(helpOf(workloads));
-  if (values.invariants) return printResult(describeInvariants(workloads));
-  if (values.mutant === 'list')
+  const flags = parse(commandOf(workloads)).opts();
+  const { from, rooms, trace = false, record = null, json = false } = flags;
+  if (flags.invariants) return printResult(describeInvariants(workloads));
+  if (flags.mutant === 'list')
     return printResult(workloads.mutants.map(({ name, bug }) => `${name.padEnd(25)} ${bug}`).join('\n'));
-  if (!values.mutants && (values.sweeps !== undefined || values['max-seeds'] !== undefined))
-    throw new UsageError('--sweeps and --max-seeds need --mutants');
-  if (
-    values.mutants &&
-    (values.trace ||
-      [values.record, values.seeds, values.mutant, values.rooms].some((value) => value !== undefined))
-  )
-    throw new UsageError('--mutants cannot be used with --seeds, --mutant, --rooms, --trace or --record');
-  if (values.keep !== undefined && (values.mutants || (values.seeds ?? '1') !== '1'))
-    throw new UsageError(
-      '--keep names the faults of one seed, and cannot be used with more seeds or --mutants',
-    );
-  const isWatched = values.trace || values.record !== undefined;
-  if (isWatched && values.json)
-    throw new UsageError('--trace and --record print text and cannot be used with --json');
-  const from = integerOf('--from', values.from ?? '1', 1);
-  if (values.mutants) {
-    const sweeps = integerOf('--sweeps', values.sweeps ?? '5', 1);
-    const maxSeeds = integerOf('--max-seeds', values['max-seeds'] ?? '3000', 1);
-    return runMutants(
-      workloads,
-      { sweeps, maxSeeds, from, profile: readProfile(values.profile, null) },
-      values.json,
-    );
+  if (flags.mutants) {
+    const { sweeps = MUTANT_DEFAULTS.sweeps, maxSeeds = MUTANT_DEFAULTS.maxSeeds, profile } = flags;
+    return runMutants(workloads, { sweeps, maxSeeds, from, profile }, json);
   }
-  const mutant = workloads.mutants.find(({ name }) => name === values.mutant) ?? null;
-  if (values.mutant !== undefined && mutant === null)
-    throw new UsageError(`--mutant: there is no "${values.mutant}"; "--mutant list" prints all names`);
-  if (values.nodes !== undefined && values.nodes !== '3' && values.nodes !== '5')
-    throw new UsageError(`--nodes: expected 3 or 5, received "${values.nodes}"`);
-  const nodes = values.nodes === undefined ? null : Number(values.nodes);
-  const algorithm = readAlgorithm(workloads, values.algorithm, mutant);
-  if (isOfTabs(algorithm) && values.record !== undefined)
+  if (flags.sweeps !== undefined || flags.maxSeeds !== undefined)
+    throw new UsageError('--sweeps and --max-seeds need --mutants');
+  const isWatched = trace || record !== null;
+  const seeds = flags.seeds ?? (isWatched || flags.keep !== undefined ? 1 : 100);
+  if (flags.keep !== undefined && seeds > 1)
+    throw new UsageError('--keep names the faults of one seed, and cannot be used with more seeds');
+  const mutant = workloads.mutants.find(({ name }) => name === flags.mutant) ?? null;
+  if (flags.mutant !== undefined && mutant === null)
+    throw new UsageError(`--mutant: there is no "${flags.mutant}"; "--mutant list" prints all names`);
+  const workload = flags.algorithm ?? (mutant === null ? 'raft' : algorithmOfMutant(mutant));
+  const algorithm = workload === 'both' ? null : workload;
+  if (isOfTabs(algorithm) && record !== null)
     throw new UsageError(`--record cannot be used with ${algorithm}: the nodes of apps keep no traces`);
-  const seeds = integerOf(
-    '--seeds',
-    values.seeds ?? (isWatched || values.keep !== undefined ? '1' : '100'),
-    1,
-  );
-  const profile = readProfile(values.profile, algorithm) ?? defaultProfile(mutant);
-  const rooms = readRooms(values.rooms, algorithm);
+  if (isOfTabs(algorithm) && flags.profile === 'lab')
+    throw new UsageError(`--profile lab cannot be used with ${algorithm}: whole tabs always form a room`);
+  if (!isOfTabs(algorithm) && rooms !== undefined)
+    throw new UsageError('--rooms needs a workload of whole tabs, such as --algorithm tabs');
+  const nodes = flags.nodes === undefined ? null : Number(flags.nodes);
+  const profile = flags.profile ?? defaultProfile(mutant);
   const chosen = { workloads, from, seeds, nodes, algorithm, profile, rooms, mutant };
-  const settings = { ...chosen, keep: readKeep(values.keep, seedOptionsOf(from, chosen)) };
-  if (!isWatched) return runSweep({ ...settings, json: values.json });
-  return watchSeed(settings, values.trace, values.record ?? null);
+  const settings = { ...chosen, keep: readKeep(flags.keep, seedOptionsOf(from, chosen)) };
+  return isWatched ? watchSeed(settings, trace, record) : runSweep({ ...settings, json });
 }
 
-/** Parses `--algorithm`. Returns null for `both`. With a mutant, the default is the algorithm that it modifies. */
-function readAlgorithm(
-  { descriptions }: Workloads,
-  text: string | undefined,
-  mutant: Mutant | null,
-): SimAlgorithm | null {
-  if (text === undefined) return mutant === null ? 'raft' : algorithmOfMutant(mutant);
-  if (text === 'both') return null;
+function readAlgorithm({ descriptions }: Workloads, text: string): SimAlgorithm | 'both' {
+  if (text === 'both') return text;
   const algorithm = ALGORITHMS.find((name) => name === text);
   if (algorithm === undefined)
-    throw new UsageError(
-      `--algorithm: expected ${Object.keys(descriptions).join(', ')} or both, received "${text}"`,
-    );
+    throw new InvalidArgumentError(`Expected ${Object.keys(descriptions).join(', ')} or both.`);
   if (algorithm in descriptions) return algorithm;
   throw new UsageError(
     `--algorithm ${algorithm} tests tabraft itself, and needs "npm run sim" in a checkout of tabraft`,
   );
-}
-
-function readProfile(text: string | undefined, algorithm: SimAlgorithm | null): SweepProfile | undefined {
-  if (text === undefined) return undefined;
-  const profile = SWEEP_PROFILES.find((name) => name === text);
-  if (profile === undefined)
-    throw new UsageError(`--profile: expected one of ${SWEEP_PROFILES.join(', ')}, received "${text}"`);
-  if (isOfTabs(algorithm) && profile === 'lab')
-    throw new UsageError(
-      `--profile ${profile} cannot be used with ${algorithm}: whole tabs always form a room`,
-    );
-  return profile;
-}
-
-function readRooms(text: string | undefined, algorithm: SimAlgorithm | null): RoomChoice | undefined {
-  if (text === undefined) return undefined;
-  const rooms = ROOM_CHOICES.find((name) => name === text);
-  if (rooms === undefined) throw new UsageError(`--rooms: expected drawn or own, received "${text}"`);
-  if (!isOfTabs(algorithm))
-    throw new UsageError('--rooms needs a workload of whole tabs, such as --algorithm tabs');
-  return rooms;
 }
 
 function defaultProfile(mutant: Mutant | null): SweepProfile {
@@ -223,7 +187,7 @@ function readKeep(text: string | undefined, { seed, algorithm, profile }: SeedOp
   if (text === 'none') return [];
   const { length } = drawFaults(seed, algorithm, profile);
   if (length === 0) throw new UsageError(`--keep: seed ${seed} of ${algorithm} has no scheduled faults`);
-  const numbers = text.split(',').map((number) => integerOf('--keep', number, 1, length));
+  const numbers = text.split(',').map((number) => parseValue('--keep', number, integer(1, length)));
   return [...new Set(numbers)].sort((a, b) => a - b);
 }
 

@@ -1,16 +1,20 @@
 #!/usr/bin/env node
 import { resolve } from 'node:path';
 import { endWithNpmShell } from '../common/npm-shell.mjs';
-import { changedCommandLine, commandLine, installedCommand, runCommand } from '../common/start-options.mjs';
+import {
+  changedCommandLine,
+  commandLine,
+  installedCommand,
+  runCommand,
+  type Subcommand,
+} from '../common/start-options.ts';
 import { reportUsageError, USAGE_STATUS, UsageError } from '../common/usage-error.mjs';
 import { loadCheckout, PACKAGE_ASSETS, PAGE_DIR } from './home/package.ts';
 
 // The `tabraft` command of the installed package: it runs a tool, or else the server. scripts/build-package.mjs builds
 // lib/command.js from it.
 
-interface Tool {
-  readonly name: string;
-  readonly about: string;
+interface Tool extends Subcommand {
   /** Loads and runs the tool, which reads `process.argv` and sets the exit code. */
   readonly run: () => Promise<unknown>;
 }

@@ -1,4 +1,4 @@
-// How commands report invalid arguments. `npm start` runs this file before any package is installed.
+// How commands report invalid arguments. Scripts import this file without a compiler.
 
 import { printError } from './print.mjs';
 
@@ -7,12 +7,9 @@ export class UsageError extends Error {}
 
 export const USAGE_STATUS = 2;
 
-/** Prints a `UsageError` or an error of `parseArgs`, and points to the help. Returns false for any other error. */
+/** Prints a `UsageError`, and points to the help. Returns false for any other error. */
 export function reportUsageError(error, helpCommand) {
-  const isFromParseArgs = error instanceof TypeError && String(error.code).startsWith('ERR_PARSE_ARGS');
-  if (!isFromParseArgs && !(error instanceof UsageError)) return false;
-  // Keep only the first sentence of a `parseArgs` error. The rest explains how to pass values that look like options.
-  const message = isFromParseArgs ? error.message.split('. ')[0] : error.message;
-  printError(`${message}\nSee ${helpCommand}`);
+  if (!(error instanceof UsageError)) return false;
+  printError(`${error.message}\nSee ${helpCommand}`);
   return true;
 }

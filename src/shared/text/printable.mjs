@@ -1,5 +1,5 @@
-// Makes text from users' files and tabs safe for a terminal, which would obey its control characters. `npm start` runs
-// this file before any package is installed.
+// Makes text from users' files and tabs safe for a terminal, which would obey its control characters. Scripts import
+// this file without a compiler.
 
 /** Controls, and the characters that break a line or reverse its direction. `JSON.stringify` escapes only some. */
 const CONTROLS = /[\p{Cc}\p{Zl}\p{Zp}\p{Bidi_Control}]/gu;

@@ -1,5 +1,4 @@
-// Quotes the arguments of every command that the project prints for the user to copy. `npm start` runs this file before
-// any package is installed.
+// Quotes the arguments of every command that the project prints for the user to copy.
 
 /**
  * Returns the shell in which the user probably typed the command. Windows does not name it, but Git Bash sets MSYSTEM,

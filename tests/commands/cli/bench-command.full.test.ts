@@ -33,20 +33,22 @@ afterEach(() => rmSync(directory, { recursive: true, force: true }));
 describe('npm run bench', () => {
   it('--help prints the usage', LIMIT, async () => {
     const { status, out } = await bench('--help');
-    expect(out).toMatch(/^Usage: npm run bench[^]*commit {2}[^]*size {2}[^]*--compare FILE[^]*Exit status:/);
+    expect(out).toMatch(
+      /^Usage: npm run bench[^]*--compare <file>[^]*commit {2}[^]*size {2}[^]*Exit status:/,
+    );
     expect(status).toBe(0);
   });
 
   it.each<[string[], RegExp]>([
     [['speed'], /There is no benchmark "speed", only commit, /],
-    [['--runs', '0'], /--runs: expected a number of at least 1, received "0"/],
-    [['--duration', '5'], /--duration: expected a time such as 500ms/],
-    [['--compare', 'nowhere.json'], /--compare: nowhere.json cannot be read/],
-    [['--compare', 'package.json'], /--compare: package.json holds no results/],
-    [['--quick', '--save'], /--save cannot be combined with --quick/],
+    [['--runs', '0'], /--runs .*'0'.*Expected a number of at least 1/],
+    [['--duration', '5'], /--duration .*Expected a time such as 500ms/],
+    [['--compare', 'nowhere.json'], /--compare .*nowhere.json.* cannot be read/],
+    [['--compare', 'package.json'], /--compare .*package.json.* holds no results/],
+    [['--quick', '--save'], /--save' cannot be used with .*--quick/],
     [['--results', '--save'], /--results takes only benchmark names/],
     [['--headlines', '--all'], /--all cannot be combined with --headlines/],
-    [['--against', 'HEAD', '--save'], /--against cannot be combined with --save/],
+    [['--against', 'HEAD', '--save'], /--against .* cannot be used with .*--save/],
     // The last two reasons are for a copy of the sources without git or its history.
     [
       ['--against', 'no-such-commit'],

@@ -26,7 +26,7 @@ it('a config.json in the current folder gets a notice unless a configuration is 
 describe('npm run client', () => {
   it('--help prints the usage', LIMIT, async () => {
     const { status, out } = await runCommand('client', ['--help']);
-    expect(out).toMatch(/^Usage: npm run client.*--url URL[^]*nemesis:[^]*Exit status:/);
+    expect(out).toMatch(/^Usage: npm run client[^]*--url <url>[^]*nemesis:[^]*Exit status:/);
     expect(status).toBe(0);
   });
 
@@ -42,16 +42,16 @@ describe('npm run client', () => {
   });
 
   it.each<[string[], RegExp]>([
-    [['--url', 'localhost:5173'], /--url: expected http:/],
+    [['--url', 'localhost:5173'], /--url .*Expected http:/],
     [['--url', 'http://localhost/#c=x'], /without a fragment/],
-    [['--url', 'http://localhost/', '--config', 'config.json'], /--config cannot be combined with --url/],
+    [['--url', 'http://localhost/', '--config', 'config.json'], /--config .*cannot be used with .*--url/],
     [['--algorithm', 'paxos'], /--algorithm: expected raft, abd or both, received "paxos"/],
-    [['--tabs', '0'], /--tabs: expected a number from 1 to 9, received "0"/],
+    [['--tabs', '0'], /--tabs .*'0'.*Expected a number from 1 to 9/],
     [['--seed', '-1'], /--seed/],
-    [['--fault', 'flood'], /--fault: expected one of isolate, .*received "flood"/],
+    [['--fault', 'flood'], /--fault .*'flood'.*Expected one of isolate, /],
     [
       ['--duration', '30'],
-      /--duration: expected a time such as 500ms, 30s or 2m, from 1000 ms to 60 minutes, received "30"/,
+      /--duration .*'30'.*Expected a time such as 500ms, 30s or 2m, from 1000 ms to 60 minutes/,
     ],
     [['--test', 'speed'], /There is no test "speed", only read-after-write/],
     [['--test', 'state-machine', '--algorithm', 'abd'], /state-machine is for raft, not for "abd"/],

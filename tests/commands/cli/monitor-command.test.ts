@@ -301,7 +301,7 @@ describe('npm run monitor', () => {
   });
 
   it.each([
-    [['--format', 'pdf'], '--format: expected text, jsonl, shiviz, html, received "pdf"'],
+    [['--format', 'pdf'], "'pdf' is invalid. Expected one of text, jsonl, shiviz, html"],
     [['--json'], '--json requires --output'],
     [['--log-dir', 'no-such-directory'], 'there is no directory'],
   ])('the command rejects %j', LIMIT, async (args, reason) => {

@@ -1,17 +1,15 @@
-import { spawn, spawnSync } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import own from '../../../package.json' with { type: 'json' };
-import { readStartOptions } from '../../../src/cli/common/start-options.mjs';
+import { readStartOptions } from '../../../src/cli/common/start-options.ts';
 import { reachOf, urlOf } from '../../../signaling/site/addresses.ts';
-import { runSource } from '../../e2e/support/command.ts';
+import { runNode, runSource } from '../../e2e/support/command.ts';
 
 const DEFAULTS = {
-  help: false,
-  version: false,
   https: false,
   host: null,
   port: 5173,
@@ -61,6 +59,7 @@ describe('the options of npm start', () => {
       { turnSecret: 'a' },
     ],
     ['read the TURN secret from the environment', [], { TURN_SECRET: 'b' }, { turnSecret: 'b' }],
+    ['accept a value that starts with a dash', ['--turn-secret=--a'], {}, { turnSecret: '--a' }],
     ['accept --no-relay', ['--no-relay'], {}, { relay: false }],
     ['accept --stun', ['--stun'], {}, { stun: { port: 3478, host: null } }],
     [
@@ -98,42 +97,60 @@ describe('the options of npm start', () => {
       { appDir: 'a', port: 1 },
     ],
     ['serve the lab on the default host even if PORT is set', [], { PORT: '80' }, { port: 80 }],
-    ['accept -h', ['-h'], {}, { help: true }],
   ])('%s', (_name, args, env, expected) => {
     expect(readStartOptions(args, env)).toEqual({ ...DEFAULTS, ...expected });
   });
 
   test.each([
-    [['--port', '65536'], {}, '--port is "65536": expected a number from 0 to 65535'],
-    [['--port='], {}, '--port is "": expected a number from 0 to 65535'],
-    [[], { PORT: '0x50' }, 'PORT is "0x50": expected a number from 0 to 65535'],
-    [['--host', 'http://x/'], {}, '--host is "http://x/": expected an address or a name'],
-    [['--config='], {}, '--config is "": expected a file'],
-    [['--redis', '10.0.0.5'], {}, '--redis: expected an address such as redis://10.0.0.5:6379'],
-    [['--log', 'xml'], {}, '--log is "xml": expected text or json'],
-    [['--turn-secret='], {}, '--turn-secret is "": expected the secret of the TURN servers'],
+    [['--port', '65536'], {}, /--port .*'65536'.*Expected a number from 0 to 65535/],
+    [['--port='], {}, /--port .*Expected a number from 0 to 65535/],
+    [[], { PORT: '0x50' }, "PORT '0x50' is invalid. Expected a number from 0 to 65535"],
+    [['--host', 'http://x/'], {}, /--host .*Expected an address or a name/],
+    [['--config='], {}, /--config .*Expected a file/],
+    [['--redis', ':secret@10.0.0.5'], {}, /^--redis: expected an address such as redis:..10.0.0.5:6379$/],
+    [['--log', 'xml'], {}, /--log .*'xml'.*text, json/],
+    [['--turn-secret='], {}, /--turn-secret .*Expected the secret of the TURN servers/],
     [['--origin', 'https://*.example'], {}, 'origins are compared exactly, so list each one'],
-    [['--origin', 'a.example'], {}, '--origin is "a.example": expected the address of a site'],
-    [['--serve='], {}, '--serve is "": expected a folder'],
-    [['--stun', 'yes'], {}, '--stun is "yes": expected a port such as 3478'],
-    [['--stun', '70000'], {}, '--stun is "70000": expected a number from 0 to 65535'],
-    [['--trust-proxy', 'true'], {}, '--trust-proxy is "true": expected the number of proxies, or their'],
-    [['--trust-proxy', '0.0.0.0/0'], {}, '--trust-proxy is "0.0.0.0/0": expected'],
-    [['--trust-proxy', '10.0.0.0/33'], {}, '--trust-proxy is "10.0.0.0/33": expected'],
-    [['--host'], {}, "Option '--host <value>' argument missing"],
+    [['--origin', 'a.example'], {}, /--origin .*'a.example'.*Expected the address of a site/],
+    [['--serve='], {}, /--serve .*Expected a folder/],
+    [['--serve=a', '--algorithm=b'], {}, /--algorithm .*cannot be used with .*--serve/],
+    [['--stun', 'yes'], {}, /--stun .*Expected a port such as 3478/],
+    [['--stun', '70000'], {}, /--stun .*Expected a number from 0 to 65535/],
+    [['--trust-proxy', 'true'], {}, /--trust-proxy .*Expected the number of proxies, or their/],
+    [['--trust-proxy', '0.0.0.0/0'], {}, /--trust-proxy .*Expected/],
+    [['--trust-proxy', '10.0.0.0/33'], {}, /--trust-proxy .*Expected/],
+    [['--turn-secret', '--https'], {}, "Option '--turn-secret <secret>' argument missing"],
+    [['--turn-secrt=north'], {}, "Unknown option '--turn-secrt=…'"],
+    [['--host'], {}, "Option '--host <address>' argument missing"],
     [['--htps'], {}, "Unknown option '--htps'"],
     [['0.0.0.0'], {}, "Unexpected argument '0.0.0.0'"],
   ])('rejects %j %j', (args, env, problem) => {
     expect(() => readStartOptions(args, env)).toThrow(problem);
   });
 
-  test('invalid options exit with code 2 and a pointer to the help, before anything else happens', () => {
-    const script = join(import.meta.dirname, '../../../scripts/start.mjs');
-    const { status, stdout, stderr } = spawnSync(process.execPath, [script, '--port', 'x'], {
-      encoding: 'utf8',
+  test('are parsed after a fresh clone has installed its packages, and before it builds', async () => {
+    const root = join(import.meta.dirname, '../../..');
+    const clone = await mkdtemp(join(tmpdir(), 'tabraft-clone-'));
+    onTestFinished(() => rm(clone, { recursive: true }));
+    for (const part of ['package.json', 'package-lock.json', 'scripts', 'src/cli', 'src/shared'])
+      await cp(join(root, part), join(clone, part), { recursive: true });
+    const npm = join(clone, 'fake-npm.cjs');
+    await writeFile(
+      npm,
+      `const fs = require('node:fs');
+      fs.mkdirSync('node_modules');
+      for (const name of ['commander', 'tsx'])
+        fs.symlinkSync(${JSON.stringify(join(root, 'node_modules/'))} + name, 'node_modules/' + name, 'junction');`,
+    );
+    const env = { ...process.env, npm_execpath: npm };
+    expect(await runNode(['scripts/start.mjs', '--port', '\u001b[2J'], env, '', clone)).toEqual({
+      status: 2,
+      out: '',
+      err: `Installing missing packages (npm ci) …
+Option '--port <n>' argument '\\u001b[2J' is invalid. Expected a number from 0 to 65535.
+See npm start -- --help
+`,
     });
-    expect([status, stdout]).toEqual([2, '']);
-    expect(stderr).toBe('--port is "x": expected a number from 0 to 65535\nSee npm start -- --help\n');
   });
 });
 
@@ -144,7 +161,7 @@ describe('the installed command', () => {
   test('shows npx tabraft, not npm start, in its help', async () => {
     const { status, out, err } = await tabraft('--help');
     expect([status, err]).toEqual([0, '']);
-    expect(out).toMatch(/^Usage: npx --no-install tabraft \[OPTION\.\.\.\]\n/);
+    expect(out).toMatch(/^Usage: npx --no-install tabraft \[options\]\n/);
     expect(out).not.toContain('npm start');
   });
 
@@ -199,7 +216,10 @@ describe('with --log json, each line is an object', () => {
 
   test('if the server cannot start', async () => {
     const args = ['--log=json', '--port=0', '--config', 'missing.json'];
-    const { err } = await runSource('src/cli/commands/tabraft.ts', args, process.env);
+    const { err } = await runSource('src/cli/commands/tabraft.ts', args, {
+      ...process.env,
+      npm_command: 'start',
+    });
     const message = expect.stringContaining('missing.json: cannot be read: ENOENT') as string;
     expect(parse(err)).toEqual([{ time, level: 'error', message }]);
   });

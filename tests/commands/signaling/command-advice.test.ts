@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { expect, onTestFinished, test } from 'vitest';
-import { changedCommandLine } from '../../../src/cli/common/start-options.mjs';
+import { changedCommandLine } from '../../../src/cli/common/start-options.ts';
 import { shellWord } from '../../../src/shared/text/shell.mjs';
 import { adviceIn, wordsOf } from '../../support/advice.ts';
 import { serveFolder } from '../../support/served-folder.ts';
@@ -79,6 +79,6 @@ test('the command that has just failed is never suggested', async () => {
 test('a suggested command contains no secrets', () => {
   const args = ['--turn-secret=north', '--redis', 'redis://:south@10.0.0.5', '--no-relay', '--stun'];
   expect(changedCommandLine('start', args, '--port 5174')).toBe(
-    'npm start -- --turn-secret SECRET --redis URL --no-relay --stun 3478 --port 5174',
+    'npm start -- --turn-secret SECRET --redis URL --no-relay --stun --port 5174',
   );
 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { buffer, json } from 'node:stream/consumers';
 import { brotliDecompressSync } from 'node:zlib';
 import WebSocket from 'ws';
-import { readStartOptions } from '../../../src/cli/common/start-options.mjs';
+import { readStartOptions } from '../../../src/cli/common/start-options.ts';
 import { startServer } from '../../../signaling/http.ts';
 import { findFreePort } from '../../support/free-port.ts';
 import { expect, ROOT } from '../support/fixtures.ts';

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import type WebSocket from 'ws';
-import { readStartOptions } from '../../../src/cli/common/start-options.mjs';
+import { readStartOptions } from '../../../src/cli/common/start-options.ts';
 import { adviceIn, wordsOf } from '../../support/advice.ts';
 import { serveFolder } from '../../support/served-folder.ts';
 import { sendJoin, startSite } from '../../support/signaling-site.ts';
@@ -89,7 +89,7 @@ test.each(['capacitor://localhost', 'tauri://localhost', 'http://tauri.localhost
 test.each(['null', 'wss://example.org', 'example.org:8443', 'chrome-extension://'])(
   'neither the flag nor the option accepts %s as an origin',
   async (origin) => {
-    expect(() => readStartOptions(['--origin', origin], {})).toThrow('--origin is');
+    expect(() => readStartOptions(['--origin', origin], {})).toThrow("Option '--origin <url>' argument");
     await expect(startSite({ origins: [origin] })).rejects.toThrow('origins: expected');
   },
 );

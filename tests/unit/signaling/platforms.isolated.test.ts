@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from 'vitest';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
-import { readStartOptions } from '../../../src/cli/common/start-options.mjs';
+import { readStartOptions } from '../../../src/cli/common/start-options.ts';
 import { serveFolder } from '../../support/served-folder.ts';
 import { sendJoin } from '../../support/signaling-site.ts';
 

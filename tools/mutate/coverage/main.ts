@@ -1,46 +1,37 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
-import { parseArgs } from 'node:util';
 import { normalizePath } from 'vite';
 import type * as Simulator from './simulator.ts';
-import { exitStatusOf, integerOf, UsageError } from '../../../src/cli/commands/usage.ts';
+import { exitStatusOf, toolCommand, UsageError } from '../../../src/cli/commands/usage.ts';
+import { integer, oneOf, parse, repeated } from '../../../src/cli/common/flags.ts';
 import { flagsOf, SEED_RANGES, type SeedRange } from './seed-ranges.ts';
 import { measureBranches, type Branch } from './branches.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
 const FOLDERS = ['src/rooms/library', 'src/tab', 'src/node'];
 const ALGORITHMS = [...new Set(SEED_RANGES.map(({ algorithm }) => algorithm))];
-const HELP = `Usage: npm run coverage -- [--algorithm NAME]... [--seeds N] [PATH]...
+const DESCRIPTION =
+  'Runs the simulator seeds that CI uses, and lists the branches that none of them takes (docs/testing/simulator.md).';
+const NOTES = 'Exit status: 0 all seeds passed; 1 a seed violated an invariant; 2 bad usage.';
 
-Runs the simulator seeds that CI uses, and lists the branches that none of them takes
-(docs/testing/simulator.md). A path names a file or a folder (default: ${FOLDERS.join(', ')}).
-
-  --algorithm NAME  run only the seeds of ${ALGORITHMS.join(', ')}; may be repeated
-  --seeds N         run N seeds of each range, instead of CI's number
-  --help            print this text
-
-Exit status: 0 all seeds passed; 1 a seed violated an invariant; 2 bad usage.`;
+const COMMAND = toolCommand('coverage', DESCRIPTION, NOTES)
+  .argument('[path...]', 'a file or a folder', FOLDERS)
+  .option(
+    '--algorithm <name>',
+    `run only the seeds of ${ALGORITHMS.join(', ')}; may be repeated`,
+    repeated(oneOf(ALGORITHMS)),
+  )
+  .option('--seeds <n>', "run n seeds of each range, instead of CI's number", integer(1));
 
 process.exitCode = await exitStatusOf('coverage', main);
 
 async function main(): Promise<number> {
-  const { values, positionals } = parseArgs({
-    allowPositionals: true,
-    options: {
-      algorithm: { type: 'string', multiple: true, default: ALGORITHMS },
-      seeds: { type: 'string' },
-      help: { type: 'boolean', default: false },
-    },
-  });
-  if (values.help) {
-    console.log(HELP);
-    return 0;
-  }
-  const paths = (positionals.length > 0 ? positionals : FOLDERS).map(pathInRoot);
-  const count = values.seeds === undefined ? null : integerOf('--seeds', values.seeds, 1);
-  const ranges = values.algorithm
-    .flatMap(rangesOf)
-    .map((range) => ({ ...range, seeds: count ?? range.seeds }));
+  const { algorithm: algorithms = ALGORITHMS, seeds } = parse(COMMAND).opts();
+  const paths = COMMAND.processedArgs[0].map(pathInRoot);
+  const ranges = SEED_RANGES.filter(({ algorithm }) => algorithms.includes(algorithm)).map((range) => ({
+    ...range,
+    seeds: seeds ?? range.seeds,
+  }));
   let status = 0;
   const branches = await measureBranches(ROOT, 'tools/mutate/coverage/simulator.ts', async (simulator) => {
     for (const range of ranges) if (!(await holds(simulator as typeof Simulator, range))) status = 1;
@@ -53,12 +44,6 @@ function pathInRoot(given: string): string {
   const path = resolve(ROOT, given);
   if (!existsSync(path)) throw new UsageError(`There is no file or folder ${given}.`);
   return normalizePath(relative(ROOT, path));
-}
-
-function rangesOf(name: string): SeedRange[] {
-  const ranges = SEED_RANGES.filter(({ algorithm }) => algorithm === name);
-  if (ranges.length > 0) return ranges;
-  throw new UsageError(`--algorithm: expected one of ${ALGORITHMS.join(', ')}, received ${name}`);
 }
 
 async function holds({ ALL_WORKLOADS, sweep }: typeof Simulator, range: SeedRange): Promise<boolean> {

@@ -4,7 +4,7 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { findChromium } from '../../common/system-browsers.mjs';
-import { commandLine, installedCommand } from '../../common/start-options.mjs';
+import { commandLine, installedCommand } from '../../common/start-options.ts';
 import { loadPlaywright } from '../../drive/playwright.ts';
 import type { Home, TimelineFiles, ToolAssets } from './home.ts';
 

@@ -62,7 +62,3 @@ export function foreignOperation(
 ): HistoryOperation | null {
   return operations.find(({ f }) => !model.functions.includes(f)) ?? null;
 }
-
-export function isModelName(name: string): name is ModelName {
-  return Object.hasOwn(MODELS, name);
-}

@@ -21,7 +21,7 @@ import { runTask, type RoomTask, type TaskResult } from './room-tasks.ts';
 import { answer, isHealthy, serve, type KeeperAnswer, type TaskAnswer, type KeeperRequest } from './serve.ts';
 import { loadSettings, saveSettings, type KeeperSettings } from './settings.ts';
 import { TaskJournal } from './task-journal.ts';
-import { KEEP_HELP, parseKeepCommand, type KeepCommand } from './keep-options.ts';
+import { parseKeepCommand, type KeepCommand } from './keep-options.ts';
 import { exitStatusOf } from '../../../cli/commands/usage.ts';
 
 // The command changes its working directory to the profile's folder, so that the lock's socket can have a
@@ -42,9 +42,8 @@ let browser: KeptBrowser | null = null;
 
 const status = await exitStatusOf('keep', async () => {
   const command = parseKeepCommand(process.argv.slice(2));
-  if (command === null) print(KEEP_HELP);
-  else if (command.task.kind === 'health') return checkHealth(command, command.task.room);
-  else if (command.task.kind === 'keep') await keep(command);
+  if (command.task.kind === 'health') return checkHealth(command, command.task.room);
+  if (command.task.kind === 'keep') await keep(command);
   else
     await change(
       command,

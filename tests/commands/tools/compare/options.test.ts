@@ -17,11 +17,11 @@ it('a pattern selects cells by name', () => {
 
 it.each([
   [['('], 'is not a regular expression'],
-  [['nothing'], 'No cell matches "nothing"'],
-  [['calm', 'stall'], 'Expected one pattern'],
-  [['--seeds', '13'], '--seeds: expected a number from 1 to 12'],
-  [['--seed-shift', 'x'], '--seed-shift: expected a number'],
-  [['--cache', ''], '--cache: expected a folder'],
+  [['nothing'], 'No cell matches'],
+  [['calm', 'stall'], "Unexpected argument 'stall'"],
+  [['--seeds', '13'], 'Expected a number from 1 to 12'],
+  [['--seed-shift', 'x'], 'Expected a number'],
+  [['--cache', ''], 'Expected a folder'],
   [['--fast'], 'Unknown option'],
 ])('the arguments %j are rejected', (args, message) => {
   expect(() => parseOptions(args)).toThrow(message);

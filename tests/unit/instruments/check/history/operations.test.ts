@@ -4,12 +4,7 @@ import {
   type HistoryEvent,
   type RegisterCall,
 } from '../../../../../src/instruments/check/history/history.ts';
-import {
-  foreignOperation,
-  isModelName,
-  MODELS,
-  transition,
-} from '../../../../../src/instruments/check/history/models.ts';
+import { foreignOperation, MODELS, transition } from '../../../../../src/instruments/check/history/models.ts';
 import { partsOf, titleOf } from '../../../../../src/instruments/check/history/parts.ts';
 import { Recorder } from '../../../../../src/instruments/check/history/recorder.ts';
 import {
@@ -102,7 +97,6 @@ it('a model reports the first operation that it does not support', () => {
     ['register', 'register', operations[2]],
     ['cas-register', 'cas-register', operations[3]],
   ]);
-  expect(['register', 'queue', 'toString'].map(isModelName)).toEqual([true, false, false]);
 });
 
 it.each<[string, Scripted[], Record<string, number[]>]>([
