@@ -19,7 +19,7 @@ const ENTRIES = new Map([
 ]);
 
 /**
- * The oldest browsers that README.md names. Safari parses static blocks only from 16.4, and the compiler writes such
+ * The oldest browsers that docs/browsers.md names. Safari parses static blocks only from 16.4, and the compiler writes such
  * blocks even where the source has none.
  */
 const FOR_BROWSERS = { target: ['chrome110', 'firefox126', 'safari16'] };
@@ -68,7 +68,6 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
       file: join(outDir, file),
       format: 'esm',
       codeSplitting: false,
-      sourcemap: true,
       minify: minify || minifyAll,
     });
     await bundle.close();
@@ -84,7 +83,6 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
   await actions.write({
     file: join(outDir, 'actions.js'),
     format: 'esm',
-    sourcemap: true,
     minify: minifyAll,
   });
   await actions.close();
