@@ -141,6 +141,7 @@ describe('the Details toggle', () => {
     expect(columns()).toEqual(['1–4', '5', '6', '7', '8']);
     expect(textsOf('[data-row="A"] .box')).toEqual(['setup', '†colour=blue', 'x=1', '⋯', 'y=2']);
     expect(textsOf('.footnotes > *')).toContain('setup the cluster’s own first entries');
+    expect(textsOf('.footnotes > *')).toContain('⋯ collapsed entries');
     expect(boxAt('A', '1–4').title).toBe('Entries 1 to 4: internal, shown under Details. Committed.');
     await resize(1920, 1080);
     await toggleDetails();
@@ -154,6 +155,7 @@ describe('the Details toggle', () => {
       'no-op',
       'y=2',
     ]);
+    expect(textsOf('.footnotes > *')).not.toContain('⋯ collapsed entries');
   });
 
   test('reveals the legend, indexes, messages, step and speed controls, and members', async () => {

@@ -61,12 +61,12 @@ export class Start extends LitElement {
         .records=${this.records}
         .hasLeader=${this.view !== null && hasLeader(this.view)}
       ></tabraft-client>
+      <p class="soft">${aboutSwitch}</p>
       <tabraft-tour
         .algorithm=${this.algorithm}
         .view=${this.view}
         .progress=${this.progress ?? NO_PROGRESS}
       ></tabraft-tour>
-      <p class="soft">${aboutSwitch}</p>
     `;
   }
 }

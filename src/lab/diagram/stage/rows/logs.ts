@@ -17,6 +17,7 @@ import {
   rangeOf,
   termOf,
   widthOf,
+  type Box,
   type LogColumn,
 } from '../../findings/columns.ts';
 import type { Cells, RowScene } from '../common/scene.ts';
@@ -66,6 +67,10 @@ export function logCells(scene: RowScene, figures: readonly Figure[], room: numb
         >${rangeOf(column)}</span
       >`,
     );
+  const hasFoldedSign = (column: LogColumn): boolean =>
+    column.kind === 'fold'
+      ? logs.some((log) => log !== null && foldLabelOf(column, log) === FOLDED)
+      : column.boxes.some((box) => isDrawn(scene, column, box) && boxLabelOf(scene, column, box) === FOLDED);
   const bands = bandsOf(columns, logs).map(
     ({ term, left, width }) =>
       html`<span class="place band" style="--left: ${left}; --width: ${width}; --term: ${term}"
@@ -79,7 +84,7 @@ export function logCells(scene: RowScene, figures: readonly Figure[], room: numb
         : noteOf(scene, figures, room),
     signs: [
       ...(columns.some(isSetup) ? [[text.setup, notes.aboutSetup] as const] : []),
-      [FOLDED, notes.folded],
+      ...(columns.some(hasFoldedSign) ? [[FOLDED, notes.folded] as const] : []),
       [notes.term, notes.aboutTerm],
     ],
     heading: html`<div class="track">${bands}</div>
@@ -152,6 +157,18 @@ function isSetup(column: LogColumn): boolean {
   return column.kind === 'fold' && column.isOwn && column.from === 1;
 }
 
+/** The word that names a collapsed range, if there is one. */
+function wordOf(column: LogColumn & { kind: 'fold' }): string | null {
+  if (column.scripts.length > 0) return text.entriesOf(column.scripts);
+  return isSetup(column) ? text.setup : null;
+}
+
+/** Null if the log ends before the range. */
+function foldLabelOf(column: LogColumn & { kind: 'fold' }, { last }: LogSummary): string | null {
+  if (last < column.from) return null;
+  return last < column.to && !column.isOwn ? text.upTo(last) : (wordOf(column) ?? FOLDED);
+}
+
 /** Draws a collapsed range, solid once this log has committed all of it. `term` is null if it spans several terms. */
 function foldOf(
   column: LogColumn & { kind: 'fold' },
@@ -159,17 +176,27 @@ function foldOf(
   term: number | null,
   isKnown: boolean,
 ): unknown {
-  if (log.last < column.from) return nothing;
+  const label = foldLabelOf(column, log);
+  if (label === null) return nothing;
   const isCommitted = committedUpTo(log) >= column.to;
   const isInMemory = log.durableIndex < Math.min(log.last, column.to);
-  const word =
-    column.scripts.length > 0 ? text.entriesOf(column.scripts) : isSetup(column) ? text.setup : null;
   return html`<i
-    class="box fold ${word === null ? '' : 'worded'} ${isInMemory ? 'volatile' : ''} ${isCommitted ? 'committed' : ''} ${term === null ? 'termless' : ''}"
+    class="box fold ${wordOf(column) === null ? '' : 'worded'} ${isInMemory ? 'volatile' : ''} ${isCommitted ? 'committed' : ''} ${term === null ? 'termless' : ''}"
     style="--term: ${term ?? 0}"
     title=${isCommitted || isKnown ? text.fold(column, log.last, isCommitted) : text.unconfirmedFold(column)}
-    >${log.last < column.to && !column.isOwn ? text.upTo(log.last) : (word ?? FOLDED)}</i
+    >${label}</i
   >`;
+}
+
+function isDrawn({ picture }: RowScene, column: LogColumn, box: Box): boolean {
+  return box.kind !== 'none' || column.from === picture.live.marks?.index;
+}
+
+function boxLabelOf(scene: RowScene, column: LogColumn & { kind: 'entry' }, { kind, label }: Box): string {
+  const isWanted =
+    column.from === scene.picture.live.marks?.index || scene.shows.entries.includes(column.from);
+  const isSpelled = label.kind !== 'internal' || isWanted || isUnfolded(scene, label);
+  return kind === 'compacted' || !isSpelled ? FOLDED : fitLabel(label.text, charactersIn(column));
 }
 
 function boxOf(
@@ -179,16 +206,14 @@ function boxOf(
   column: LogColumn & { kind: 'entry' },
   at: number,
 ): unknown {
-  const { picture, named, shows } = scene;
+  const { picture, named } = scene;
   const { from: index, boxes } = column;
   const box = boxes[at];
   const isMarked = index === picture.live.marks?.index;
-  if (box === undefined || (box.kind === 'none' && !isMarked)) return nothing;
+  if (box === undefined || !isDrawn(scene, column, box)) return nothing;
   const { kind, term, label } = box;
   const isOfNamed = term !== null && (named.members.length === 0 || named.members.includes(figure.name));
   const isNamed = isOfNamed && (named.indexes.includes(index) || isAmong(named.writes, label.text));
-  const isSpelled =
-    label.kind !== 'internal' || isMarked || shows.entries.includes(index) || isUnfolded(scene, label);
   const looks = [
     label.kind,
     kind === 'volatile' || kind === 'none' ? kind : '',
@@ -199,7 +224,7 @@ function boxOf(
     isNamed ? 'named' : '',
   ];
   const caption = term !== null && conflict(boxes) ? termText(term) : null;
-  const shown = kind === 'compacted' || !isSpelled ? FOLDED : fitLabel(label.text, charactersIn(column));
+  const shown = boxLabelOf(scene, column, box);
   return html`<i
     class="box ${looks.join(' ')}"
     style="--term: ${term ?? 0}"
