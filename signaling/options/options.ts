@@ -24,18 +24,32 @@ export interface SignalingOptions {
    * Additional origins whose pages may connect, such as `https://example.org` or `app://bundle`. `*` allows all. The
    * server's own pages need no entry: those with the same host name on any port, and those from this machine. Default:
    * none.
+   *
+   * Include any non-default port. Subdomain wildcards are not supported.
+   *
+   * - For a Chrome or Edge extension, list `chrome-extension://ID`. Firefox and Safari extensions need `*`, because
+   *   every installation has its own origin.
+   * - For a native shell such as Electron, list its scheme and host, or `file://`. `capacitor://localhost` and
+   *   `tauri://localhost` need no entry.
+   * - `Origin: null`, as in a sandboxed frame, needs `*`, because any site can create such a page.
    */
   origins?: readonly string[];
   /**
    * The host names under which the server's own pages reach it, besides IP addresses and the names of this machine.
    * `.example.org` includes the subdomains. A list protects a server in a private network from DNS rebinding. Default:
    * true, which admits any name.
+   *
+   * The hosts in `origins` are always allowed. The lab's server allows only those, the names above and its `--host`.
    */
   allowedHosts?: true | readonly string[];
   /**
    * The reverse proxies whose `X-Forwarded-For` names the client: their number, or their addresses and subnets, such as
    * `loopback` or `10.0.0.0/8`. Use a number only if no client can bypass the proxies. Default: false, so all clients
    * behind a proxy share the limits of its address.
+   *
+   * `uniquelocal` covers the private ranges, and `linklocal` the link-local ones. No value trusts every address: the
+   * server reads the header from right to left, and stops at the first untrusted address. Clients cannot spoof theirs,
+   * provided that every proxy sets or appends to the header, and the list includes no client.
    */
   trustProxy?: false | number | string | readonly string[];
   /** Limits on what clients may use. A missing limit has its default. */
@@ -43,9 +57,22 @@ export interface SignalingOptions {
   /**
    * The URL of the Redis or Valkey server through which several servers share their rooms, such as `redis://10.0.0.5`.
    * Needs the package `@redis/client`. Default: there is only this server.
+   *
+   * A `rediss://` URL uses TLS with SNI, and `NODE_EXTRA_CA_CERTS` adds a private certificate authority. For Redis
+   * Cluster, specify any node. The limit on tabs per room is global, and all other limits are per server.
+   *
+   * Redis only forwards messages, and stores nothing. If it is silent for 15 seconds, the server logs an error and
+   * reconnects. Meanwhile, connections through Redis close, and each server introduces only its own tabs, but keeps
+   * listing the others. When a server fails, the others forget its tabs after 20 seconds unless they reconnect. The
+   * metric `tabraft_other_servers` counts the reachable servers.
    */
   redis?: string | null;
-  /** Whether the server carries the encrypted traffic of tabs that cannot connect directly. Default: true. */
+  /**
+   * Whether the server carries the encrypted traffic of tabs that cannot connect directly. Default: true.
+   *
+   * Without the relay, the server still forwards a guest's handshake, invitation and WebRTC signals, and the limits on
+   * text messages still apply.
+   */
   relay?: boolean;
   /** The STUN and TURN servers for pages that have none of their own. Every page that joins gets them. Default: none. */
   iceServers?: readonly {
@@ -58,11 +85,22 @@ export interface SignalingOptions {
   /**
    * Runs a STUN server over UDP, and advertises it to pages. `true` listens on port 3478 of all addresses of this
    * machine. If the port cannot be used, the server logs an error and runs without STUN. Default: false.
+   *
+   * On a machine with several addresses, specify one, or responses may come from the wrong one. The server answers only
+   * Binding requests, with the sender's address, or with error 420 for unknown required attributes. The `tabraft`
+   * command exits if the port is unavailable.
    */
   stun?: boolean | { readonly port?: number; readonly host?: string };
 }
 
-/** The resource limits that a signaling server enforces on its clients. */
+/**
+ * The resource limits that a signaling server enforces on its clients.
+ *
+ * Byte rates allow a burst of one second. Beyond them, the server throttles heavy senders to equal shares and drops
+ * nothing, so light senders are unaffected. A throttled page receives `relay-room-rate`, `relay-address-rate` or
+ * `relay-server-rate` at most every five seconds, or `rate-limited` for text messages and guests. The limit on the
+ * number of messages uses that code too, but drops them.
+ */
 export interface SignalingLimits {
   /** The largest text frame. A larger one is rejected as `too-large` and its connection is closed. Default: 65536. */
   frameBytes: number;
@@ -73,7 +111,14 @@ export interface SignalingLimits {
   rooms: number;
   /** The maximum number of tabs in one cluster. Pages reject peer lists longer than 1024. Default: 500. */
   peersPerRoom: number;
-  /** The maximum number of guests in one cluster. They do not count towards `peersPerRoom`. Default: 500. */
+  /**
+   * The maximum number of guests in one cluster. They do not count towards `peersPerRoom`. Default: 500.
+   *
+   * A guest occupies a slot while its page is open, even with a direct connection. Further guests get `room-full` and
+   * keep retrying. Each server shares a full room among addresses: a new guest is admitted if another address holds at
+   * least two more slots than its own. The newest guest at that address is then evicted, but keeps any direct
+   * connection.
+   */
   guestsPerRoom: number;
   /** The maximum byte rate from one guest. Each message counts as its length plus 512 bytes. Default: 262144. */
   guestBytesPerSecond: number;
@@ -128,7 +173,14 @@ export interface SignalingLimits {
   relayAddressBytesPerSecond: number;
   /** The byte rate of the relay for all pages. Default: 67108864. */
   relayServerBytesPerSecond: number;
-  /** The bytes of frames that the relay queues for one receiver. Further frames are dropped. Default: 8388608. */
+  /**
+   * The bytes of frames that the relay queues for one receiver. Further frames are dropped. Default: 8388608.
+   *
+   * Keep it above 1 MiB, because each sender may have 512 KiB in flight. When a frame is dropped, the sender's
+   * connection to that receiver closes with `peer-busy`. It closes without a code if the receiver has left or Redis
+   * rejects the frame. In a guests' room, one sender may fill a quarter of the queue's free space, and the guest
+   * reconnects beyond that.
+   */
   relayReceiverBufferBytes: number;
   /**
    * The bytes of frames that the relay queues for all receivers. Beyond that, the connection with the longest queue is

@@ -1,9 +1,14 @@
 import { transformSync } from 'esbuild';
 import { compile, compileModule } from 'svelte/compiler';
 import { compileScript, parse } from 'vue/compiler-sfc';
-import { codeBlocksOf } from '../../scripts/testing/code-blocks.mjs';
+import { recipeText } from './recipes.ts';
 
 export const FRAMEWORKS = ['Vue', 'Svelte'] as const;
+
+const FILES = {
+  Vue: ['use-room.ts', 'Shifts.vue', 'App.vue'],
+  Svelte: ['use-room.svelte.ts', 'Shifts.svelte', 'App.svelte'],
+};
 
 const MOUNTS = {
   Vue: `import { createApp } from 'vue';
@@ -33,10 +38,14 @@ function compileFile(file: string, code: string): string {
 }
 
 /** Returns the files of the manual's shift board as plain modules, and a `mount.js` that exports `mountApp`. */
-export async function compileBoard(framework: (typeof FRAMEWORKS)[number]): Promise<Map<string, string>> {
-  const files = new Map([['mount.js', MOUNTS[framework]]]);
-  for (const { heading, file, code } of await codeBlocksOf('docs/frameworks.md'))
-    if (file !== undefined && heading.includes(framework))
-      files.set(file.endsWith('.ts') ? file : `${file}.js`, compileFile(file, code));
+export function compileBoard(framework: (typeof FRAMEWORKS)[number]): Map<string, string> {
+  const files = new Map([
+    ['mount.js', MOUNTS[framework]],
+    ['board.ts', recipeText('board.ts')],
+  ]);
+  for (const file of FILES[framework]) {
+    const code = recipeText(`${framework.toLowerCase()}/${file}`).replace('../board.ts', './board.ts');
+    files.set(file.endsWith('.ts') ? file : `${file}.js`, compileFile(file, code));
+  }
   return files;
 }

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
-import { codeBlocksOf } from '../../scripts/testing/code-blocks.mjs';
 import type { Cluster } from '../../src/rooms/library/index.ts';
 import { play } from './play-block.ts';
+import { recipeScript } from './recipes.ts';
 
-const recipe = (await codeBlocksOf('docs/recipes.md')).find(({ heading }) => heading === 'Store a file');
+const recipe = recipeScript('files.js');
 
 /** A real `Blob` is read in real time, while virtual time runs on. This one is read at once. */
 export class MemoryBlob {
@@ -30,8 +30,15 @@ interface Files {
   deleteFile(name: string): Promise<unknown>;
 }
 
+const FILES = `(removeLeftovers(room).catch(console.warn), {
+  saveFile: saveFile.bind(null, room),
+  loadFile: loadFile.bind(null, room),
+  deleteFile: deleteFile.bind(null, room),
+})`;
+
+/** Loads the recipe as a page does, which first removes leftover chunks. */
 export const filesOf = ({ cluster }: { cluster: Cluster }): Promise<Files> =>
-  play(recipe, { room: cluster, Blob: MemoryBlob }, '{ saveFile, loadFile, deleteFile }');
+  play(recipe, { room: cluster, Blob: MemoryBlob }, FILES);
 
 /** Random bytes, which the type determines. */
 export function blobOf(type: string, sizeBytes: number): MemoryBlob {

@@ -1,12 +1,10 @@
-import { codeBlocksOf } from '../../scripts/testing/code-blocks.mjs';
 import type { Cluster } from '../../src/rooms/library/index.ts';
 import type { SimTab } from '../../src/rooms/simulated-browser/tab.ts';
 import { play } from './play-block.ts';
 import type { OpenTab } from './sim-tabs.ts';
+import { recipeScript } from './recipes.ts';
 
-const recipe = (await codeBlocksOf('docs/recipes.md')).find(
-  ({ heading }) => heading === 'A shop with one main device',
-);
+const recipe = recipeScript('shop.js');
 
 export interface ShopPage extends OpenTab {
   readonly downloads: readonly Blob[];
@@ -32,7 +30,7 @@ export async function openShop(tab: SimTab, link = ''): Promise<ShopPage> {
     setInterval: (callback: () => Promise<void>) => intervals.push(callback),
     show: (message: string) => messages.push(message),
   };
-  const cluster = await play<Cluster>(recipe, globals, 'room');
+  const cluster = await play<Cluster>(recipe, globals, 'openShop(show)');
   return {
     tab,
     cluster,

@@ -6,7 +6,7 @@ import { codeBlocksOf } from '../../scripts/testing/code-blocks.mjs';
 import { brokenLinks } from '../support/links.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..');
-const FOLDERS = ['docs', 'scripts', 'signaling', 'src', 'tests', 'tools'];
+const FOLDERS = ['docs', 'examples', 'scripts', 'signaling', 'src', 'tests', 'tools'];
 const PATHS = [
   ...readdirSync(ROOT),
   ...FOLDERS.flatMap((folder) =>
@@ -18,10 +18,6 @@ const PATHS = [
 const PAGES = PATHS.filter((path) => path.endsWith('.md'));
 /** The reader creates these. */
 const EXAMPLES = [
-  'bind-field.ts',
-  'board.ts',
-  'use-room.ts',
-  'use-room.svelte.ts',
   'my-raft/rules.ts',
   'lab.spec.ts',
   'tests/e2e/mine.spec.ts',

@@ -85,6 +85,21 @@ const byRoom = new WeakMap<AnyRoom, Devtools>();
  * Adds an inspector for an open member or guest to the page. Returns a function that removes it and heals its network
  * faults, as closing the room does. A later call for the same room replaces the panel. Without a DOM, as in server-side
  * rendering, it does nothing.
+ *
+ * - Keys are shown 100 per page, as text, JSON or hexadecimal bytes, and edits must pass your codec and schemas. Search
+ *   matches keys and values. If a key changes while you edit it, you can revert or overwrite. Very large or deeply
+ *   nested JSON is not indented.
+ * - Faults apply in both directions, even between tabs of one browser. The signaling server stays connected, so an
+ *   offline tab reports that the others do not respond. A guest's dropped messages are retransmitted, so they arrive
+ *   late.
+ * - A reset is atomic, needs a majority, and fails during a fork. Offline devices follow when they return. Members, the
+ *   member link, locks and backups stay. Open tabs restore their presence and their actions' version, and their pending
+ *   writes can still commit. Repeat an interrupted reset.
+ * - The panel moves into the topmost modal `<dialog>` as its last child, but cannot enter a closed shadow root. If your
+ *   app replaces all children of the dialog, the panel disappears for up to 200 ms, so render into a wrapper element.
+ * - Typing, clicks and clipboard events in the panel do not bubble to your app. Capturing listeners still receive them.
+ * - If your Content Security Policy has a `trusted-types` directive, add `lit-html 'allow-duplicates'` to it during
+ *   development, or the app runs without the panel. `'allow-duplicates'` is needed only if your app uses Lit.
  */
 export function mountDevtools(room: AnyRoom): () => void {
   if (typeof document === 'undefined') return () => undefined;

@@ -194,7 +194,7 @@ for (const major of [18, 19]) {
   });
 }
 
-test('the Lit recipe updates after a write', async ({ context }) => {
+test('the Lit recipe updates after a write, and reports a value that it cannot show', async ({ context }) => {
   const root = await placeExample(installed.fromTarball);
   await writeFile(join(root, 'lit.ts'), await recipeOf('Lit'));
   await writeFile(
@@ -202,12 +202,17 @@ test('the Lit recipe updates after a write', async ({ context }) => {
     `import { html, LitElement } from 'lit';
     import { openCluster } from 'tabraft';
     import { live } from './lit.ts';
-    const cluster = await openCluster({ app: 'recipes' });
+    const cluster = await openCluster({ app: 'recipes', codec: 'json' });
+    // A second member stores a value that the first one's codec rejects.
+    window.damage = async () => (await openCluster({ app: 'recipes' })).put('seat/2', 'not JSON');
     document.body.innerHTML = '<lit-seats></lit-seats><button>Buy</button>';
     document.querySelector('button').onclick = () => cluster.update('seat/1', (guests = '') => guests + 'Ada');
     customElements.define('lit-seats', class extends LitElement {
       seats = live(this, cluster, 'seat/');
-      render() { return this.seats().map(({ value }) => html\`<p>\${value}</p>\`); }
+      render() {
+        const { entries, error } = this.seats();
+        return [entries.map(({ value }) => html\`<p>\${value}</p>\`), html\`<output>\${error?.code}</output>\`];
+      }
     });`,
   );
   await vite8.build({ ...QUIET, root, build: { minify: false } });
@@ -217,6 +222,8 @@ test('the Lit recipe updates after a write', async ({ context }) => {
     await page.getByRole('button').click();
     await expect(page.getByRole('paragraph')).toHaveText(guests);
   }
+  await page.evaluate('damage()');
+  await expect(page.locator('output')).toHaveText('undecodable');
   await server.close();
 });
 
@@ -229,7 +236,7 @@ for (const framework of FRAMEWORKS)
       opening.then(({ room }) => (window.room = room), () => {});`;
     await writeFile(join(root, 'main.js'), main);
     await writeFile(join(root, 'index.html'), '<script type="module" src="main.js"></script>');
-    for (const [name, code] of await compileBoard(framework)) await writeFile(join(root, name), code);
+    for (const [name, code] of compileBoard(framework)) await writeFile(join(root, name), code);
     await vite8.build({ ...QUIET, root, build: { minify: false } });
     const server = await vite8.preview({ ...QUIET, root });
     const host = await visit(context, urlOf(server));

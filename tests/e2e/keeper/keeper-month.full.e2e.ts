@@ -10,6 +10,7 @@ import { runNode } from '../support/command.ts';
 import { expect, ROOT, test } from '../support/fixtures.ts';
 import { PotluckSite } from '../support/potluck-site.ts';
 import { visit } from '../support/visit.ts';
+import { recipeText } from '../../support/recipes.ts';
 
 // A month in the life of a small site's keeper, from the installed package and with the manual's recipes.
 
@@ -150,9 +151,8 @@ test('a keeper goes through a month of maintenance without losing any action in 
   });
 
   const visitor = await test.step('the site keeps the room of a visitor who has signed in', async () => {
-    const recipe = (await codeBlocksOf('docs/recipes.md')).find(({ file }) => file === 'keep-endpoint.js');
     const file = join(home, 'keep-endpoint.mjs');
-    await writeFile(file, recipe?.code ?? '');
+    await writeFile(file, recipeText('keep-endpoint.js'));
     const { keepEndpoint } = (await import(pathToFileURL(file).href)) as {
       keepEndpoint: (options: object) => RequestListener;
     };

@@ -10,8 +10,9 @@ import { placeExample } from '../support/example-builds.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { slowDown } from '../support/slow-line.ts';
 import { visit } from '../support/visit.ts';
+import { recipeText } from '../../support/recipes.ts';
 
-// The text fields of docs/frameworks.md, with real keys, an input method and the clipboard.
+// The text fields of docs/frameworks.md and examples/recipes, with real keys, an input method and the clipboard.
 
 declare global {
   var fieldRoom: Cluster;
@@ -77,16 +78,15 @@ globalThis.fieldRoom = room;`;
 
 async function serveFields() {
   const root = await placeExample((await installPackage()).fromTarball, 'todo');
-  const blocks = (await codeBlocksOf('docs/frameworks.md')).filter(
-    ({ heading }) => heading === 'Text fields',
-  );
-  const recipe = (wanted: string) => blocks.find(({ language }) => language === wanted)?.code ?? '';
+  const blocks = await codeBlocksOf('docs/frameworks.md');
+  const component = (name: string) => recipeText(name).replace('../bind-field.ts', './bind-field.ts');
+  const { descriptor } = parse(component('vue/Title.vue'));
   const files = {
     'main.tsx': MAIN,
-    'react.tsx': recipe('tsx'),
-    'bind-field.ts': recipe('ts'),
-    'svelte.js': compile(recipe('svelte'), {}).js.code,
-    'vue.js': compileScript(parse(recipe('vue')).descriptor, { id: 'title', inlineTemplate: true }).content,
+    'react.tsx': blocks.find(({ heading }) => heading === 'Text fields')?.code ?? '',
+    'bind-field.ts': recipeText('bind-field.ts'),
+    'svelte.js': compile(component('svelte/Title.svelte'), {}).js.code,
+    'vue.js': compileScript(descriptor, { id: 'title', inlineTemplate: true }).content,
   };
   for (const [name, text] of Object.entries(files)) await writeFile(join(root, name), text);
   const config = { root, logLevel: 'error', preview: { port: 0 }, build: { minify: false } } as const;

@@ -5,15 +5,18 @@ import { transform } from 'esbuild';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
 import { test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
+import { recipeText } from '../../support/recipes.ts';
 
-// The code of docs/guests.md and docs/guest-recipes.md, in one page for members and guests.
+// The code of docs/guests.md and the recipes for guests, in one page for members and guests.
 
-const MODULES = [
-  ['invite', 'guests', 'Invite guests'],
-  ['answer', 'guests', 'Own keys'],
-  ['texts', 'guest-recipes', 'Show errors to guests'],
-  ['move', 'guest-recipes', 'Move to another device'],
-] as const;
+const blocks = await codeBlocksOf('docs/guests.md');
+const blockOf = (section: string) => blocks.find(({ heading }) => heading === section)?.code ?? '';
+const MODULES = {
+  invite: blockOf('Invite guests'),
+  answer: blockOf('Own keys'),
+  texts: recipeText('guest-texts.ts'),
+  move: recipeText('move-device.ts'),
+};
 
 const PAGE = `<!doctype html>
 <script type="importmap">{ "imports": { "tabraft": "/lib/index.js", "tabraft/guest": "/lib/guest.js" } }</script>
@@ -42,9 +45,8 @@ const PAGE = `<!doctype html>
 </script>`;
 
 test.beforeAll(async ({ site }) => {
-  for (const [name, page, heading] of MODULES) {
-    const block = (await codeBlocksOf(`docs/${page}.md`)).find((each) => each.heading === heading);
-    const { code } = await transform(block?.code ?? '', { loader: 'ts' });
+  for (const [name, source] of Object.entries(MODULES)) {
+    const { code } = await transform(source, { loader: 'ts' });
     await writeFile(join(site.folder, `${name}.js`), code);
   }
   await writeFile(join(site.folder, 'recipes.html'), PAGE);

@@ -7,14 +7,14 @@ import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import sirv from 'sirv';
 import { build } from 'vite';
-import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
 import { createSignalingServer } from '../../../signaling/index.ts';
 import { test as base } from '../support/app-site.ts';
 import { runNode } from '../support/command.ts';
 import { expect } from '../support/fixtures.ts';
 import { show } from '../support/window.ts';
+import { RECIPES } from '../../support/recipes.ts';
 
-// The recipe "An installable app" of docs/recipes.md.
+// The files of examples/recipes/installable-app.
 
 declare global {
   /** Runs an action. Returns the number of its runs so far, or the error's code. */
@@ -63,8 +63,7 @@ const test = base.extend<{ host: Host }>({
     await cp(join(site.folder, 'lib'), join(root, 'lib'), { recursive: true });
     await writeFile(join(root, 'package.json'), '{ "type": "module" }');
     await writeFile(join(root, 'index.html'), PAGE);
-    for (const { heading, file, code } of await codeBlocksOf('docs/recipes.md'))
-      if (heading === 'An installable app' && file !== undefined) await writeFile(join(root, file), code);
+    await cp(join(RECIPES, 'installable-app'), root, { recursive: true });
 
     const files = sirv(join(root, 'dist'), { dev: true });
     const server = createServer((request, response) => {

@@ -1,5 +1,5 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
 import { installPackage, type InstalledPackage } from '../../../scripts/testing/install-package.mjs';
 import { brokenLinks } from '../../support/links.ts';
@@ -42,9 +42,8 @@ async function errorsInBlocks(
   const project = await placeExample(installed.fromTarball, 'game');
   const files = [];
   for (const page of checked) {
-    // A service worker has other globals than a page, and does not call the package.
-    const blocks = (await codeBlocksOf(join(root, page))).filter(
-      ({ language, file }) => /^[jt]sx?$/.test(language) && file !== 'sw.js',
+    const blocks = (await codeBlocksOf(join(root, page))).filter(({ language }) =>
+      /^[jt]sx?$/.test(language),
     );
     for (const [at, { code }] of blocks.entries()) {
       const file = `${page.replace(/\W/g, '-')}-${at}.${extension}`;
@@ -76,14 +75,22 @@ test('the code blocks for apps have the right types, also when an app with schem
   expect(await errorsInBlocks(typed, 'tsx', given, STRICT, await appWithSchemas(root))).toBe('');
 });
 
-test('the code blocks in plain JavaScript call the package correctly', async () => {
+test('the code blocks and recipes in plain JavaScript call the package correctly', async () => {
   const given = `declare const server: import('node:http').Server, room: import('tabraft').Cluster;
     declare const createSignalingServer: typeof import('tabraft/signaling').createSignalingServer;
     declare function isSignedIn(request: import('node:http').IncomingMessage): boolean;
     interface ImportMeta { env: { PROD: boolean } }
     declare function show(what: unknown): void;
     declare function showLink(link: string): void;`;
-  expect(await errorsInBlocks(PLAIN_PAGES, 'js', given, PLAIN)).toBe('');
+  const folder = join(root, 'examples/recipes');
+  // A service worker has other globals than a page, and does not call the package.
+  const scripts = (await readdir(folder, { recursive: true })).filter(
+    (path) => path.endsWith('.js') && basename(path) !== 'sw.js',
+  );
+  const recipes = new Map<string, string>();
+  for (const path of scripts)
+    recipes.set(basename(path), `${await readFile(join(folder, path), 'utf8')}export {};`);
+  expect(await errorsInBlocks(PLAIN_PAGES, 'js', given, PLAIN, recipes)).toBe('');
 });
 
 test('the code blocks for the lab match the types of window.tabraft', async () => {

@@ -30,15 +30,18 @@ const ADVICE_MS = 60_000;
 const run = async (cwd: string, command: string) =>
   (await promisify(exec)(command, { cwd, env: READERS_ENV })).stdout;
 
-/** Writes the files of a step, checks their types, and returns the step's commands. */
+/** Writes the files of a step, checks their types, and returns the step's commands, except those that copy recipes. */
 async function follow(project: string, step: number): Promise<string[]> {
   const blocks = (await codeBlocksOf('docs/tutorial.md')).filter(({ heading }) =>
     heading.startsWith(`${step}. `),
   );
   for (const { file, code } of blocks) if (file !== undefined) await writeFile(join(project, file), code);
+  const commands = blocks.flatMap(({ language, code }) => (language === 'sh' ? code.trim().split('\n') : []));
+  const copies = commands.filter((command) => command.includes('examples/recipes'));
+  for (const command of copies) await run(project, command);
   const scripts = blocks.flatMap(({ language, file = '' }) => (language === 'js' ? file : []));
   if (scripts.length > 0) expect(await typeErrorsOf(project, scripts, PLAIN)).toBe('');
-  return blocks.flatMap(({ language, code }) => (language === 'sh' ? code.trim().split('\n') : []));
+  return commands.filter((command) => !copies.includes(command));
 }
 
 async function add(page: Page, dish: string): Promise<void> {

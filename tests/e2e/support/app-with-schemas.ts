@@ -1,26 +1,31 @@
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
 
 /** The manual's reusable modules, by the name under which the app saves them: a page, and a text in the block. */
-const RECIPES = {
+const BLOCKS = {
   answer: ['guests', 'function answer'],
-  'bind-field': ['frameworks', 'function bindField'],
-  board: ['frameworks', 'function openBoard'],
-  devices: ['guest-recipes', 'function createCode'],
-  errors: ['guest-recipes', 'function errorText'],
   lit: ['frameworks', 'function live<'],
   'sign-out': ['library', 'function signOut'],
-  svelte: ['frameworks', '$effect.pre'],
-  tickets: ['library-reference', 'function showTickets'],
-  vue: ['frameworks', 'watchEffect'],
 } as const;
+
+/** The modules in examples/recipes, by the name under which the app saves them. */
+const FILES = {
+  'bind-field': 'bind-field.ts',
+  board: 'board.ts',
+  devices: 'move-device.ts',
+  errors: 'guest-texts.ts',
+  list: 'load-more.ts',
+  svelte: 'svelte/use-room.svelte.ts',
+  unattended: 'unattended.ts',
+  vue: 'vue/use-room.ts',
+};
 
 const SCHEMAS = `import { z } from 'zod';
 export const schemas = {
   'player/': z.object({ score: z.number() }),
   'answers/': z.string(),
   'shift/': z.enum(['open', 'taken']),
-  'ticket/': z.string(),
   title: z.string(),
 };`;
 
@@ -33,9 +38,11 @@ import { bindField } from './recipe-bind-field.js';
 import { opening } from './recipe-board.js';
 import { createCode, redeemCode } from './recipe-devices.js';
 import { errorText, statusText } from './recipe-errors.js';
+import { showList } from './recipe-list.js';
 import { live } from './recipe-lit.js';
 import { signOut } from './recipe-sign-out.js';
 import * as svelte from './recipe-svelte.js';
+import { reloadWhenOutdated } from './recipe-unattended.js';
 import * as vue from './recipe-vue.js';
 import { schemas } from './schemas.js';
 
@@ -66,7 +73,9 @@ function usesOf(room: string): string {
     const code: string = await run('createCode');
     await run('redeemCode', code).catch(errorText);
     bindField(input, { room: ${room}, key: 'title', save: (text) => run('answer', text), onError: errorText });
-    expectNumber(live(host, ${room}, 'player/')()[0].value.score);
+    expectNumber(live(host, ${room}, 'player/')().entries[0].value.score);
+    showList(${room}, { prefix: 'player/' }, ({ entries }) => expectNumber(entries[0].value.score));
+    reloadWhenOutdated(${room});
     const inVue = vue.useLive(${room}, (replaces) => ${room}.live({ prefix: 'player/', replaces }));
     expectNumber(inVue.value!.entries[0].value.score);
     const inSvelte = svelte.useLive(${room}, (replaces) => ${room}.live({ prefix: 'player/', replaces }));
@@ -76,10 +85,8 @@ function usesOf(room: string): string {
   }`;
 }
 
-/** The two recipes that are not modules of their own need the edits that a reader would make. */
+/** The board opens its own room, so a reader must add the schemas to it. */
 function adapt(name: string, code: string): string {
-  if (name === 'tickets')
-    return `import { opening } from './recipe-board.js';\nconst { room } = await opening;\n${code}`;
   if (name !== 'board') return code;
   const withSchemas = code.replace('takeLink() }', "takeLink(), codec: 'json', schemas }");
   return `import { schemas } from './schemas.js';\n${withSchemas}`;
@@ -91,11 +98,13 @@ export async function appWithSchemas(root: string): Promise<Map<string, string>>
     ['schemas.ts', SCHEMAS],
     ['app-with-schemas.ts', APP],
   ]);
-  for (const [name, [page, text]] of Object.entries(RECIPES)) {
+  for (const [name, [page, text]] of Object.entries(BLOCKS)) {
     const blocks = await codeBlocksOf(join(root, `docs/${page}.md`));
     const block = blocks.find(({ code }) => code.includes(text));
     if (block === undefined) throw new Error(`docs/${page}.md has no code block with "${text}".`);
-    files.set(`recipe-${name}.ts`, adapt(name, block.code));
+    files.set(`recipe-${name}.ts`, block.code);
   }
+  for (const [name, file] of Object.entries(FILES))
+    files.set(`recipe-${name}.ts`, adapt(name, await readFile(join(root, 'examples/recipes', file), 'utf8')));
   return files;
 }

@@ -40,6 +40,10 @@ async function openIfMember(
 /**
  * Opens a room as a guest, and provides it to its children. If the `members` prop is set, the room is opened as a
  * member unless the link is a guest link.
+ *
+ * Hooks from either entry point work with either provider, but importing `tabraft/react` adds the full library to your
+ * bundle. With `members`, a `roomId` that this browser stores takes precedence over a guest link that the tab has
+ * opened before.
  */
 export function ClusterProvider(props: ClusterProviderProps<'any'>): ReactNode {
   const { members } = props;

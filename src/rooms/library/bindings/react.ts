@@ -12,7 +12,16 @@ import { useStatus as useAnyStatus } from './react/views.ts';
 
 export * from './react/common.ts';
 
-/** Provides a cluster to its children. Providers on the same page share one instance of each cluster. */
+/**
+ * Provides a cluster to its children. Providers on the same page share one instance of each cluster.
+ *
+ * The instance stays open through Strict Mode and hot reloads. It closes one second after the last provider unmounts,
+ * or up to a minute later if writes are pending.
+ *
+ * A provider in a hidden `<Activity>` is still a member and runs actions. Hiding it only ends its hooks' views,
+ * channels, timeouts and presence. If the app closes or leaves the room, the provider reopens it when the Activity is
+ * next shown.
+ */
 export function ClusterProvider(props: ClusterProviderProps): ReactNode {
   return useProvider(props, (options, isNew) => openMember({ createCluster, openCluster }, options, isNew));
 }

@@ -25,9 +25,20 @@ export interface PluginOptions {
   /**
    * Options for the signaling server, which by default listens at `/signaling` and `<base>/signaling`. Set to false if
    * the app runs its own server.
+   *
+   * The server admits the host names that Vite serves, including those in `allowedHosts`.
    */
   readonly signaling?: Omit<SignalingOptions, 'server'> | false;
-  /** Set to false to stop built pages from preloading a member's files and opening a guest's socket early. */
+  /**
+   * Set to false to stop built pages from preloading a member's files and opening a guest's socket early.
+   *
+   * The preload saves a round trip if `assets/` is cacheable. On a page that imports `openGuest`, the library and the
+   * worker are preloaded unless the tab has a guest link, so `import()` adds no round trip.
+   *
+   * If the signaling path is a literal such as `signaling: '/signaling'`, an inline script opens the WebSocket in a tab
+   * with a link while the library loads. It closes the socket if no room uses it within eight seconds. If a Content
+   * Security Policy blocks the script, the page still works, but the browser reports a violation.
+   */
   readonly hints?: boolean;
 }
 
@@ -77,6 +88,9 @@ export interface TabraftPlugin {
  * Creates the Vite plugin. It excludes the library from pre-bundling, which would separate it from its worker, and adds
  * a signaling server to `vite dev` and `vite preview`. In builds, it adds tags that preload a member's files or open a
  * guest's socket early. In `vite dev`, it tells the library about hot updates.
+ *
+ * If a hot update makes the page open a room that it still has open, the page reloads, so that the old actions stop
+ * running. Other edits keep their hot updates.
  */
 export default function tabraft({ signaling = {}, hints = true }: PluginOptions = {}): TabraftPlugin {
   /** The base URL for preload hints. Null if hints are disabled, or the app builds its URLs with `renderBuiltUrl`. */

@@ -6,7 +6,27 @@ export interface PageOptions {
   readonly name?: string;
 }
 
-/** The app's pages in real tabs. When a test has passed so far, the fixture calls `verify`. */
+/**
+ * The app's pages in real tabs. When a test has passed so far, the fixture calls `verify`.
+ *
+ * The app and the tests must use the same tabraft release, and all members and guests must be in attached contexts.
+ * Each write is recorded before it is sent, which adds a few milliseconds, so a write that starts during unload may
+ * never be sent. After a failure, the `traces` folder next to `trace.log` is the input for `tabraft monitor`.
+ *
+ * Each person and keeper starts with the test's `storageState`, without tabraft's own data. They share the login, but
+ * each is a new member or guest. The `page` fixture and your own contexts get the state unchanged, so save it before
+ * the app opens a room, or they are all copies of one browser.
+ *
+ * `page.clock` affects a context's pages, but not their workers. The room clock follows the leader's page, so change
+ * the clock in every context:
+ *
+ * - `fastForward` and `runFor` advance `room.now()` and action timers. `pauseAt` advances and then stops them. With
+ *   `setSystemTime` and `setFixedTime`, they follow forward jumps, ignore backward ones, and keep running.
+ * - A forward jump looks like sleep. Beyond about five seconds, the page may lose its locks, and pending calls may time
+ *   out. The next lock request can then wait 2.5 seconds.
+ * - While the clock is paused, the library's timeouts run in real time through `scheduler.postTask`. In a browser
+ *   without it, call `resume` before a tab joins.
+ */
 export interface Tabraft extends Faults<Page> {
   /** Opens the address in a new browser context, which shares no storage with others. */
   openPerson(url: string, options?: PageOptions): Promise<Page>;

@@ -20,6 +20,14 @@ const LATENCIES: readonly Milliseconds[] = [
  * Runs a scenario once for each seed, each time on a new network. The nemesis injects random faults once two tabs are
  * ready, until the scenario ends or calls `heal`. Then the history is verified. Rejects at the first seed that fails,
  * after replays have shown which faults the failure needs.
+ *
+ * Each fault lasts 1 to 3.5 virtual seconds, so longer scenarios cover more kinds. Call `heal` before you use the
+ * `cluster` of a `tab.run` tab outside its app. The call also fails if a scenario exceeds ten virtual minutes, or if no
+ * fault had an effect in any seed.
+ *
+ * The error has the properties `seed`, `keep` and `cause`. Its timeline lists the remaining faults and the last 20
+ * calls by start time, where `executor` marks the writes of actions and timers. Leave the other options unchanged when
+ * you repeat a failure.
  */
 export async function explore(scenario: Scenario, options: ExploreOptions = {}): Promise<Explored> {
   if (typeof scenario !== 'function') throw new TypeError('explore: expected a function');

@@ -14,7 +14,11 @@ import type {
 } from '../../library/index.ts';
 import type { Faults, Milliseconds, NemesisFault, Repeated } from '../contract/types.ts';
 
-/** A device's upload link, which all its tabs and connections share. */
+/**
+ * A device's upload link, which all its tabs and connections share.
+ *
+ * Downlinks are unlimited.
+ */
 export interface UplinkOptions {
   /** Megabits per second. With a range, the seed chooses a rate for each device. */
   readonly mbps: number | readonly [min: number, max: number];
@@ -34,7 +38,24 @@ export interface NetworkOptions {
   readonly unevenLatency?: boolean;
   /** The uplink of each browser. By default, bandwidth is unlimited. */
   readonly uplink?: UplinkOptions;
-  /** The global `setTimeout`, `setInterval`, `Date` and `performance.now` follow virtual time until the network closes. */
+  /**
+   * The global `setTimeout`, `setInterval`, `Date` and `performance.now` follow virtual time until the network closes.
+   *
+   * `explore` closes it for you. Tests with this option cannot run concurrently, or with your runner's fake timers.
+   * Timers wait at least 1 ms, and a `setTimeout` in the test keeps virtual time running.
+   *
+   * Page code consists of `tab.run` apps, their subscribers, executing actions, and their async continuations. Its
+   * timers pause during a freeze or sleep and stop with the page, its `Date` is the device's, and its `performance.now`
+   * starts at 0 on each load. For all other code, `Date` starts in September 2001 and `performance.now` is
+   * `network.now`. That includes the prediction and the subscribers of an action that you call outside `tab.run`.
+   *
+   * These still use real time:
+   *
+   * - Functions that were captured before the network was created, such as the test timeouts of `node:test` and Vitest,
+   *   React's scheduler, and a top-level `const { now } = Date`.
+   * - `setImmediate`, `requestAnimationFrame`, `AbortSignal.timeout`, `node:timers`, `util.promisify(setTimeout)`,
+   *   `performance.timeOrigin` and the default date in `Intl`.
+   */
   readonly virtualTimers?: boolean;
 }
 
@@ -47,7 +68,12 @@ export interface ExploreOptions extends NetworkOptions {
   readonly latencyMs?: Milliseconds;
   /** With `seed`, injects only the faults with these numbers. A failure's message lists them. */
   readonly keep?: readonly number[] | undefined;
-  /** Whether to replay a failing seed with fewer faults, to find those that cause the failure. Defaults to true. */
+  /**
+   * Whether to replay a failing seed with fewer faults, to find those that cause the failure. Defaults to true.
+   *
+   * Two errors count as the same failure if their first lines differ only in numbers. Shrinking stops after 24 runs or
+   * 20 virtual minutes, and the report then notes that the result may not be minimal.
+   */
   readonly shrink?: boolean;
   /** The kinds of fault to inject. Defaults to all except `block-direct` and `freeze`. */
   readonly faults?: readonly Exclude<NemesisFault, 'reload'>[];
@@ -75,7 +101,11 @@ export interface BrowserBackup {
 /** A browser on a device of its own. Its tabs share storage and Web Locks. */
 export interface TestBrowser {
   openTab(options?: TabOptions): TestTab;
-  /** The device's date, in milliseconds since 1970. */
+  /**
+   * The device's date, in milliseconds since 1970.
+   *
+   * Clocks start in September 2001, up to an hour apart.
+   */
   readonly date: number;
   /** Sets the device's date, as its user can. */
   setDate(date: number | Date): void;
@@ -83,7 +113,11 @@ export interface TestBrowser {
   setUplink(uplink: UplinkOptions | null): void;
   /** Copies the browser's storage. With open tabs, the copy is what a crash at this moment would leave. */
   backUp(): BrowserBackup;
-  /** Replaces the browser's storage. A backup of another browser makes this one its copy. Throws while a tab is open. */
+  /**
+   * Replaces the browser's storage. A backup of another browser makes this one its copy. Throws while a tab is open.
+   *
+   * While a browser and its copy share a member identity, message faults treat both as the tab that opened last.
+   */
   restore(backup: BrowserBackup): void;
   /**
    * Puts the device to sleep until `wake`. Its pages, workers and monotonic clocks stop without notice, but its wall
@@ -110,6 +144,9 @@ export interface TestTab {
   /**
    * Runs the app in this page, and again on each later page load. Settles with the result of the first run that
    * finishes before its page unloads. The nemesis may close or crash such a tab, and then reopens it.
+   *
+   * Read `cluster` at the start of each run. Until the first `await`, functions imported from `tabraft` and
+   * `tabraft/guest` use this tab too. An error from a run after the promise has settled is uncaught.
    */
   run<T>(app: (tab: this) => T): Promise<Awaited<T>>;
   /** Closes the page gracefully and loads a new one, with the same storage and no open cluster. */

@@ -1,29 +1,61 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { z } from 'zod';
 import { codeBlocksOf } from '../../../../scripts/testing/code-blocks.mjs';
 import { withActions, type ActionScope } from '../../../../src/rooms/library/actions/index.ts';
-import type { Cluster } from '../../../../src/rooms/library/index.ts';
+import type { Cluster, Schemas } from '../../../../src/rooms/library/index.ts';
 import { play } from '../../../support/play-block.ts';
-import { inTabs } from '../../../support/sim-tabs.ts';
+import { visitWith } from '../../../support/sim-guests.ts';
+import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
+import { recipeScript } from '../../../support/recipes.ts';
 
-const [migration, saving, restoring] = await codeBlocksOf('docs/recipes.md');
+const blocks = await codeBlocksOf('docs/recipes.md');
+const [fields] = blocks.filter(({ heading }) => heading === 'Add, require or remove a field');
+const [bothShapes, migration] = blocks.filter(({ heading }) => heading === 'Migrate data');
+const [saving, restoring] = blocks.filter(({ heading }) => heading === 'Move to another domain');
+
+/** Opens a member with JSON values, and with the schemas of a code block if one is given. */
+async function openMember(tabs: SimTabs, invitation = '', block?: { code: string }, tab = tabs.openTab()) {
+  const schemas = block === undefined ? {} : await play<Schemas>(block, { z }, 'schemas');
+  const options = { app: 'test', signaling: '/signaling', invitation, schemas };
+  return tab.openCluster<unknown>({ ...options, codec: 'json' });
+}
 
 describe('the manual’s recipes', () => {
   it(
+    'show and edit old values after a field was added, required and removed',
+    inTabs(async (tabs) => {
+      const old = await openMember(tabs);
+      await old.put('dish/Cake', { name: 'Ada', email: 'ada@example.org' });
+      const room = await openMember(tabs, old.invitation, fields);
+      await room.ready();
+      const view = room.live({ prefix: 'dish/' });
+      await tabs.until(() => view.getSnapshot().loaded);
+      expect(view.getSnapshot()).toMatchObject({ error: null, entries: [{ value: { portions: 4 } }] });
+      await room.update('dish/Cake', (dish) => ({ ...(dish as object), note: 'vegan' }));
+      expect((await old.get('dish/Cake'))?.value).toEqual({ name: 'Ada', note: 'vegan', portions: 4 });
+    }),
+  );
+
+  it(
     'migrate the data once, although two members load at the same time',
     inTabs(async (tabs) => {
-      const [first, second, third] = await tabs.openThree();
-      const set = (tx: ActionScope<string>, dish: string, name: string): void => tx.put(`dish/${dish}`, name);
-      const old = withActions(first.cluster, { version: 1, actions: { set } });
+      const first = await openMember(tabs);
+      const second = await openMember(tabs, first.invitation, bothShapes);
+      const third = await openMember(tabs, first.invitation, bothShapes);
+      await Promise.all([second.ready(), third.ready()]);
+      const set = (tx: ActionScope<unknown>, dish: string, name: string): void =>
+        tx.put(`dish/${dish}`, name);
+      const old = withActions(first, { version: 1, actions: { set } });
       await old.run('set', 'Cake', '');
       await old.run('set', 'Salad', 'Ada');
       await Promise.all([
-        play(migration, { room: second.cluster, withActions }),
-        play(migration, { room: third.cluster, withActions }, `rules.run('bring', 'Cake', 'Bob', 8)`),
+        play(migration, { room: second, withActions }),
+        play(migration, { room: third, withActions }, `rules.run('bring', 'Cake', 'Bob', 8)`),
       ]);
       await expect(old.run('set', 'Soup', '')).rejects.toMatchObject({ code: 'outdated' });
-      expect(await first.cluster.entries({ prefix: 'dish/' })).toMatchObject([
-        { value: '{"name":"Bob","portions":8}' },
-        { value: '{"name":"Ada","portions":4}' },
+      expect(await first.entries({ prefix: 'dish/' })).toMatchObject([
+        { value: { name: 'Bob', portions: 8 } },
+        { value: { name: 'Ada', portions: 4 } },
       ]);
     }),
   );
@@ -31,14 +63,53 @@ describe('the manual’s recipes', () => {
   it(
     'migrate the data although the page loads while the room cannot write',
     inTabs(async (tabs) => {
-      const [voter, { cluster }] = await tabs.gather('ab');
-      voter.tab.closeWithGoodbye();
-      await tabs.until(() => !cluster.status.hasQuorum);
+      const voterTab = tabs.openTab();
+      const { invitation } = await openMember(tabs, '', bothShapes, voterTab);
+      const room = await openMember(tabs, invitation, bothShapes);
+      await room.ready();
+      voterTab.closeWithGoodbye();
+      await tabs.until(() => !room.status.hasQuorum);
       await Promise.all([
-        play(migration, { room: cluster, withActions }),
-        tabs.sleep(60_000).then(() => tabs.open(tabs.openTab(voter.tab.browser))),
+        play(migration, { room, withActions }),
+        tabs
+          .sleep(60_000)
+          .then(() => openMember(tabs, invitation, bothShapes, tabs.openTab(voterTab.browser))),
       ]);
-      expect(await cluster.get('format')).toMatchObject({ value: '2' });
+      expect(await room.get('format')).toMatchObject({ value: 2 });
+    }),
+  );
+
+  it(
+    'reload a display after a deploy once the site responds, without a message for its viewers',
+    inTabs(async (tabs) => {
+      const host = await openMember(tabs);
+      const rules = { version: 1, actions: { call: () => null } };
+      withActions(host, rules);
+      const display = await visitWith(tabs, await host.invite({ read: ['queue/'] }), rules);
+      const customer = await visitWith(tabs, await host.invite({ actions: ['call'] }), rules);
+      const reload = vi.fn();
+      const fetch = vi.fn(() => Promise.resolve({ ok: true }));
+      const setInterval = (check: () => void, ms: number): void => {
+        display.tab.page.after(ms, () => {
+          check();
+          setInterval(check, ms);
+        });
+      };
+      const page = { room: display.guest, location: { reload }, fetch, setInterval };
+      await play(recipeScript('unattended.ts'), page, 'reloadWhenOutdated(room)');
+      await tabs.sleep(90_000);
+      expect(fetch).not.toHaveBeenCalled();
+
+      fetch.mockRejectedValueOnce(new TypeError('Failed to fetch')).mockResolvedValueOnce({ ok: false });
+      withActions(host, { ...rules, version: 2 });
+      await tabs.sleep(120_000);
+      expect([fetch.mock.calls.length, reload.mock.calls.length]).toEqual([2, 0]);
+      const textOf = ({ status }: typeof display.guest) =>
+        play(recipeScript('guest-texts.ts'), { status }, 'statusText(status)');
+      expect(await textOf(display.guest)).toBe('');
+      expect(await textOf(customer.guest)).toContain('This page is out of date.');
+      await tabs.sleep(60_000);
+      expect(reload).toHaveBeenCalledOnce();
     }),
   );
 

@@ -1,21 +1,15 @@
 import { expect, onTestFinished, test } from 'vitest';
-import { codeBlocksOf } from '../../../../scripts/testing/code-blocks.mjs';
 import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { createTestNetwork, explore } from '../../../../src/rooms/test-kits/index.ts';
-import { play } from '../../../support/play-block.ts';
+import { openList, type ListRecipe } from '../../../support/list-recipe.ts';
 
-const recipe = (await codeBlocksOf('docs/recipes.md')).find(({ heading }) => heading === 'An ordered list');
-
-interface List {
-  insertItem(id: string, text: string, nextId?: string): Promise<void>;
-  moveItem(id: string, nextId?: string): Promise<void>;
-  deleteItem(id: string): Promise<void>;
+interface List extends ListRecipe {
   /** The ids that the page shows. */
   readonly shown: () => string[];
 }
 
 const textOf = (id: string): string => `The text of ${id}`;
-const insert = (list: List, id: string, nextId?: string) => list.insertItem(id, textOf(id), nextId);
+const insert = (list: ListRecipe, id: string, nextId?: string) => list.insertItem(id, textOf(id), nextId);
 
 /** Runs the recipe. The test fails if the page ever shows an item twice, or without its text. */
 async function listOf(cluster: Cluster): Promise<List> {
@@ -25,8 +19,7 @@ async function listOf(cluster: Cluster): Promise<List> {
     expect.soft(new Set(ids).size).toBe(ids.length);
     expect.soft(items.filter(({ id, text }) => text !== textOf(id))).toEqual([]);
   };
-  const shown = () => ids;
-  return play(recipe, { room: cluster, show, shown }, '{ insertItem, moveItem, deleteItem, shown }');
+  return { ...(await openList(cluster, show)), shown: () => ids };
 }
 
 async function openThree(ids: string) {
@@ -86,7 +79,7 @@ test('the list holds 1,680 UUIDs, and another insert changes nothing', async () 
   const [{ cluster }] = await network.openTabs(1, { app: 'list' });
   const uuidOf = (at: number): string => String(at).padStart(36, '0');
   const ids = Array.from({ length: 1679 }, (_, at) => uuidOf(at));
-  const list = await play<List>(recipe, { room: cluster, show: () => undefined }, '{ insertItem }');
+  const list = await openList(cluster, () => undefined);
   await cluster.put('list/order', JSON.stringify(ids));
   await insert(list, uuidOf(1679));
   await expect(insert(list, uuidOf(1680))).rejects.toMatchObject({ code: 'invalid' });

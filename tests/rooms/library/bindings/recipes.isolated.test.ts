@@ -7,7 +7,7 @@ import { compileBoard, FRAMEWORKS } from '../../../support/board-recipe.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
-// The Vue and Svelte components of docs/frameworks.md. frameworks.full.e2e.ts runs the whole recipes in real tabs.
+// The Vue and Svelte components of examples/recipes. frameworks.full.e2e.ts runs the whole recipes in real tabs.
 
 const { JSDOM } = createRequire(import.meta.url)('jsdom') as {
   JSDOM: new (html: string, options: object) => { window: Window & { eval(code: string): unknown } };
@@ -34,7 +34,7 @@ describe.each(FRAMEWORKS)('the %s recipe', (framework) => {
   let bundle = '';
 
   beforeAll(async () => {
-    const files = await compileBoard(framework);
+    const files = compileBoard(framework);
     files.set('board.ts', 'export const opening = Promise.resolve(window.board);');
     files.set('tabraft/guest', 'export const { ClusterError } = window;');
     const { outputFiles } = await build({

@@ -1,6 +1,4 @@
 // @vitest-environment jsdom
-import { readFileSync } from 'node:fs';
-import ts from 'typescript';
 import { createElement as h } from 'react';
 import { flushSync } from 'react-dom';
 import { expect, test } from 'vitest';
@@ -8,6 +6,7 @@ import { ClusterProvider, useField } from '../../../../src/rooms/library/binding
 import { openGuest } from '../../../../src/rooms/library/guest.ts';
 import { play } from '../../../support/play-block.ts';
 import { createNetwork, createScreen, probe } from './support.ts';
+import { recipeScript } from '../../../support/recipes.ts';
 
 const options = { app: 'a', signaling: '/signaling' };
 
@@ -29,13 +28,7 @@ test('a revoked guest’s sign-out removes unsaved text from the field', async (
 });
 
 test('the manual’s bindField keeps its text during an outage and saves it afterwards, but drops it at a sign-out', async () => {
-  const blocks = readFileSync('docs/frameworks.md', 'utf8').split(/^```\w*\n/m);
-  const source = blocks.find((code) => code.includes('export function bindField')) ?? '';
-  const recipe = {
-    code: ts.transpile(source.replaceAll('export ', '').replace(/^import .*/, ''), {
-      target: ts.ScriptTarget.ESNext,
-    }),
-  };
+  const recipe = recipeScript('bind-field.ts');
   const network = createNetwork();
   const [voter, tab] = await network.openTabs(2, options);
   const room = tab.cluster;

@@ -6,7 +6,10 @@ import { play } from '../../../support/play-block.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 import { inSlowRoom, MOBILE, noise } from '../../../support/slow-room.ts';
 
-const blocks = await codeBlocksOf('docs/library-reference.md');
+const blocks = [
+  ...(await codeBlocksOf('docs/library-reference.md')),
+  ...(await codeBlocksOf('docs/recipes.md')),
+];
 
 function exampleOf(section: string): { code: string } {
   const code = blocks.find(({ heading }) => heading === section)?.code ?? '';
@@ -37,7 +40,7 @@ function watchExample(tabs: SimTabs): (room: Cluster) => Promise<string[]> {
     const lines: string[] = [];
     const log = (label: string, changes: { key: string }[]) =>
       lines.push(`${label} ${changes.map(({ key }) => key).join()}`);
-    const watching = play(exampleOf('Resuming a watch'), { room, sessionStorage, console: { log } });
+    const watching = play(exampleOf('Resume a watch'), { room, sessionStorage, console: { log } });
     await tabs.until(() => lines.length > 0);
     await room.close();
     await watching;

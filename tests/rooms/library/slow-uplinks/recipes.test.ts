@@ -1,30 +1,17 @@
 import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
 import { codeBlocksOf } from '../../../../scripts/testing/code-blocks.mjs';
 import { withActions } from '../../../../src/rooms/library/actions/index.ts';
-import type { Cluster } from '../../../../src/rooms/library/index.ts';
+import type { Cluster, Schemas } from '../../../../src/rooms/library/index.ts';
 import { blobOf, filesOf, summaryOf } from '../../../support/file-recipe.ts';
+import { openList } from '../../../support/list-recipe.ts';
 import { play } from '../../../support/play-block.ts';
 import { openShop } from '../../../support/shop-recipe.ts';
 import { fillRows, inSlowRoom, MOBILE, noise } from '../../../support/slow-room.ts';
 
-const blocks = (await codeBlocksOf('docs/recipes.md')).filter(({ code }) => /\broom(\.\w| =)/.test(code));
-const [migration, saving, restoring, list] = blocks;
-
-interface List {
-  insertItem(id: string, text: string): Promise<void>;
-  moveItem(id: string): Promise<void>;
-  deleteItem(id: string): Promise<void>;
-}
-
-it('this file covers each recipe that uses a room', () => {
-  expect([...new Set(blocks.map(({ heading }) => heading))]).toEqual([
-    'Migrate data',
-    'Move to another domain',
-    'An ordered list',
-    'Store a file',
-    'A shop with one main device',
-  ]);
-});
+const blocks = await codeBlocksOf('docs/recipes.md');
+const [bothShapes, migration] = blocks.filter(({ heading }) => heading === 'Migrate data');
+const [saving, restoring] = blocks.filter(({ heading }) => heading === 'Move to another domain');
 
 describe.each(['direct', 'relayed'] as const)('with the leader on a mobile connection, %s', (path) => {
   const line = { ...MOBILE, path };
@@ -32,18 +19,33 @@ describe.each(['direct', 'relayed'] as const)('with the leader on a mobile conne
   it(
     'two members migrate 500 KB',
     inSlowRoom(line, async (room) => {
-      const [leader, follower, other] = room.members;
+      for (const { tab } of room.members) tab.close();
+      const schemas = await play<Schemas>(bothShapes, { z }, 'schemas');
+      const join = async (invitation = '') => {
+        const tab = room.openTab();
+        const options = { app: 'potluck', signaling: '/signaling', invitation, schemas };
+        const cluster = await tab.openCluster<unknown>({ ...options, codec: 'json' });
+        await cluster.ready();
+        return { tab, cluster: cluster as Cluster };
+      };
+      const leader = await join();
+      const follower = await join(leader.cluster.invitation);
+      const other = await join(leader.cluster.invitation);
       const then = Array.from({ length: 100 }, (_, at) => ({
         put: `dish/${at}`,
         value: noise(`${at}`, 5000),
       }));
       await leader.cluster.transact({ then });
       await room.slowDown([leader.tab]);
-      await room.expectCalm(() =>
-        Promise.all([follower, leader].map(({ cluster }) => play(migration, { room: cluster, withActions }))),
+      await room.expectCalm(
+        () =>
+          Promise.all(
+            [follower, leader].map(({ cluster }) => play(migration, { room: cluster, withActions })),
+          ),
+        [leader, follower, other],
       );
       const dish = await other.cluster.get('dish/7');
-      expect(dish?.value).toBe(JSON.stringify({ name: noise('7', 5000), portions: 4 }));
+      expect(dish?.value).toEqual({ name: noise('7', 5000), portions: 4 });
     }),
   );
 
@@ -91,11 +93,7 @@ describe.each(['direct', 'relayed'] as const)('with the leader on a mobile conne
       );
       await room.slowDown([leader.tab]);
       const edit = async (cluster: Cluster, at: number): Promise<void> => {
-        const own = await play<List>(
-          list,
-          { room: cluster, show: () => undefined },
-          '{ insertItem, moveItem, deleteItem }',
-        );
+        const own = await openList(cluster, () => undefined);
         await own.insertItem(`new-${at}`, 'text');
         await own.moveItem(idOf(at));
         await own.deleteItem(idOf(at + 3));

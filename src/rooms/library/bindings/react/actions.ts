@@ -6,7 +6,11 @@ import { logIfUnseen } from './unseen-errors.ts';
 
 /** The result of `useAction`: the state of one component's calls to an action. */
 export interface ActionState<Arguments extends readonly unknown[], Result> {
-  /** Calls the action. A failure also goes to `error`, so a handler may ignore the promise. */
+  /**
+   * Calls the action. A failure also goes to `error`, so a handler may ignore the promise.
+   *
+   * The function is stable across renders. After an unmount or `close`, errors are logged to the console.
+   */
   readonly run: (...args: Arguments) => Promise<Result>;
   /** True while any call is in flight. */
   readonly pending: boolean;

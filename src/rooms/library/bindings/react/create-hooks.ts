@@ -41,9 +41,18 @@ import {
 export interface HooksConfig<V, S extends Schemas, A, C extends Schemas, K extends ClientKind = 'member'> {
   /** The options of `openCluster`. Their codec and schemas type the hooks. */
   readonly options: ClusterOptions<V, S>;
-  /** Calls `withActions`, and returns its result. */
+  /**
+   * Calls `withActions`, and returns its result.
+   *
+   * It is called when the room opens, and after each hot reload.
+   */
   readonly actions?: (cluster: Client<NoInfer<V>, NoInfer<S>, K>) => Actions<A, NoInfer<V>, NoInfer<S>>;
-  /** Maps channel names to the Standard Schemas that validate their values. */
+  /**
+   * Maps channel names to the Standard Schemas that validate their values.
+   *
+   * Schemas must be synchronous. `send` throws a `TypeError` for an invalid value, and listeners receive only valid,
+   * parsed values.
+   */
   readonly channels?: C;
 }
 

@@ -6,7 +6,12 @@ import { textAt, withText } from './text-path.ts';
 import { usePredictedKey } from './views.ts';
 
 export interface FieldOptions<Path extends string = string> {
-  /** The property to edit, such as `title` or `address.city`. Absent: the key's whole value is the text. */
+  /**
+   * The property to edit, such as `title` or `address.city`. Absent: the key's whole value is the text.
+   *
+   * The field saves with `update`, and `createHooks` checks the path's type. It creates a missing object, so store the
+   * object first if its schema requires other properties.
+   */
   readonly path?: Path | undefined;
   /**
    * A function that saves the text instead of the default write. It must return the promise of its write. After a
@@ -40,6 +45,15 @@ const SAVE_TIMEOUT_MS = 30_000;
 /**
  * Binds a text field to a key, or to a property of its value. Passing a function is short for `{ save }`. The last
  * writer wins.
+ *
+ * - The draft is preserved during IME composition. A missing or null value appears as empty text. Any other value that
+ *   is not a string sets `error`, and the field ignores changes.
+ * - The field sends one write at a time, followed by the newest text, even after it unmounts. If you pass events to
+ *   `onChange`, transforms such as `trim()` become visible on blur.
+ * - Unsaved text stays in the field, with `error` set. It is retried with backoff, and `pending` stays true. After your
+ *   own error, `invalid`, `forbidden` or `outdated`, only the next change tries again.
+ * - A reload or closing the room loses unsaved text. A provider that unmounts waits up to a minute for it. After an
+ *   unmount or `close`, errors are logged to the console.
  */
 export function useField(key: string, options: SaveText | FieldOptions = {}): FieldState {
   const { path, save } = parseOptions(options);

@@ -34,6 +34,11 @@ export interface ProviderSettings {
   /**
    * If true, creates a new cluster instead of opening the one that `options.invitation` names. To prevent a browser
    * without a link from creating one, set `options.create` to false.
+   *
+   * It ignores `invitation` and `roomId`, and `options.from` restores a backup. It creates one room even under Strict
+   * Mode, hot reloads and `<Activity>`, and repeats `onCreate` only when it is remounted. An app's providers that
+   * receive `create` within a second share that room. To create another, first replace `create` with the member link or
+   * `roomId`, which preserves the children's state.
    */
   readonly create?: boolean;
   /** Called with the member link of the newly created cluster. */
@@ -63,7 +68,12 @@ export type ClusterProviderProps<K extends ClientKind = 'member'> = ProviderSett
     readonly actions?: (cluster: Client<Json, NoSchemas, K>) => Record<keyof Actions<unknown>, unknown>;
   } & (
     | {
-        /** The options of `openCluster`. A different `app`, `signaling`, `invitation` or `roomId` opens another cluster. */
+        /**
+         * The options of `openCluster`. A different `app`, `signaling`, `invitation` or `roomId` opens another cluster.
+         *
+         * An `invitation` without a link, such as `#faq` or an empty string, has no effect. New `schemas` make views
+         * parse their entries again, so define them outside components. Changes to other options are ignored.
+         */
         readonly options: ClusterOptions<unknown, Schemas> & Pick<CreateOptions, 'from'>;
         readonly cluster?: undefined;
       }

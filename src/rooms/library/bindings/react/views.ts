@@ -57,7 +57,15 @@ export function useStatus(): Client['status'] {
   return useSyncExternalStore(subscribe, read, read);
 }
 
-/** Returns a live snapshot of the entries in `scope`. A string is treated as a key prefix. */
+/**
+ * Returns a live snapshot of the entries in `scope`. A string is treated as a key prefix.
+ *
+ * It returns local data with `stale: true` until it is `loaded`. For guests, that needs the `cache` option.
+ *
+ * When the range of a prefix changes, for example because "Load more" raises `limit`, the hook keeps its entries until
+ * the new ones arrive. `loaded` is false meanwhile, so render `entries` regardless. A range that does not overlap the
+ * previous one is a different list, and starts empty, or with a guest's cached entries.
+ */
 export function useEntries<V = Json>(scope: string | LiveRange): Snapshot<V> {
   const cluster: Pick<Cluster<V>, 'live'> = useClient<V>();
   return useRangeView((options) => cluster.live(options), scopeOf(scope), LOADING, [cluster]);
@@ -98,7 +106,11 @@ function scopeOf(scope: string | LiveRange): LiveRange {
   return typeof scope === 'string' ? { prefix: scope } : scope;
 }
 
-/** The tabs that are present. With a `value`, this tab is among them while the component is mounted. */
+/**
+ * The tabs that are present. With a `value`, this tab is among them while the component is mounted.
+ *
+ * Only one component should pass a value.
+ */
 export function usePresence<V = Json>(name: string, value?: V): PresenceState<V> {
   const cluster: Pick<Cluster<V>, 'presence'> = useClient<V>();
   const [, fail] = useState();

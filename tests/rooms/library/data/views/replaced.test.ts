@@ -1,6 +1,4 @@
-import { transformSync } from 'esbuild';
 import { describe, expect, it } from 'vitest';
-import { codeBlocksOf } from '../../../../../scripts/testing/code-blocks.mjs';
 import { createRandom, nextInteger } from '../../../../../src/core/common/random.ts';
 import { withActions } from '../../../../../src/rooms/library/actions/index.ts';
 import type { Entry, LiveOptions, LiveView } from '../../../../../src/rooms/library/index.ts';
@@ -11,6 +9,7 @@ import { openWith, type Tx } from '../../../../support/sim-actions.ts';
 import { visit } from '../../../../support/sim-guests.ts';
 import { inTabs, SimTabs } from '../../../../support/sim-tabs.ts';
 import { frameOf, framesIn } from '../../../../support/view-frames.ts';
+import { recipeScript } from '../../../../support/recipes.ts';
 
 const SEEDS = Array.from({ length: Number(process.env['RANGE_SEEDS'] ?? 2) }, (_, index) => index + 1);
 const PATIENT = { timeoutMs: 60_000 };
@@ -239,10 +238,7 @@ it(
   }),
 );
 
-const recipe = (await codeBlocksOf('docs/library-reference.md')).find(
-  ({ heading }) => heading === 'Load more',
-);
-const { code } = transformSync(recipe?.code ?? '', { loader: 'ts' });
+const recipe = recipeScript('load-more.ts');
 const PAGE_SIZE = 3;
 
 type Entries = readonly Entry<unknown>[];
@@ -257,8 +253,8 @@ async function openList(live: (options: LiveOptions) => unknown, reverse: boolea
       return live(options);
     },
   };
-  const call = `showTickets({ reverse: ${reverse}, pageSize: ${PAGE_SIZE} })`;
-  const { loadMore } = await play<{ loadMore: () => void }>({ code }, { room, render }, call);
+  const call = `showList(room, { prefix: 'ticket/', reverse: ${reverse}, pageSize: ${PAGE_SIZE} }, render)`;
+  const { loadMore } = await play<{ loadMore: () => void }>(recipe, { room, render }, call);
   return { frames, reverse, loadMore, limits };
 }
 
