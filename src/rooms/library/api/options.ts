@@ -163,7 +163,7 @@ export interface CreateOptions<V = string, S extends Schemas = NoSchemas> extend
    * get new ids. The room inherits the timers and the highest actions `version`. Its clock comes from the restoring
    * device, so use one with the correct date and the latest code.
    *
-   * The file can be UTF-8, or UTF-16 with a byte-order mark. It can have any line endings, or be a single JSON array.
+   * The file must be UTF-8. It can have any line endings, or be a single JSON array.
    * If it is truncated, corrupt, from another app or in a newer format, the call throws `bad-backup` and stores
    * nothing.
    *
