@@ -45,6 +45,11 @@ function describeOfStore(operation: StoreOperation): string {
   switch (f) {
     case 'transact': {
       const { if: conditions, then, else: otherwise } = input;
+      const values = conditions.flatMap((one) =>
+        'value' in one ? `${show(one.key)} ${show(one.value)}` : [],
+      );
+      const isRead = then.length + otherwise.length === 0 && values.length === conditions.length;
+      if (isRead && isKnown && applied) return `read ${values.join(', ') || 'nothing'}${at}`;
       const when = conditions.length === 0 ? '' : `if ${conditions.map(describeCondition).join(' and ')}: `;
       const instead = otherwise.length === 0 ? '' : `, else ${describeChanges(otherwise)}`;
       const response = isKnown ? (applied ? '' : ', did not apply') : doubtOf(operation);

@@ -22,6 +22,18 @@ const CHARACTER_WIDTH = 6.8;
 /** The maximum number of bars, which keeps rendering fast. A longer history is cropped to the part with the error. */
 const MAX_DRAWN = 2000;
 const NOTE_HEIGHT = 18;
+const FAULT_HEIGHT = 24;
+
+export interface DrawnFault {
+  readonly kind: 'network' | 'pause' | 'crash' | 'reload';
+  readonly label: string;
+  /** Fractional positions between those of the history's events. `to` is Infinity if the fault has not ended. */
+  readonly from: number;
+  readonly to: number;
+}
+
+/** An operation or a fault, between two positions of the history. */
+type Span = Pick<DrawnFault, 'label' | 'from' | 'to'>;
 
 /**
  * Returns the orders to draw: the linearization if there is one, and otherwise the longest valid partial orders. The
@@ -33,25 +45,34 @@ export function ordersOf({ linearization, failure }: KeyResult): readonly (reado
 
 /**
  * Draws one row for each process. The horizontal position is the order of events. `clock` formats a history timestamp,
- * which is in nanoseconds. A long history is cut to the part around `centre`.
+ * which is in nanoseconds. A long history is cut to the part around `centre`. Faults get rows above the processes.
  */
 export function drawKey(
   key: KeyResult,
   order: readonly HistoryOperation[],
   clock: (nanoseconds: number) => string = inMs,
   centre: HistoryOperation | null = null,
+  allFaults: readonly DrawnFault[] = [],
 ): string {
   const { operations, note } = drawnOf(key, centre);
   const processes = [...new Set(operations.map(({ process }) => process))];
-  const { offsets, length } = placeEvents(operations, key.key);
+  const faults = faultsDuring(allFaults, operations);
+  const spans = operations.map((one) => ({
+    from: one.call,
+    to: one.return,
+    label: describeOperation(one, key.key),
+  }));
+  const { offsets, length } = placeEvents([...faults, ...spans]);
+  const faultRows = rowsOf(faults);
+  const top = MARGIN + new Set(faultRows).size * FAULT_HEIGHT;
   const start = Math.max(
     90,
     CHARACTER_WIDTH * Math.min(MAX_NAME, Math.max(...processes.map((name) => name.length))) + MARGIN,
   );
   const width = 2 * MARGIN + start + length;
-  const height = 2 * MARGIN + processes.length * LANE_HEIGHT + (note === null ? 0 : NOTE_HEIGHT);
+  const height = top + MARGIN + processes.length * LANE_HEIGHT + (note === null ? 0 : NOTE_HEIGHT);
   const x = (event: number): number => start + MARGIN + (offsets.get(event) ?? length);
-  const y = (process: string): number => MARGIN + processes.indexOf(process) * LANE_HEIGHT;
+  const y = (process: string): number => top + processes.indexOf(process) * LANE_HEIGHT;
   const drawn = new Set(operations.map(({ id }) => id));
   const last = order.at(-1);
   const replayed = replay(key, order, ({ id }) => drawn.has(id) || id === last?.id);
@@ -79,8 +100,12 @@ export function drawKey(
     (process) =>
       `<text class="lane" x="${MARGIN}" y="${y(process) + 18}">${escapeHtml(process.slice(0, MAX_NAME))}</text>`,
   );
+  const bands = faults.map((fault, at) =>
+    drawFault(fault, x, MARGIN + (faultRows[at] ?? 0) * FAULT_HEIGHT, height),
+  );
+  if (faults.length > 0) lanes.push(`<text class="lane" x="${MARGIN}" y="${MARGIN + 14}">Faults</text>`);
   const told = note === null ? '' : `<text x="${MARGIN}" y="${height - MARGIN}">${note}</text>`;
-  return `<svg width="${width}" height="${height}" role="group" aria-label="operations over time">${lanes.join('')}${path(order, drawn, x, y)}${bars.join('')}${told}</svg>`;
+  return `<svg width="${width}" height="${height}" role="group" aria-label="operations over time">${bands.join('')}${lanes.join('')}${path(order, drawn, x, y)}${bars.join('')}${told}</svg>`;
 }
 
 /**
@@ -103,21 +128,53 @@ function drawnOf(
   return { operations: operations.slice(from, after), note: `Operations ${first} to ${last} of ${all}` };
 }
 
+/** The faults that overlap the period of the operations. */
+function faultsDuring(faults: readonly DrawnFault[], operations: readonly HistoryOperation[]): DrawnFault[] {
+  const first = operations[0]?.call ?? 0;
+  const last = Math.max(...operations.map((one) => (Number.isFinite(one.return) ? one.return : one.call)));
+  return faults.filter(({ from, to }) => from < last + 1 && to > first);
+}
+
+/** Gives each fault the first row that is free at its start. The faults must be sorted by their start. */
+function rowsOf(faults: readonly DrawnFault[]): number[] {
+  const ends: number[] = [];
+  return faults.map(({ from, to }) => {
+    const free = ends.findIndex((end) => end <= from);
+    const row = free === -1 ? ends.length : free;
+    ends[row] = to;
+    return row;
+  });
+}
+
+/** Draws a labelled bar, and shades the operations below it. */
+function drawFault(
+  { kind, label, from, to }: DrawnFault,
+  x: (event: number) => number,
+  y: number,
+  height: number,
+): string {
+  const width = x(to) - x(from);
+  const box = `x="${x(from)}" y="${y}" width="${width}"`;
+  const why = escapeHtml(`Fault: ${label}.`);
+  return `<g class="fault ${kind}"><rect class="shade" ${box} height="${height - y}"/><g tabindex="0" role="img" data-why="${why}" aria-label="${why}"><rect ${box} height="${BAR_HEIGHT}"/><text x="${x(from) + TEXT_PADDING}" y="${y + 14}">${escapeHtml(abbreviate(label, width))}</text></g></g>`;
+}
+
 /** The horizontal offset of each event, such that each bar has room for its text. A bar without a return ends at `length`. */
-function placeEvents(
-  operations: readonly HistoryOperation[],
-  key: string,
-): { readonly offsets: ReadonlyMap<number, number>; readonly length: number } {
-  const returning = new Map(operations.map((operation) => [operation.return, operation]));
-  const events = new Set([...operations.map(({ call }) => call), ...returning.keys()]);
+function placeEvents(spans: readonly Span[]): {
+  readonly offsets: ReadonlyMap<number, number>;
+  readonly length: number;
+} {
+  // Of the spans that end together, only the one that starts last can lack room.
+  const returning = new Map(spans.toSorted((a, b) => a.from - b.from).map((span) => [span.to, span]));
+  const events = new Set([...spans.map(({ from }) => from), ...returning.keys()]);
   const offsets = new Map<number, number>();
   let length = -EVENT_WIDTH;
   for (const event of [...events].sort((a, b) => a - b)) {
     length += EVENT_WIDTH;
     const ended = returning.get(event);
     if (ended !== undefined) {
-      const wanted = Math.ceil(CHARACTER_WIDTH * describeOperation(ended, key).length) + 2 * TEXT_PADDING;
-      length = Math.max(length, (offsets.get(ended.call) ?? 0) + Math.min(wanted, MAX_TEXT_WIDTH));
+      const wanted = Math.ceil(CHARACTER_WIDTH * ended.label.length) + 2 * TEXT_PADDING;
+      length = Math.max(length, (offsets.get(ended.from) ?? 0) + Math.min(wanted, MAX_TEXT_WIDTH));
     }
     offsets.set(event, length);
   }

@@ -39,6 +39,8 @@ it.each<[string, Scripted[]]>([
     'if "a" is nothing and "b" has revision 2 and "c" has version 3 and "job" is held with token 4: nothing, else delete "a", did not apply',
     transact({ if: CONDITIONS, else: [{ delete: 'a' }] }, { applied: false }),
   ],
+  ['read "a" "1", "b" "1"', transact({ if: items('a', 'b') })],
+  ['if "a" is "1": nothing, did not apply', transact({ if: items('a') }, { applied: false })],
   ['if "a" is "1": nothing, failed', transact({ if: items('a') }, { type: 'fail', revision: 7 })],
   [
     'entries "x", read "x1" "1", "x2" "1" at revision 7',

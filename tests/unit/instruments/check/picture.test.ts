@@ -157,6 +157,34 @@ describe('a picture', () => {
     ]);
   });
 
+  it('draws the faults of its period between the events, in rows above the processes', () => {
+    const key = keyOf([...put('1'), ...get('1'), ...get('1')]);
+    const svg = drawKey(key, [], undefined, null, [
+      { kind: 'pause', label: 'before the first call', from: -0.8, to: -0.2 },
+      { kind: 'network', label: 'around the first read', from: 1.5, to: 3.5 },
+      { kind: 'crash', label: 'to the end', from: 2.5, to: Infinity },
+      { kind: 'reload', label: 'A reloaded', from: 3.6, to: 3.7 },
+      { kind: 'pause', label: 'after a later call', from: 6.5, to: 6.6 },
+    ]);
+    const faults = read<Point & { width: number; text: string }>(
+      svg,
+      /"><rect x="(?<x>[^"]*)" y="(?<y>[^"]*)" width="(?<width>[^"]*)" height="20"\/><text[^>]*>(?<text>[^<]*)/g,
+    );
+    expect(faults.map(({ text, y }) => [text, y])).toEqual([
+      ['around the first read', 12],
+      ['to the end', 36],
+      ['A reloaded', 12],
+    ]);
+    const { bars, size } = shapesIn(svg);
+    const edges = (shape?: { x: number; width: number }): number[] =>
+      shape ? [shape.x, shape.x + shape.width] : [];
+    const [from = 0, to = 0] = edges(faults[0]);
+    const places = bars.flatMap(edges).map((x) => (x < from ? 'before' : x < to ? 'during' : 'after'));
+    expect(places).toEqual(['before', 'before', 'during', 'during', 'after', 'after']);
+    expect(bars[0]?.y).toBe(64);
+    expect(edges(faults[1])[1]).toBe(size.x - 12);
+  });
+
   it('can be drawn without an order, and with the caller’s clock', () => {
     const key = keyOf([...put('1'), ...ending('info', call({ f: 'entries' }))]);
     expect(shapesIn(drawKey(key, [], (time) => `T${time}`)).bars.map(({ why }) => why)).toEqual([
