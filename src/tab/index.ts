@@ -10,7 +10,7 @@ export { watchWorker } from './browser/node-worker.ts';
 export { browserPlatform } from './browser/platform.ts';
 export { MemberTab } from './member-tab.ts';
 export { findMissingNeed, hasWebRtc, type MissingNeed } from './net/needs.ts';
-export type { NodeWorker, PageMesh } from './supervisor/platform.ts';
+export type { NodeWorker, PageMesh, Platform } from './supervisor/platform.ts';
 
 // The node in the worker
 export type { PageMessages } from './supervisor/connections.ts';

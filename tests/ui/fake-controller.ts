@@ -158,6 +158,10 @@ export class FakeController implements PageController {
       ready: () => Promise.resolve(this.view.status),
       status: () => Promise.resolve(this.view.status),
       startAnew: () => this.#called('startAnew'),
+      check: {
+        start: () => this.#called('check.start'),
+        finish: () => Promise.reject(new Error('No check.')),
+      },
       raft: this.#createRaft(),
       cluster: this.#createShared(),
       abd: {

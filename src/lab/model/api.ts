@@ -24,6 +24,7 @@ export type {
   SessionResult,
   WriteResult,
 } from '../../shared/base/results.ts';
+export type { HistoryEvent } from '../../instruments/check/history/history.ts';
 export type { Span } from '../../instruments/trace/merging/export.ts';
 export type { TracePage } from '../../instruments/trace/log/pages.ts';
 export type { AlgorithmModule, AlgorithmNode, AlgorithmOperations } from '../node/custom/module.ts';
@@ -189,6 +190,20 @@ export interface TestRunOptions {
   faults?: string[];
 }
 
+/** The result of `check.finish`. */
+export interface CheckReport {
+  /** `unknown` if the search ran out of time or memory. */
+  verdict: 'linearizable' | 'not linearizable' | 'unknown';
+  /** The number of operations in the history, whatever their outcome. */
+  operations: number;
+  /** Lines that explain the verdict. Empty if the history is linearizable. */
+  explanation: string[];
+  /** The calls of all tabs, in the format of `tabraft check` (docs/testing/checker.md). */
+  history: HistoryEvent[];
+  /** A self-contained page that draws the history and the faults. */
+  html: string;
+}
+
 /** An action on a node. `crash` terminates the worker abruptly, and the node stays down until `restart`. */
 export type NodeAction = 'pause' | 'resume' | 'restart' | 'crash' | 'campaign' | 'wipe';
 
@@ -265,6 +280,13 @@ export interface Tabraft {
     page(after: number): Promise<TracePage>;
     /** The recorded inputs to this node's cores, for `npm run replay`. Rejects if recording is off. */
     recording(): Promise<string>;
+  };
+  /** Checks your own workload for linearizability, one check at a time in each browser profile. */
+  check: {
+    /** Resolves once every tab records its calls. Rejects if a member has no tab in this browser profile. */
+    start(): Promise<void>;
+    /** Ends the check, from any tab. Rejects if the history may lack a write. */
+    finish(): Promise<CheckReport>;
   };
   /** Consistency tests of this cluster, one at a time. */
   tests: {

@@ -71,7 +71,7 @@ function without(rules: readonly FaultRule[], others: readonly FaultRule[]): Fau
 }
 
 /** Rules with the same name, such as those of a preset, count as one fault. */
-function describeRules(rules: readonly FaultRule[]): string[] {
+export function describeRules(rules: readonly FaultRule[]): string[] {
   const sentences = new Map<string, string[]>();
   for (const rule of rules) {
     const name = faultName(rule.id);

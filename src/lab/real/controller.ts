@@ -16,6 +16,7 @@ import {
 import type { PageConfig } from '../../shared/config/schema.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
 import type { Tabraft } from '../model/api.ts';
+import { BrowserJournal, type Journal } from './api/check/journal.ts';
 import { invoke } from './api/cluster-port.ts';
 import { createApi, createPort, type ApiDeps } from './api/create-api.ts';
 import { pageTime } from '../model/page-time.ts';
@@ -88,6 +89,7 @@ export class LabController implements PageController {
     copy: Pick<OfflineCopy, 'view' | 'onChange'>,
     onCreated: (controller: LabController) => void,
     platform = browserPlatform(takeWorker),
+    journal: Journal = new BrowserJournal(),
   ): Promise<void> {
     const fragment = parseFragment(location.hash);
     if (fragment.kind === 'invalid' || fragment.kind === 'foreign') throw new Error(DAMAGED_LINK);
@@ -104,7 +106,7 @@ export class LabController implements PageController {
       outlivesStops: true,
     };
     await MemberTab.open(setup, async (tab: MemberTab<LabHandle, PageConfig>) => {
-      const controller = new LabController(config, signalingUrl, copy, tab);
+      const controller = new LabController(config, signalingUrl, copy, tab, journal);
       onCreated(controller);
       await controller.#start();
     });
@@ -115,6 +117,7 @@ export class LabController implements PageController {
     private readonly signalingUrl: string,
     private readonly copy: Pick<OfflineCopy, 'view' | 'onChange'>,
     private readonly tab: MemberTab<LabHandle, PageConfig>,
+    private readonly journal: Journal,
   ) {
     this.#notices = new NoticeLog(config.servers, () => this.#member?.status?.name ?? null);
     const deps = this.#apiDeps();
@@ -303,6 +306,9 @@ export class LabController implements PageController {
     return {
       config: this.config,
       data: this.tab.data,
+      journal: this.journal,
+      platform: this.tab.setup.platform,
+      clusterId: () => this.tab.supervisor.keys.clusterId,
       member: () => this.#member,
       status: () => statusOf(this.#member, this.tab.supervisor.keys.clusterId),
       view: () => this.#buildView(),

@@ -34,6 +34,7 @@ export function createSimulatedApi(parts: SimulatedParts, name: string): Tabraft
     status,
     ready: status,
     startAnew: reject,
+    check: { start: reject, finish: reject },
     // The page uses `cluster` only to put an ephemeral key, which the simulation does not support.
     cluster: { put: reject } as unknown as Tabraft['cluster'],
     node: {
@@ -85,6 +86,7 @@ function operationDeps(parts: SimulatedParts, name: string): OperationDeps {
   };
   return {
     config,
+    record: (call, run) => run(call),
     // The cast is safe because each response matches its call's type. A simulated node always responds, so `within`
     // needs no timer.
     calls: calls as OperationDeps['calls'],

@@ -248,6 +248,10 @@ export const STORAGE_KEYS = {
   labRunningTest: define('sessionStorage', 'tab', () => 'tabraft.interrupted-test'),
   /** The results of this tab's consistency tests. If lost, a reload erases them. */
   labTestResults: define('sessionStorage', 'tab', () => 'tabraft.test-results'),
+  /** Why a tab could not store the running check's history. If lost, the check omits the calls that threw for that reason. */
+  labCheckError: define('localStorage', 'site', () => 'tabraft.check-error'),
+  /** The keys of a member's writes with unknown outcomes. If lost, a check may blame the algorithm for such a write. */
+  labOpenWrites: define('localStorage', 'member', ofMember('open-writes')),
   /** A component's inputs. If lost, a reload resets them. */
   labInputs: define('sessionStorage', 'tab', (component: string) => `tabraft.typed.${component}`),
   /** The chosen theme. `public/theme.js` reads it too. If lost, the page follows the system. */

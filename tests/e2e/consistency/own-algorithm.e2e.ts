@@ -43,6 +43,7 @@ test('a module keeps its values across reloads, obeys fault rules, and hangs onl
   const instances = async () =>
     new Set((await Promise.all(tabs.map(status))).map((one) => one.outcome === 'ok' && one.instance)).size;
   await expect.poll(instances).toBe(1);
+  await a.page.evaluate(() => window.tabraft.check.start());
   expect(await put(a, 'color', 'red')).toMatchObject({ outcome: 'ok' });
   expect(await a.get('color')).toEqual({ outcome: 'ok', value: null });
 
@@ -69,6 +70,11 @@ test('a module keeps its values across reloads, obeys fault rules, and hangs onl
   await expect.poll(() => lines.join('\n')).toMatch(hang);
   await c.page.evaluate(() => window.tabraft.node.restart());
   await expect.poll(() => get(c, 'color')).toEqual({ outcome: 'ok', value: 'red' });
+
+  const { verdict, history } = await b.page.evaluate(() => window.tabraft.check.finish());
+  expect(verdict).toBe('linearizable');
+  expect(history).toContainEqual(expect.objectContaining({ type: 'info', f: 'put', key: 'custom:size' }));
+  expect(history.at(-1)).toMatchObject({ type: 'ok', key: 'custom:color', value: 'red' });
 });
 
 test('each mistake in a module is reported with its place, and Raft keeps running', async ({
@@ -86,6 +92,8 @@ test('each mistake in a module is reported with its place, and Raft keeps runnin
     code: 'invalid',
     reason: expect.stringContaining(`my (own) register.js${reason}`),
   });
+  const start = () => tab.page.evaluate(() => window.tabraft.check.start());
+  await start();
   expect(await put(tab, 'color', 'red')).toMatchObject({ outcome: 'ok' });
 
   await load(`export default function start(node) {
@@ -97,6 +105,8 @@ test('each mistake in a module is reported with its place, and Raft keeps runnin
     };
   }`);
   expect(await get(tab, 'color')).toEqual({ outcome: 'ok', value: null });
+  await expect(start()).rejects.toThrow('already running');
+  await expect(tab.page.evaluate(() => window.tabraft.check.finish())).rejects.toThrow('emptied');
   await expect
     .poll(() => status(tab))
     .toMatchObject({ error: expect.stringMatching(/\.js:2:\d+: TypeError: node.missing is not a function/) });

@@ -10,6 +10,7 @@ import { OperationRecords } from '../../../src/lab/use/operation-records.ts';
 import type { WorkerPlatform } from '../../../src/node/platform/platform.ts';
 import type { Thread } from '../../../src/sim/threads/thread.ts';
 import { SimTab } from '../../../src/rooms/simulated-browser/tab.ts';
+import { journalOf } from './journal.ts';
 import { inRealm, type Realm } from './globals.ts';
 
 const NO_COMPONENT = {
@@ -39,15 +40,23 @@ export class LabTab extends SimTab {
     return inRealm(node.realm, () => node.api.report()?.status ?? null);
   }
 
-  async load(): Promise<void> {
+  async load(hash = ''): Promise<void> {
     this.#realm = this.#realmOf(this.page);
+    this.#realm.location.hash = hash;
     const copy = { view: { state: 'ready', detail: null, update: null }, onChange: () => undefined } as const;
     const onCreated = (controller: LabController): void => {
       this.#controller = controller;
     };
     const platform = this.hook().simulated?.platform;
     await inRealm(this.#realm, () =>
-      LabController.open(this.config, 'wss://app.test/signaling', copy, onCreated, platform),
+      LabController.open(
+        this.config,
+        'wss://app.test/signaling',
+        copy,
+        onCreated,
+        platform,
+        journalOf(this.browser).viewFrom(this.page),
+      ),
     );
   }
 

@@ -1,4 +1,4 @@
-import { whyNotStartAnew, type SharedData } from '../../../tab/index.ts';
+import { whyNotStartAnew, type Shared, type SharedData } from '../../../tab/index.ts';
 import type { PageConfig } from '../../../shared/config/schema.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
 import type { ClusterPort } from '../../model/cluster-port.ts';
@@ -7,16 +7,16 @@ import type { Tests } from '../../consistency/page-tests.ts';
 import type { LinkCounters, Status, Tabraft } from '../../model/api.ts';
 import { NO_NODE, type LabHandle } from '../tabs/lab-handle.ts';
 import type { RemoteCallOutcome } from '../tabs/remote-nodes.ts';
+import { watchedCluster } from './check/cluster.ts';
+import { CallRecorder, type RecorderDeps } from './check/recorder.ts';
 import { createClusterPort } from './cluster-port.ts';
 import { createNodeActions, running } from './node-actions.ts';
 import { createOperations } from './operations.ts';
 import { DEFAULT_READY_TIMEOUT_MS, untilReady, type ReadyDeps } from './ready.ts';
 import { createTrace } from './trace.ts';
 
-export interface ApiDeps extends Pick<ReadyDeps, 'view' | 'startedAt' | 'isCreating' | 'onChange'> {
+export interface ApiDeps extends RecorderDeps, Pick<ReadyDeps, 'view' | 'startedAt' | 'isCreating'> {
   readonly config: PageConfig;
-  /** This tab's member, or null if none has been started yet. */
-  member(): LabHandle | null;
   status(): Status;
   readonly data: SharedData<string>;
   restart(wipe: boolean): Promise<void>;
@@ -34,9 +34,12 @@ export function createApi(deps: ApiDeps): Tabraft {
   const { config } = deps;
   const member = (): LabHandle | null => deps.member();
   const status = (): Promise<Status> => freshStatus(deps);
-  return {
+  const recorder = new CallRecorder(deps);
+  const cluster = watchedCluster(deps.data, recorder);
+  const api: Tabraft = {
     ...createOperations({
       config,
+      record: recorder.record,
       calls: deps.data.calls,
       running: () => (member()?.isRunning === true ? member() : null),
       snapshot: member,
@@ -59,7 +62,11 @@ export function createApi(deps: ApiDeps): Tabraft {
       if (rejection !== null) throw new Error(rejection);
       await deps.startAnew();
     },
-    cluster: deps.data,
+    cluster,
+    check: {
+      start: async () => (await import('./check/check.ts')).start(recorder, api),
+      finish: async () => (await import('./check/check.ts')).finish(recorder),
+    },
     node: createNodeActions(deps),
     trace: createTrace({
       node: () => running(member()).node,
@@ -80,16 +87,17 @@ export function createApi(deps: ApiDeps): Tabraft {
       run: (name, options) => deps.tests().api.run(name, options),
       cancel: () => deps.tests().api.cancel(),
       history: () => deps.tests().api.history(),
-      agent: agentOnDemand(deps.data),
+      agent: agentOnDemand(cluster),
     },
   };
+  return api;
 }
 
 /**
  * Loads the test agent on first use, because few pages need it. If loading fails, for example because the page is
  * reloading, the call fails as `unreachable`.
  */
-function agentOnDemand(data: SharedData<string>): Agent {
+function agentOnDemand(data: Shared): Agent {
   let agent: Agent | undefined;
   return async (...call) => {
     const loaded = await import('../../consistency/library/agent.ts').catch(messageOf);

@@ -1,13 +1,16 @@
 import type { Remote } from 'comlink';
 import type {
+  Consistency,
   Failure,
   FaultRule,
   LabInstruction,
   LinkCounters,
   LogEntryView,
   PingResult,
+  ReadResult,
   SessionResult,
   SessionUse,
+  StatesResult,
   Tabraft,
   WriteResult,
 } from '../../model/api.ts';
@@ -30,6 +33,7 @@ import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 import { readAllStates } from './all-states.ts';
 import { createCustom } from './custom.ts';
 import type { WithNode } from './with-node.ts';
+import type { RecordCall } from './check/entries.ts';
 import { pingMember } from './ping.ts';
 import type { LabHandle } from '../tabs/lab-handle.ts';
 
@@ -39,6 +43,7 @@ const LONGEST_SNAPSHOT_MS = 600_000;
 export interface OperationDeps {
   readonly config: PageConfig;
   readonly calls: Pick<DataCalls, 'write' | 'call'>;
+  readonly record: RecordCall;
   running(): Pick<LabHandle, 'node' | 'within'> | null;
   snapshot(): Pick<LabStatus, 'members'> | null;
   rules(): FaultRule[];
@@ -100,7 +105,7 @@ export function createOperations(
   return {
     raft: createRaft(deps, withNode),
     abd: createAbd(deps),
-    custom: createCustom(deps.config, withNode),
+    custom: createCustom(deps.config, withNode, deps.record),
     faults: createFaults(deps),
     ping: (name) => pingMember({ ping, between: (member) => deps.between(member), pingFrom }, name),
   };
@@ -110,7 +115,7 @@ export function createOperations(
  * Implements `tabraft.raft` on top of the library's calls. It takes raw instructions and returns failures as values.
  */
 function createRaft(deps: OperationDeps, withNode: WithNode): Tabraft['raft'] {
-  const { config, calls } = deps;
+  const { config, calls, record } = deps;
   const { limits, timing } = config;
 
   async function transact(instructions: LabInstruction[], options: WriteOptions): Promise<WriteResult> {
@@ -118,7 +123,20 @@ function createRaft(deps: OperationDeps, withNode: WithNode): Tabraft['raft'] {
     const session = checkSession(options?.session);
     const problem = checkInstructions(instructions, limits);
     if (problem !== null) return { outcome: 'failed', code: 'invalid', reason: problem };
-    return calls.write(instructions, timeoutMs, session);
+    return record({ f: 'write', algorithm: 'raft', instructions, session }, (call) =>
+      calls.write(call.instructions, timeoutMs, call.session),
+    );
+  }
+
+  async function readStates(keys: readonly string[] | null, consistency: Consistency): Promise<StatesResult> {
+    const timeoutMs = timing.requestTimeoutMs;
+    if (keys === null) return readAllStates((call) => withNode(timeoutMs, call), consistency, timeoutMs);
+    const result = await calls.call({ method: 'items', of: keys, consistency }, timeoutMs);
+    if (result.outcome !== 'ok') throw new Error(result.reason);
+    const { items, commitIndex, lastIndex } = result;
+    const values = new Map(items.map(({ key, value }) => [key, value]));
+    const states = Object.fromEntries(keys.map((key) => [key, values.get(key) ?? null]));
+    return { states, commitIndex, lastIndex };
   }
 
   async function change(kind: 'promote' | 'remove' | 'transfer', name: string): Promise<WriteResult> {
@@ -133,8 +151,10 @@ function createRaft(deps: OperationDeps, withNode: WithNode): Tabraft['raft'] {
       const problem = checkKey(key, limits.keyBytes);
       if (problem !== null) return { outcome: 'failed', code: 'invalid', reason: problem };
       const consistency = consistencyOf(options, typeError);
-      const result = await calls.call({ method: 'items', of: [key], consistency }, timeoutMs);
-      return result.outcome === 'ok' ? { outcome: 'ok', value: result.items[0]?.value ?? null } : result;
+      return record({ f: 'get', algorithm: 'raft', key }, async (): Promise<ReadResult> => {
+        const result = await calls.call({ method: 'items', of: [key], consistency }, timeoutMs);
+        return result.outcome === 'ok' ? { outcome: 'ok', value: result.items[0]?.value ?? null } : result;
+      });
     },
     put: (key, value, options) => transact([{ op: 'SET', key, val: value }], options),
     cas: (key, expected, value, options) =>
@@ -151,18 +171,12 @@ function createRaft(deps: OperationDeps, withNode: WithNode): Tabraft['raft'] {
       return withNode<SessionResult>(timeoutMs, (node) => node.openSession(timeoutMs));
     },
     async states(keys, options) {
-      const timeoutMs = timing.requestTimeoutMs;
       const consistency = consistencyOf(options, typeError);
       const problem = keys === undefined ? null : checkKeys(keys, limits.keyBytes);
       if (problem !== null) throw new TypeError(problem);
-      if (keys === undefined)
-        return readAllStates((call) => withNode(timeoutMs, call), consistency, timeoutMs);
-      const result = await calls.call({ method: 'items', of: keys, consistency }, timeoutMs);
-      if (result.outcome !== 'ok') throw new Error(result.reason);
-      const { items, commitIndex, lastIndex } = result;
-      const values = new Map(items.map(({ key, value }) => [key, value]));
-      const states = Object.fromEntries(keys.map((key) => [key, values.get(key) ?? null]));
-      return { states, commitIndex, lastIndex };
+      return record({ f: 'states', algorithm: 'raft', keys: keys ?? null }, (call) =>
+        readStates(call.keys, consistency),
+      );
     },
     log: (range) => readLog(deps, range ?? {}),
     removeMember: (name) => change('remove', name),
@@ -181,20 +195,25 @@ function createRaft(deps: OperationDeps, withNode: WithNode): Tabraft['raft'] {
   };
 }
 
-function createAbd({ config, calls }: OperationDeps): Tabraft['abd'] {
+function createAbd({ config, calls, record }: OperationDeps): Tabraft['abd'] {
   const { limits } = config;
   return {
     async get(key, options) {
       const timeoutMs = timeoutOf(options, config.timing.requestTimeoutMs, typeError);
       const problem = checkKey(key, limits.keyBytes);
       if (problem !== null) return { outcome: 'failed', code: 'invalid', reason: problem };
-      return calls.call({ method: 'readRegister', key }, timeoutMs);
+      return record({ f: 'get', algorithm: 'abd', key }, () =>
+        calls.call({ method: 'readRegister', key }, timeoutMs),
+      );
     },
     async put(key, value, options) {
       const timeoutMs = timeoutOf(options, config.timing.requestTimeoutMs, typeError);
       const problem = checkKey(key, limits.keyBytes) ?? checkValue(value, limits.valueBytes);
       if (problem !== null) return { outcome: 'failed', code: 'invalid', reason: problem };
-      return calls.call({ method: 'writeRegister', key, value }, timeoutMs);
+      const instructions = [{ op: 'SET', key, val: value }] as const;
+      return record({ f: 'write', algorithm: 'abd', instructions, session: null }, () =>
+        calls.call({ method: 'writeRegister', key, value }, timeoutMs),
+      );
     },
   };
 }
