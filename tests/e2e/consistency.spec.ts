@@ -2,7 +2,7 @@
 // Run this file with `npm run test:e2e -- consistency.spec`, or copy it to write your own tests.
 
 import { expect, test, type BrowserContext, type Page } from '@playwright/test';
-import type { Algorithm } from 'tabraft/lab';
+import type { Algorithm, Consistency, LabInstruction } from 'tabraft/lab';
 
 const ALGORITHMS: Algorithm[] = ['raft', 'abd'];
 const OK = { outcome: 'ok' };
@@ -117,6 +117,44 @@ test('Fibonacci state machine: concurrent tabs apply each step exactly once', as
     expect(read).toEqual({ outcome: 'ok', value: '0 1 1 2 3 5 8 13 21 34 55' });
   }
 });
+
+/** Runs in a tab. Ada pays Bob, unless another tab was faster. Any call may fail or have an unknown outcome. */
+async function payTen(options: { consistency: Consistency; timeoutMs: number }): Promise<void> {
+  const { raft } = window.tabraft;
+  const [ada, bob] = await Promise.all([raft.get('ada', options), raft.get('bob', options)]);
+  if (ada.outcome !== 'ok' || bob.outcome !== 'ok') return;
+  const payment: LabInstruction[] = [
+    { op: 'ASSERT', key: 'ada', val: ada.value },
+    { op: 'ASSERT', key: 'bob', val: bob.value },
+    { op: 'SET', key: 'ada', val: String(Number(ada.value) - 10) },
+    { op: 'SET', key: 'bob', val: String(Number(bob.value) + 10) },
+  ];
+  await raft.transact(payment, options);
+}
+
+for (const consistency of ['linearizable', 'local'] as const) {
+  const expected = consistency === 'local' ? 'not linearizable' : 'linearizable';
+  test(`bank transfers under faults are ${expected} with ${consistency} reads`, async ({ context }, info) => {
+    const { A, B, C } = await openThreeTabs(context);
+    const transfer = (tab: Page, timeoutMs = 10_000) => tab.evaluate(payTen, { consistency, timeoutMs });
+
+    await A.evaluate(() => window.tabraft.check.start());
+    await A.evaluate(() => window.tabraft.faults.preset('isolate', 'C'));
+    await Promise.all([transfer(A), transfer(B)]);
+    await transfer(C, 500); // C has missed those transfers.
+    await A.evaluate(() => window.tabraft.faults.clear().then(() => window.tabraft.node.crash()));
+    await Promise.all([transfer(A), transfer(B), transfer(C)]);
+    await A.reload();
+    await A.waitForFunction(() => 'tabraft' in window);
+    await Promise.all([transfer(A), transfer(B), transfer(C)]);
+    const { states } = await B.evaluate(() => window.tabraft.raft.states(['ada', 'bob']));
+
+    const { verdict, explanation, html } = await A.evaluate(() => window.tabraft.check.finish());
+    await info.attach('history.html', { body: html, contentType: 'text/html' });
+    expect(verdict, explanation.join('\n')).toBe(expected);
+    expect(Number(states['ada']) + Number(states['bob'])).toBe(0);
+  });
+}
 
 test('persistence: Raft and ABD keep their data through a reload of all tabs', async ({ context }) => {
   const { A, B, C } = await openThreeTabs(context);

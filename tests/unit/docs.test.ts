@@ -20,6 +20,7 @@ const PAGES = PATHS.filter((path) => path.endsWith('.md'));
 const EXAMPLES = [
   'my-raft/rules.ts',
   'lab.spec.ts',
+  'workload.mjs',
   'tests/e2e/mine.spec.ts',
   'src/lab/texts-de',
   'src/lab/inspect/terms.ts',

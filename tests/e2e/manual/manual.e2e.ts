@@ -10,7 +10,7 @@ import { PLAIN, STRICT, typeErrorsOf } from '../support/type-errors.ts';
 
 // The manual, as the package ships it.
 
-const PLAIN_PAGES = ['README.md', 'docs/recipes.md', 'docs/signaling.md'];
+const PLAIN_PAGES = ['README.md', 'docs/own-algorithm.md', 'docs/recipes.md', 'docs/signaling.md'];
 const LAB_PAGE = 'docs/lab-api.md';
 /** tutorial.e2e.ts checks it step by step. */
 const TUTORIAL = 'docs/tutorial.md';
@@ -78,6 +78,7 @@ test('the code blocks for apps have the right types, also when an app with schem
 test('the code blocks and recipes in plain JavaScript call the package correctly', async () => {
   const given = `declare const server: import('node:http').Server, room: import('tabraft').Cluster;
     declare const createSignalingServer: typeof import('tabraft/signaling').createSignalingServer;
+    interface Window { tabraft: import('tabraft/lab').Tabraft }
     declare function isSignedIn(request: import('node:http').IncomingMessage): boolean;
     interface ImportMeta { env: { PROD: boolean } }
     declare function show(what: unknown): void;
