@@ -46,6 +46,9 @@ export class ListClient {
     const ending = pass.endings.get(REVOKED) ?? pass.endings.get(EXPIRED);
     // Skip an invitation that may or may not have expired yet.
     if (ending?.lastWrite === null) return;
+    // If nobody has used it since it expired, it is still stored, and a date that is set back makes it valid again.
+    const hasRevived = found !== undefined && this.app.cluster.now() <= (pass.expiresAt ?? 0);
+    if (ending?.invariant === 'expired' && hasRevived) return;
     const guests = connected.filter((stay) => stay.pass === pass).map(({ id }) => id);
     const expected = ending === undefined ? describe(guests, [...pass.endings.keys()]) : 'absent';
     const tabs = found?.guests.flatMap(({ id, tabs: count }) => Array<string>(count).fill(id)) ?? [];
