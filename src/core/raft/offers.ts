@@ -28,6 +28,20 @@ export function planOffer(raft: Raft, { unoffered }: Leadership, origin: Origin,
   unoffered.set(node, placements);
 }
 
+/**
+ * Records that entries wait in the queue of the member's link. Until it has acknowledged them, it gets offers only for
+ * its own requests. Others would add a packet per entry to a full line, and later entries carry the commit index anyway.
+ */
+export function noteQueue({ leadership }: Raft, member: MemberId): void {
+  const progress = leadership?.progress.get(member);
+  if (progress !== undefined) progress.queuedIndex = progress.nextIndex - 1;
+}
+
+function hasQueue({ progress }: Leadership, id: MemberId): boolean {
+  const known = progress.get(id);
+  return known !== undefined && known.matchIndex < known.queuedIndex;
+}
+
 /** Sends the commit offers that are due. Runs at the end of each of the leader's turns. */
 export function sendOffers(raft: Raft, leadership: Leadership): void {
   const stored = raft.rules.offeredIndex(raft.disk.durableIndex, raft.log.lastIndex);
@@ -52,7 +66,7 @@ function offerToVoters(raft: Raft, leadership: Leadership, stored: number): void
   if (leadership.offerRounds >= MAX_OFFER_ROUNDS) return;
   if (!raft.rules.mayCommit(stored, raft.log.termAt(stored), raft.commitIndex, raft.term)) return;
   const receivers = voters(configurationInForce(raft).configuration).filter(
-    (id) => lacksOffer(leadership, id, stored) && canUseOffer(raft, leadership, id, stored),
+    (id) => lacksOffer(leadership, id, stored) && !hasQueue(leadership, id) && canUseOffer(raft, leadership, id, stored),
   );
   for (const to of receivers) sendOffer(raft, leadership, { to, storedIndex: stored, placements: [] });
   if (receivers.length > 0) leadership.offerRounds += 1;
@@ -69,7 +83,8 @@ function offerCommitted(raft: Raft, leadership: Leadership): void {
   let hasSent = false;
   for (const [to, progress] of leadership.progress) {
     const isTold = Math.max(progress.commitIndexSent, progress.offeredIndex) >= commitIndex;
-    if (isTold || progress.nextIndex <= commitIndex || !readsOffers(raft, to)) continue;
+    if (isTold || progress.nextIndex <= commitIndex) continue;
+    if (hasQueue(leadership, to) || !readsOffers(raft, to)) continue;
     sendOffer(raft, leadership, { to, storedIndex: commitIndex, placements: [] });
     hasSent = true;
   }

@@ -43,6 +43,8 @@ export interface Progress {
   commitIndexSent: number;
   /** The index in the last offer to this member (`offers.ts`). */
   offeredIndex: number;
+  /** The last index that had been sent when this member's link last reported a queue (`offers.ts`). */
+  queuedIndex: number;
   /** The highest ReadIndex round that this member has confirmed (dissertation §6.4). */
   readRound: number;
   /**
@@ -83,6 +85,7 @@ export function createProgress(nextIndex: number, tick: number): Progress {
     sinceTick: tick,
     commitIndexSent: 0,
     offeredIndex: 0,
+    queuedIndex: 0,
     readRound: 0,
     heardAtTick: tick,
     calledAtTick: 0,

@@ -149,6 +149,7 @@ function handleInput(raft: Raft, input: Input): void {
       return;
     case 'delivering':
       postponeRetries(raft, input.member);
+      offers.noteQueue(raft, input.member);
       return;
     case 'roundTrip':
       handleRoundTrip(raft, input.ms);

@@ -280,6 +280,18 @@ describe('the only voter in an app’s room', () => {
     expect([cluster.raft('B').commitIndex, offered(cluster)]).toEqual([WRITTEN, ['B4']]);
   });
 
+  it('sends no offer to a learner until it has acknowledged the entries in its link’s queue', () => {
+    const cluster = alone();
+    write(cluster, 'A');
+    cluster.input('A', { type: 'delivering', member: id('B') });
+    write(cluster, 'A');
+    persist(cluster, 'A', 'A');
+    expect(offered(cluster)).toEqual([]);
+    cluster.isLost = () => false;
+    persist(cluster, 'B');
+    expect(offered(cluster)).toEqual(['B5']);
+  });
+
   it('sends at most three commit offers per tick', () => {
     const cluster = alone();
     writeAndStore(cluster, 5);
@@ -334,6 +346,16 @@ describe('the leader in an app’s room', () => {
     cluster.tick(1, 'A');
     writeAndStore(cluster, 'AA');
     expect(offered(cluster).slice(-2)).toEqual(['B4', 'C4']);
+  });
+
+  it('leaves out a voter whose link has a queue, unless that voter reads', () => {
+    const cluster = ledInApp();
+    write(cluster, 'A');
+    cluster.input('A', { type: 'delivering', member: id('C') });
+    persist(cluster, 'A');
+    expect(offered(cluster)).toEqual(['B4']);
+    read(cluster, 'C');
+    expect(offered(cluster)).toEqual(['B4', 'C4']);
   });
 
   it('offers no entry that it has committed', () => {
