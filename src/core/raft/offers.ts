@@ -66,7 +66,10 @@ function offerToVoters(raft: Raft, leadership: Leadership, stored: number): void
   if (leadership.offerRounds >= MAX_OFFER_ROUNDS) return;
   if (!raft.rules.mayCommit(stored, raft.log.termAt(stored), raft.commitIndex, raft.term)) return;
   const receivers = voters(configurationInForce(raft).configuration).filter(
-    (id) => lacksOffer(leadership, id, stored) && !hasQueue(leadership, id) && canUseOffer(raft, leadership, id, stored),
+    (id) =>
+      lacksOffer(leadership, id, stored) &&
+      !hasQueue(leadership, id) &&
+      canUseOffer(raft, leadership, id, stored),
   );
   for (const to of receivers) sendOffer(raft, leadership, { to, storedIndex: stored, placements: [] });
   if (receivers.length > 0) leadership.offerRounds += 1;

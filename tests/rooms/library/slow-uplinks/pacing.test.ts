@@ -38,7 +38,7 @@ describe('sustained writes on a slow uplink', () => {
   );
 
   it(
-    'share bandwidth with another member’s download',
+    'stay near the line’s rate during another member’s download, and leave it no lasting backlog',
     inTabs(async (tabs) => {
       const [writer] = await tabs.gather('a');
       await fillRows(writer.cluster, 20);
@@ -46,9 +46,9 @@ describe('sustained writes on a slow uplink', () => {
       const { cluster } = await tabs.open();
       await tabs.sleep(2000);
       const saving = keepSaving(tabs, writer, 20_000, 6000);
-      void saving.then(() => keepSaving(tabs, writer, 20_000, 20_000));
-      expect((await saving) / bytesPerMs(DSL.mbps)).toSatisfy((share: number) => share > 0.3 && share < 0.7);
-      await tabs.sleep(16_000);
+      void saving.then(() => keepSaving(tabs, writer, 20_000, 30_000));
+      expect((await saving) / bytesPerMs(DSL.mbps)).toSatisfy((share: number) => share > 0.7 && share < 1.4);
+      await tabs.sleep(24_000);
       expect(await timed(tabs, cluster.put('small', 'x'))).toBeLessThan(2000);
     }, NEARBY),
   );
