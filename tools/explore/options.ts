@@ -23,7 +23,23 @@ const NOTES = `Operations. A search defaults to the first line, and a walk to bo
   ${USUAL_OPERATIONS.join()}
   ${OPERATIONS.slice(USUAL_OPERATIONS.length).join()}
 
-Exit status: 0 passed; 1 an invariant is violated; 2 bad usage; 3 unfinished.`;
+  campaign    an election without a pre-vote
+  timeout     an election timeout, a heartbeat, ABD's retransmission or a call's deadline
+  crash       a restart, which loses pending disk writes
+  snapshot    a member compacts its log
+  change      the leader changes to any other set of voters, or ABD to any other replicas
+  remove      the leader removes a member
+  transfer    the leader transfers its leadership
+  duplicate   a message arrives twice
+  repeatable  a write that the Raft core retries
+  delete      ABD writes null
+  toggle      the leader promotes or demotes one member
+  hurry       an early election, because the leader seems to have left
+  busy        a node handles its next two inputs in one turn
+  tick        one tick of a node's clock; time passes only here and in a timeout
+
+Exit status: 0 passed; 1 an invariant is violated; 2 bad usage; 3 unfinished, because a search reached the
+time limit, would need more than 2 GB, or met an endless exchange of messages that stops once the faults end.`;
 
 const BOUNDS = ['members', 'operations', 'among', 'slow', 'ordered'];
 

@@ -17,7 +17,14 @@ const NAMES = Object.keys(AREAS);
 const SOURCE = /^(src|signaling)\/.*\.(ts|mjs)$/;
 const DESCRIPTION =
   'Makes small random edits, one at a time, and reports those that no test detects (docs/testing/mutants.md). The working tree does not change.';
-const NOTES = `Exit status: 0 all edits were killed; 1 one was not, or a test fails without an edit;
+const NOTES = `Verdicts:
+  killed     a test failed, hung or used far more CPU time than usual, but passed without the edit
+  survived   all tests within the budget passed
+  unreached  no Node test runs the line; tools/mutate/suites.ts lists the excluded tests
+  undecided  the test also failed without the edit, or was killed or exceeded 20 minutes
+The signaling server's tests run only if --tests selects them.
+
+Exit status: 0 all edits were killed; 1 one was not, or a test fails without an edit;
 2 bad usage, or there are no edits to make.`;
 
 const COMMAND = toolCommand('mutate', DESCRIPTION, NOTES)

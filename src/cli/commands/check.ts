@@ -21,7 +21,8 @@ import { exitStatusOf, toolCommand, UsageError } from './usage.ts';
 const DESCRIPTION = `Checks whether client histories are linearizable. See ${HOME.doc('testing/checker.md')}.`;
 
 const NOTES = `Exit status: 0 all histories are linearizable; 1 one is not; 2 bad usage, or a file cannot be read,
-is ambiguous or has no successful operation; 3 a verdict is unknown; 130 interrupted.`;
+is ambiguous or has no successful operation; 3 a verdict is unknown; 130 interrupted.
+With several files, 2 takes precedence over 1, and 1 over 3.`;
 
 const COMMAND = toolCommand('check', DESCRIPTION, NOTES)
   .argument(
@@ -46,7 +47,7 @@ const COMMAND = toolCommand('check', DESCRIPTION, NOTES)
       .argParser(duration(1, 86_400_000))
       .default(30_000, '30s'),
   )
-  .option('--html <file>', 'write a page that shows the histories and the verdicts')
+  .option('--html <file>', 'write a page that shows the verdicts, and up to 2,000 operations per key')
   .option('--json', `print one JSON object per file instead of text${HOME.aboutJson}`);
 
 const SUPPORTED_FORMATS = `The supported formats are JSON Lines, a JSON array, and the EDN of Jepsen, Knossos and Porcupine

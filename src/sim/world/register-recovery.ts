@@ -21,7 +21,11 @@ const REMOVAL_MS = 10_000;
 const RECOVERY_MS = 30_000;
 const POLL_MS = 250;
 
-/** Continues a run whose faults have all ended. */
+/**
+ * Continues a run whose faults have all ended.
+ *
+ * It adds two rounds, which do not affect the trace hash. `--keep` cannot remove them, and lab links omit them.
+ */
 export async function checkRegisterRecovery(world: World, seed: number): Promise<Violation | null> {
   const random = createRandom(seed ^ 0xca7c);
   for (let count = 1; count <= CLIENTS; count += 1) world.addClient(`r${count}`);

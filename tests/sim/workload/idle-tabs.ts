@@ -34,6 +34,9 @@ export interface HealedTab {
 /**
  * Checks that each member can write and each tab becomes idle. Without `idle`, only counters and queues are checked.
  * The caller must advance virtual time while this waits.
+ *
+ * Counters of unfinished work, such as open writes and the bytes in credit windows and queues, must return to exactly
+ * zero. The check cannot see a timer that expires during the wait.
  */
 export async function checkIdleTabs(
   referee: Referee,

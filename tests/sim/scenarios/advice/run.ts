@@ -30,7 +30,13 @@ export const MUST_HAPPEN_WITH_ADVICE = [
   'united',
 ];
 
-/** Runs one seed in which outages, forks and deploys strike a room, and its users do what their status advises. */
+/**
+ * Runs one seed in which outages, forks and deploys strike a room, and its users do what their status advises.
+ *
+ * Some users click late, click twice or close the tab halfway. They must reach one working room in a bounded number
+ * of steps. All disks are read around each step: every write must remain in a room or a rollback, unless the limit of
+ * three rollbacks, or `drop-writes` on a full disk, discards it.
+ */
 export async function runAdvice(options: SeedOptions): Promise<RunResult> {
   const { seed, mutant } = options;
   const room = new DayRoom(options, drawShape(options), false, ROUND_TRIPS_MS);

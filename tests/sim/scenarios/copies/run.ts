@@ -33,7 +33,13 @@ interface Backup {
   readonly role: string;
 }
 
-/** Runs one seed in which a browser's storage returns to an earlier moment, or is copied to a second browser. */
+/**
+ * Runs one seed in which a browser's storage returns to an earlier moment, or is copied to a second browser.
+ *
+ * Replicas must never diverge silently or mix two histories, and every reported fork must be real. These checks use
+ * only the tabs' views and statuses. Raft's invariants are checked only until the copy, because Raft assumes that
+ * disks never go back in time.
+ */
 export async function runCopies(options: SeedOptions): Promise<RunResult> {
   const { seed, mutant } = options;
   const room = new DayRoom(options, drawShape(options), false);

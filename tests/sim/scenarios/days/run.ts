@@ -24,7 +24,12 @@ export const MUST_HAPPEN_IN_DAYS = [
   'error newer-copy',
 ];
 
-/** Runs one seed of several days: people come in the morning, go in the evening, and only some of them return. */
+/**
+ * Runs one seed of several days: people come in the morning, go in the evening, and only some of them return.
+ *
+ * Users sometimes call `startAnew()`. After each event, every tab must either write or correctly report who is
+ * missing. Every acknowledged write must survive in some browser, unless a caller chose to drop it.
+ */
 export async function runDays(options: SeedOptions): Promise<RunResult> {
   const { seed, mutant } = options;
   const room = new DayRoom(options, drawShape(options));

@@ -76,7 +76,17 @@ function ofGuest(event: string): string {
   return `guest ${event}`;
 }
 
-/** Runs one seed of members and guests: invitations come and go under faults, the faults end, and all must settle. */
+/**
+ * Runs one seed of members and guests: invitations come and go under faults, the faults end, and all must settle.
+ *
+ * Every value carries a label that says who may see it, and all traffic to guests is inspected. It must not contain a
+ * value that was replaced before the guest's invitation existed. One guest bypasses the library to send forbidden
+ * requests. While a host stalls, no tab may receive a guest's channel values out of order, and a guest's presence
+ * must not go backward. At the end, only open guest tabs may have the reserved key of a connection. A second room
+ * then has a fork, mixed action versions or a timer that never returns.
+ *
+ * `tests/rooms/library/guests/fuzz.isolated.test.ts` adds malformed input and floods.
+ */
 export async function runGuests(options: SeedOptions): Promise<RunResult> {
   const run = new GuestRun(options);
   await run.scenario.referee.watch(() => run.play(), options.mutant);

@@ -44,6 +44,9 @@ export const MUST_HAPPEN_WHEN_IDLE = [
 /**
  * Runs one seed of a room that is mostly idle. In each episode it becomes quiescent, a fault strikes at a chosen
  * moment, and it becomes quiescent again.
+ *
+ * Responsive tabs must keep their locks, unresponsive tabs must lose them in time, and no call may wait for the next
+ * ping. A lone tab sends no pings, so a room of one browser opens several.
  */
 export async function runIdle(options: SeedOptions): Promise<RunResult> {
   const { seed, mutant } = options;

@@ -29,7 +29,13 @@ const LOCAL_MS = 20;
  */
 const IDLE: IdleTab = { pageTimers: 3, listeners: 2, sockets: 1, workerTimers: 5 };
 
-/** Runs one seed of whole tabs: the cluster forms, clients call it under faults, the faults end, and all must settle. */
+/**
+ * Runs one seed of whole tabs: the cluster forms, clients call it under faults, the faults end, and all must settle.
+ *
+ * The clients compare their results with the oracle, and actions are replayed in log order against a sequential
+ * model. Half of the faults target a lock holder. Twenty seconds after a fault, calls must succeed again and locks
+ * must no longer be lost.
+ */
 export async function runTabs(options: SeedOptions): Promise<RunResult> {
   const run = new TabRun(options);
   const { referee } = run;

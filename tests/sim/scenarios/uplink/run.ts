@@ -31,7 +31,18 @@ export function mustHappenOnUplinks(rooms: RoomChoice): string[] {
   return [...kinds, ...FAULTS, 'direct', 'relayed', 'leader writes', 'follower writes'];
 }
 
-/** Runs one bulk transfer over slow lines, while all members do their ordinary work. In some seeds, a fault interrupts it. */
+/**
+ * Runs one bulk transfer over slow lines, while all members do their ordinary work. In some seeds, a fault interrupts
+ * it.
+ *
+ * The transfer must cause no election, and take at most twice the time that the bandwidth requires. The leader may
+ * send 1.4 times the payload, apart from background traffic. Other members' writes may take two seconds, and their
+ * actions three. After an interruption, a second attempt must succeed.
+ *
+ * Other seeds test a departure after a large write, a sudden slowdown, an almost unusable line, a stuck call, or
+ * large writes among elections, pauses and reloads. Seeds also draw sites, whose devices reach each other without a
+ * limit and share one uplink.
+ */
 export async function runUplink(options: SeedOptions): Promise<RunResult> {
   const { seed, mutant } = options;
   const room = new UplinkRoom(options);

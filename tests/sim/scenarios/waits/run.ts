@@ -16,7 +16,12 @@ export const MUST_HAPPEN_IN_WAITS = [
   ),
 ];
 
-/** Runs one seed of timed calls. Each episode has one fault, calls in all tabs, and a recovery period. */
+/**
+ * Runs one seed of timed calls. Each episode has one fault, calls in all tabs, and a recovery period.
+ *
+ * Once its tab is connected and a quorum is open, a call must finish within the documented bound. No call may wait
+ * longer while the status is `ready` without a message.
+ */
 export async function runWaits(options: SeedOptions): Promise<RunResult> {
   const { seed, mutant } = options;
   const room = new WaitRoom(options);
