@@ -25,8 +25,10 @@ export interface NodeConfig {
     readonly pendingRequests: number;
     readonly appendBytes: number;
     readonly inflightAppends: number;
+    /** Catch-up is also capped at 1 MiB, in messages of 128 KiB, and each link adapts to its bandwidth. */
     readonly inflightBytes: number;
     readonly snapshotEntries: number;
+    /** Counts the applied entries after compression. */
     readonly snapshotBytes: number;
     readonly retainedEntries: number;
   };

@@ -15,7 +15,8 @@ const { timing: TIMING, limits: LIMITS, storage: STORAGE, servers: SERVERS } = N
 /**
  * The schema of `config.json` (docs/configuration.md), for the page and the server alike. Every key
  * has a default, an unknown key is an error, and each problem names its path, what was expected and
- * what was found.
+ * what was found. If a key appears twice, the last one wins and a warning is logged. A fault rule may name a member
+ * that a later tab will be, but not one that no tab can be.
  */
 
 export type Checked<T> = { ok: true; config: T } | { ok: false; problems: string[] };
@@ -315,7 +316,8 @@ export function parseFaultRule(
 
 /**
  * Applies the options set in the page's query string (docs/configuration.md). Parameters that are not named like an
- * option are ignored.
+ * option are ignored. One that differs only in case, or names a `timing` or `limits` option without an override, is an
+ * error.
  */
 export function applyUrlOverrides(config: Config, search: URLSearchParams): Checked<PageConfig> {
   const problems: string[] = [];
