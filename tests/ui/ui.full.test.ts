@@ -781,7 +781,7 @@ describe('the test panel', () => {
   test('Run all runs each test, and stops at one that does not pass', async () => {
     const run = vi.spyOn(controller.api.tests, 'run').mockResolvedValue(testReport());
     await button('Run all').click();
-    expect(run).toHaveBeenCalledTimes(18);
+    expect(run).toHaveBeenCalledTimes(20);
     run.mockClear().mockResolvedValue(testReport({ passed: false }));
     await button('Run all').click();
     expect(run).toHaveBeenCalledTimes(1);

@@ -1,10 +1,10 @@
 import { writeFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, extname, join } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
-import { isAlgorithm } from '../../lab/model/algorithms.ts';
+import { isAlgorithm, isBuiltIn } from '../../lab/model/algorithms.ts';
 import type { TestReport } from '../../lab/model/api.ts';
 import { formatHistory } from '../../instruments/check/history/history.ts';
-import type { Algorithm } from '../../lab/model/endpoint.ts';
+import { endpointOf, type Algorithm } from '../../lab/model/endpoint.ts';
 import { countOf, endOf } from '../../lab/consistency/report.ts';
 import { runTest } from '../../lab/consistency/runner.ts';
 import { findTest, SCENARIOS, TESTS } from '../../lab/consistency/common/catalog.ts';
@@ -12,6 +12,7 @@ import { FAULT_KINDS } from '../../lab/consistency/tests/faults.ts';
 import { shellOption } from '../../shared/text/shell.mjs';
 import { DRIVEN_ACTIONS, DrivenCluster } from '../drive/driven-cluster.ts';
 import { startServer, type RunningServer } from '../../../signaling/http.ts';
+import { whyNoAlgorithm } from '../../../signaling/site/algorithm-file.ts';
 import { readConfig } from '../../../signaling/site/services.ts';
 import { unreadConfigNotice } from '../../../signaling/site/unread-config.ts';
 import { NODE_DEFAULTS, type NodeConfig } from '../../shared/config/node-config.ts';
@@ -55,7 +56,11 @@ function commandOf(assets: ToolAssets) {
       'the number of tabs, from 1 to 9 (default: one per configured server)',
       integer(1, 9),
     )
-    .option('--algorithm <name>', 'raft, abd or both', 'both')
+    .option(
+      '--algorithm <name>',
+      `raft, abd, both, a .js file with your own algorithm, or custom for the one that the server at --url runs (${HOME.doc('own-algorithm.md')})`,
+      'both',
+    )
     .option(
       '--test <name>',
       'run only this test; may be repeated (default: all tests that the tabs can run, until one finds a safety violation)',
@@ -117,6 +122,8 @@ interface Options {
   /** The names of the configured servers. The cluster has no more voters than these. */
   readonly servers: readonly string[];
   readonly algorithms: readonly Algorithm[];
+  /** The file with the user's algorithm. Null for the built-in ones, and for the one that `url` serves. */
+  readonly module: string | null;
   /** The tests to run, or null for all tests that are possible with this number of tabs. */
   readonly tests: readonly string[] | null;
   readonly seed: number;
@@ -136,7 +143,7 @@ interface Planned {
 async function main(assets: ToolAssets): Promise<number> {
   const flags = parse(commandOf(assets)).opts();
   const { url, config } = flags;
-  const algorithms = algorithmsOf(flags.algorithm);
+  const { algorithms, module } = algorithmsOf(flags.algorithm, url);
   for (const name of flags.test ?? []) expectTest(name, algorithms);
   const configured = url === undefined ? serversIn(config ?? assets.configFile) : await serversAt(url);
   const servers = configured.map(({ name }) => name);
@@ -144,6 +151,7 @@ async function main(assets: ToolAssets): Promise<number> {
     url,
     json: flags.json ?? false,
     algorithms,
+    module,
     tests: flags.test ?? null,
     tabs: flags.tabs ?? servers.length,
     servers,
@@ -193,10 +201,19 @@ function mismatchOf({ tabs, servers }: Options): string | null {
     : null;
 }
 
-function algorithmsOf(text: string): Algorithm[] {
-  if (text === 'both') return ['raft', 'abd'];
-  if (isAlgorithm(text)) return [text];
-  throw new UsageError(`--algorithm: expected raft, abd or both, received "${text}"`);
+function algorithmsOf(text: string, url: string | undefined): Pick<Options, 'algorithms' | 'module'> {
+  if (text === 'both') return { algorithms: ['raft', 'abd'], module: null };
+  if (isAlgorithm(text) && (isBuiltIn(text) || url !== undefined))
+    return { algorithms: [text], module: null };
+  if (extname(text) === '')
+    throw new UsageError(`--algorithm: expected raft, abd, both or a .js file, received "${text}"`);
+  if (url !== undefined)
+    throw new UsageError(
+      '--algorithm: with --url, give the file to that server, and use --algorithm custom here',
+    );
+  const problem = whyNoAlgorithm(text);
+  if (problem !== null) throw new UsageError(problem);
+  return { algorithms: ['custom'], module: text };
 }
 
 /** The chosen tests, each with every algorithm that it supports. */
@@ -238,7 +255,7 @@ async function run(assets: ToolAssets, options: Options): Promise<number> {
   let server: RunningServer | null = null;
   let cluster: DrivenCluster | null = null;
   try {
-    if (options.url === undefined) server = await serve(assets, options.config);
+    if (options.url === undefined) server = await serve(assets, options);
     const url = options.url ?? `http://localhost:${server?.port ?? 0}/`;
     log.clear();
     printError(`Opening ${plural(options.tabs, 'tab')} at ${url} …`);
@@ -251,10 +268,12 @@ async function run(assets: ToolAssets, options: Options): Promise<number> {
       onTrace: (name, lines) => log.writeTrace(name, lines),
     });
     const reports = await runAll(options, cluster, plan);
-    for (const { name, text } of await cluster.recordings()) log.writeRecording(name, text);
+    // Recordings hold only the inputs of Raft and ABD.
+    const recordings = options.algorithms.every(isBuiltIn) ? await cluster.recordings() : [];
+    for (const { name, text } of recordings) log.writeRecording(name, text);
     if (!options.json) summarize(reports);
     if (interrupt.signal.aborted) return 130;
-    return reports.every(({ passed }) => passed) ? 0 : 1;
+    return !cluster.hang.aborted && reports.every(({ passed }) => passed) ? 0 : 1;
   } finally {
     await cluster?.close();
     await server?.close();
@@ -277,8 +296,15 @@ function reasonOf(error: unknown): string {
   return error.cause instanceof Error ? error.cause.message : error.message;
 }
 
-async function serve(assets: ToolAssets, configFile = assets.configFile): Promise<RunningServer> {
-  return startServer({ port: 0, host: null, distDir: await assets.page(), configFile });
+async function serve(assets: ToolAssets, { config, module }: Options): Promise<RunningServer> {
+  const configFile = config ?? assets.configFile;
+  return startServer({
+    port: 0,
+    host: null,
+    distDir: await assets.page(),
+    configFile,
+    algorithmFile: module,
+  });
 }
 
 async function runAll(
@@ -289,24 +315,36 @@ async function runAll(
   const isDefault = options.tests === null;
   const reports: TestReport[] = [];
   for (const [at, planned] of plan.entries()) {
-    if (interrupt.signal.aborted) break;
-    const { name } = planned.test;
-    if (
-      isDefault &&
-      cluster.traces.eventCount === 0 &&
-      SCENARIOS.some((scenario) => scenario.name === name)
-    ) {
-      printError(`Skipping ${name}, because tracing is off.`);
+    if (interrupt.signal.aborted || cluster.hang.aborted) break;
+    const obstacle = isDefault ? await whySkipped(cluster, planned) : null;
+    if (obstacle !== null) {
+      printError(`Skipping ${planned.test.name}, because ${obstacle}.`);
       continue;
     }
     const report = await runOne(options, cluster, planned, `test ${at + 1} of ${plan.length}`);
     reports.push(report);
-    if (isDefault && report.violations !== undefined && at + 1 < plan.length) {
+    if (!isDefault || report.passed || at + 1 === plan.length) continue;
+    if (!isBuiltIn(planned.algorithm)) {
+      printError('Skipping the remaining tests. Choose others with --test.');
+      break;
+    }
+    if (report.violations !== undefined) {
       printError('Skipping the remaining tests, because the violation may have corrupted the cluster.');
       break;
     }
   }
   return reports;
+}
+
+/** Returns why the default run leaves out a test, or null if it does not. */
+async function whySkipped(cluster: DrivenCluster, { test, algorithm }: Planned): Promise<string | null> {
+  if (SCENARIOS.some(({ name }) => name === test.name))
+    return cluster.traces.eventCount === 0 ? 'tracing is off' : null;
+  if (test.name === 'durability')
+    return (await cluster.status()).isInMemory === true ? 'nothing is stored' : null;
+  if (test.name !== 'state-machine' || isBuiltIn(algorithm)) return null;
+  const status = await endpointOf(cluster, (await cluster.status()).name ?? '').custom.status();
+  return status.outcome === 'ok' && !status.hasCas ? 'the algorithm has no cas' : null;
 }
 
 async function runOne(
@@ -319,7 +357,7 @@ async function runOne(
   const { test, algorithm } = planned;
   const tell = json ? printError : print;
   const progress = new ProgressLine();
-  tell(`\n${test.name} (${algorithm}, seed ${seed})`);
+  tell(`\n${test.name} (${options.module ?? algorithm}, seed ${seed})`);
   const { report, history } = await runTest(
     // Wait for all configured voters, because a test needs fewer, and would start while the rest are still learners.
     { name: test.name, voters: tabs < servers.length ? test.voters : servers.length },
@@ -329,7 +367,7 @@ async function runOne(
       actions: DRIVEN_ACTIONS,
       traces: cluster.traces,
       addVoter: () => cluster.addVoter(),
-      signal: interrupt.signal,
+      signal: AbortSignal.any([interrupt.signal, cluster.hang]),
       onStep: (text) => {
         progress.clear();
         tell(`  ${text}`);
@@ -354,13 +392,13 @@ async function runOne(
 
 /** The command that repeats a test. */
 function repeating(
-  { url, config, tabs, seed, durationMs, faults }: Options,
+  { url, config, module, tabs, seed, durationMs, faults }: Options,
   { test, algorithm }: Planned,
 ): string {
   const args = [
     ...(url === undefined ? [] : [shellOption('--url', url)]),
     ...(config === undefined ? [] : [shellOption('--config', config)]),
-    `--tabs ${tabs} --algorithm ${algorithm} --test ${test.name} --seed ${seed}`,
+    `--tabs ${tabs} ${shellOption('--algorithm', module ?? algorithm)} --test ${test.name} --seed ${seed}`,
     ...(test.name === 'nemesis'
       ? [`--duration ${durationMs / 1000}s`, ...faults.map((kind) => `--fault ${kind}`)]
       : []),

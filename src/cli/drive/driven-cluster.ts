@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,6 +15,7 @@ import type {
 import type { ClusterPort, MemberAction } from '../../lab/model/cluster-port.ts';
 import { timeoutOf, unanswered, unreached, type Method } from '../../lab/model/endpoint.ts';
 import { TraceMonitor } from '../../lab/consistency/common/trace-monitor.ts';
+import { ENDLESS_LOOP } from '../../lab/node/custom/path.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { RealBrowser, statusOf, untilLoaded, untilReady } from './browser.ts';
 
@@ -26,7 +28,7 @@ export interface DrivenOptions {
   readonly executablePath: string;
   readonly url: string;
   readonly tabs: number;
-  /** Called with a notice for the user, such as a sandbox warning, before the first tab opens. */
+  /** Called with a notice for the user, such as a sandbox warning. */
   onNotice(text: string): void;
   /** Called for each line in a tab's console. `name` is the tab's member, or null if it never became one. */
   onLine(name: string | null, line: string): void;
@@ -62,6 +64,9 @@ export class DrivenCluster implements ClusterPort {
     page: (name, after) => this.#tracePage(name, after),
     onLines: (name, lines) => this.options.onTrace(name, lines),
   });
+  readonly #hang = new AbortController();
+  /** Aborts when a tab reports that the user's algorithm blocks its worker. */
+  readonly hang = this.#hang.signal;
   #isClosed = false;
 
   private constructor(
@@ -77,7 +82,8 @@ export class DrivenCluster implements ClusterPort {
     if (browser.sandboxNotice !== null) options.onNotice(browser.sandboxNotice);
     const cluster = new DrivenCluster(options, profile, browser);
     try {
-      await cluster.#openAll(options.tabs);
+      await Promise.race([cluster.#openAll(options.tabs), once(cluster.hang, 'abort')]);
+      if (cluster.hang.aborted) throw new Error('The cluster did not form, because a node hangs.');
     } catch (error) {
       await cluster.close();
       throw error;
@@ -272,6 +278,9 @@ export class DrivenCluster implements ClusterPort {
     const line = `${new Date().toISOString()} ${message.type()} ${message.text()}`;
     if (tab.name === null) tab.unnamed.push(line);
     else this.options.onLine(tab.name, line);
+    if (this.hang.aborted || !line.includes(ENDLESS_LOOP)) return;
+    this.options.onNotice(message.text());
+    this.#hang.abort();
   }
 
   /** Asks one tab after the other until one answers. */

@@ -1,7 +1,8 @@
-import { hasLog } from '../model/algorithms.ts';
+import { hasLog, isBuiltIn } from '../model/algorithms.ts';
 import type { TestObstacle, TestReport } from '../model/api.ts';
 import { operationsOf, type HistoryEvent } from '../../instruments/check/history/history.ts';
 import { checkOperations, type CheckResult } from '../../instruments/check/linearizability.ts';
+import { describeWrongPart } from '../../instruments/check/wrong-part.ts';
 import { createRandom } from '../../core/common/random.ts';
 import type { RunChart } from '../model/run-chart.ts';
 import { plural } from '../../shared/text/plural.ts';
@@ -17,6 +18,7 @@ import {
   type TestRunDeps,
 } from './common/test-run.ts';
 import type { TestName } from './common/catalog.ts';
+import { reviewModule, untilModuleRuns } from './common/module-watch.ts';
 import { RUNS } from './tests/runs.ts';
 import { sleep } from './common/time.ts';
 import { WatchedPort } from './watched-port.ts';
@@ -68,6 +70,7 @@ export async function runTest(
   const watching = failureOf(() => watch(port, deps, ending));
   const thrown = await failureOf(async () => {
     await run.settle(voters);
+    if (!isBuiltIn(options.algorithm)) run.module = await untilModuleRuns(run);
     await run.readTraces();
     // Reading traces would distort the performance test's measurements, so its traces are only checked at the end.
     if (name !== 'performance') void followTraces(run);
@@ -82,18 +85,19 @@ export async function runTest(
   const unread = isCancelled ? [] : await run.readTraces(deps.signal);
   run.progress(0, 'healing the faults, and deleting the test’s keys');
   const uncleaned = await failureOf(() => run.cleanUp());
-  // Skip the check if the cluster was replaced during the run, because the history then mixes two clusters.
-  const isMixed = obstacles.some(({ kind }) => kind === 'replaced');
+  const mixed = await whyMixed(run, obstacles);
   run.progress(0, 'checking the history');
-  const check = isCancelled || isMixed || run.history.length === 0 ? null : judge(run.history);
-  if (check !== null) run.step(`history: ${plural(check.operations, 'operation')}, ${check.verdict}`);
+  const check = isCancelled || mixed !== null || run.history.length === 0 ? null : judge(run);
   const traceEvents = (deps.traces?.eventCount ?? 0) - eventsBefore;
   const violated = (deps.traces?.takeViolations() ?? []).map((violation) => new PropertyViolated(violation));
   if (deps.traces !== undefined) run.step(describeTraces(traceEvents, violated, unread));
   const judged = errorOf(check, options.algorithm, thrown);
-  const errors = isMixed
-    ? [new Inconclusive(describeObstacles(obstacles))]
-    : [...violated, thrown, judged, run.sideFailure, uncleaned, unwatched].filter((error) => error !== null);
+  const errors =
+    mixed !== null
+      ? [new Inconclusive(mixed)]
+      : [...violated, thrown, judged, run.sideFailure, uncleaned, unwatched].filter(
+          (error) => error !== null,
+        );
   const report: TestReport = {
     name,
     algorithm: options.algorithm,
@@ -114,6 +118,20 @@ export async function runTest(
   };
   const { history, openWrites } = run;
   return { report, history, historyBegin: performance.timeOrigin, openWrites, check, chart };
+}
+
+/**
+ * Explains why the history mixes two clusters, or two instances of a user's module, and so cannot be checked. Returns
+ * null if it does not. Also reports the module's errors.
+ */
+async function whyMixed(run: TestRun, obstacles: readonly TestObstacle[]): Promise<string | null> {
+  if (obstacles.some(({ kind }) => kind === 'replaced')) return describeObstacles(obstacles);
+  if (run.module === null) return null;
+  const { isReplaced, errors } = await reviewModule(run, run.module);
+  for (const error of errors) run.step(`error in ${error}`);
+  return isReplaced
+    ? 'The module was edited or the voters changed during the run, which emptied its state.'
+    : null;
 }
 
 /** Reads the traces during the run, so that a violation ends it early and a long run loses no events. */
@@ -212,8 +230,12 @@ async function failureOf(work: () => Promise<void>): Promise<Error | null> {
   }
 }
 
-function judge(history: readonly HistoryEvent[]): CheckResult {
-  const parsed = operationsOf(history);
+function judge(run: TestRun): CheckResult {
+  const parsed = operationsOf(run.history);
   if (!parsed.ok) throw new Error(`Event ${parsed.line} of the history: ${parsed.reason}.`);
-  return checkOperations(parsed.operations, { timeLimitMs: CHECK_LIMIT_MS, now: () => performance.now() });
+  const now = (): number => performance.now();
+  const check = checkOperations(parsed.operations, { timeLimitMs: CHECK_LIMIT_MS, now });
+  run.step(`history: ${plural(check.operations, 'operation')}, ${check.verdict}`);
+  for (const line of describeWrongPart(check, now)) run.step(line);
+  return check;
 }

@@ -7,7 +7,15 @@ import { RULE_PREFIX } from './common/catalog.ts';
 
 /** A test gives up if it gets no response for this long while an obstacle is present. */
 const STALL_MS = 10_000;
-const DRAWN_METHODS: readonly Method[] = ['raft.get', 'raft.transact', 'abd.get', 'abd.put'];
+const DRAWN_METHODS: readonly Method[] = [
+  'raft.get',
+  'raft.transact',
+  'abd.get',
+  'abd.put',
+  'custom.get',
+  'custom.put',
+  'custom.cas',
+];
 /** Faults that have no duration. */
 const INSTANT_KINDS: readonly string[] = ['restart', 'campaign'];
 

@@ -88,6 +88,8 @@ export interface Status {
   room?: 'ample' | 'low' | 'short';
   /** The other members that are out of storage, if any. Writes that add data fail while there are such members. */
   fullMembers?: string[];
+  /** Set if `storage.kind` is `memory`, so that this node loses its data when it stops. */
+  isInMemory?: true;
 }
 
 /**

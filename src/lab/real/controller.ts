@@ -310,7 +310,10 @@ export class LabController implements PageController {
       platform: this.tab.setup.platform,
       clusterId: () => this.tab.supervisor.keys.clusterId,
       member: () => this.#member,
-      status: () => statusOf(this.#member, this.tab.supervisor.keys.clusterId),
+      status: () => ({
+        ...statusOf(this.#member, this.tab.supervisor.keys.clusterId),
+        ...(this.config.storage.kind === 'memory' && { isInMemory: true }),
+      }),
       view: () => this.#buildView(),
       startedAt: () => this.tab.supervisor.startedAt,
       isCreating: () => this.tab.supervisor.isCreating,

@@ -45,7 +45,9 @@ describe('npm run client', () => {
     [['--url', 'localhost:5173'], /--url .*Expected http:/],
     [['--url', 'http://localhost/#c=x'], /without a fragment/],
     [['--url', 'http://localhost/', '--config', 'config.json'], /--config .*cannot be used with .*--url/],
-    [['--algorithm', 'paxos'], /--algorithm: expected raft, abd or both, received "paxos"/],
+    [['--algorithm', 'paxos'], /--algorithm: expected raft, abd, both or a .js file, received "paxos"/],
+    [['--algorithm', 'missing.js'], /--algorithm: missing.js: there is no such file/],
+    [['--algorithm', 'mine.js', '--url', 'http://localhost/'], /use --algorithm custom here/],
     [['--tabs', '0'], /--tabs .*'0'.*Expected a number from 1 to 9/],
     [['--seed', '-1'], /--seed/],
     [['--fault', 'flood'], /--fault .*'flood'.*Expected one of isolate, /],
@@ -54,7 +56,10 @@ describe('npm run client', () => {
       /--duration .*'30'.*Expected a time such as 500ms, 30s or 2m, from 1000 ms to 60 minutes/,
     ],
     [['--test', 'speed'], /There is no test "speed", only read-after-write/],
-    [['--test', 'state-machine', '--algorithm', 'abd'], /state-machine is for raft, not for "abd"/],
+    [
+      ['--test', 'state-machine', '--algorithm', 'abd'],
+      /state-machine is for raft and custom, not for "abd"/,
+    ],
     [['--test', 'nemesis', '--tabs', '2'], /--tabs: nemesis needs at least 3/],
     [
       ['--test', 'nemesis', '--config', configWith('n1')],

@@ -64,7 +64,9 @@ test('only one test runs at a time, and its faults are cleared if it is cancelle
   const tabs = await cluster.tabs();
   const [a, b, c] = tabs;
   await expect(run(a, 'speed', {})).rejects.toThrow(/There is no test "speed", only read-after-write/);
-  await expect(run(a, 'state-machine', { algorithm: 'abd' })).rejects.toThrow(/is for raft, not for "abd"/);
+  await expect(run(a, 'state-machine', { algorithm: 'abd' })).rejects.toThrow(
+    /is for raft and custom, not for "abd"/,
+  );
   await expect(run(a, 'nemesis', { seed: -1 })).rejects.toThrow(/seed: expected a non-negative integer/);
 
   const cancelled = run(a, 'nemesis', { durationMs: 60_000, faults: ['isolate'] });

@@ -1,3 +1,4 @@
+import { ALGORITHM_IDS } from '../../model/algorithms.ts';
 import type { Algorithm } from '../../model/endpoint.ts';
 
 export interface TestDescription {
@@ -61,39 +62,58 @@ export const TESTS = [
   {
     name: 'read-after-write',
     about: 'writes, updates and deletes a key on each node, and immediately reads it from every node',
-    algorithms: ['raft', 'abd'],
+    algorithms: ALGORITHM_IDS,
     voters: 1,
   },
   ...SCENARIOS,
   {
     name: 'fault-tolerant-linearizability',
     about: 'isolates each voter in turn and writes without it, then reconnects it and reads from it',
-    algorithms: ['raft', 'abd'],
+    algorithms: ALGORITHM_IDS,
     voters: 3,
   },
   {
     name: 'eventual-consistency',
     about: 'isolates a node, writes, heals, and polls local reads until all nodes agree',
-    algorithms: ['raft', 'abd'],
+    algorithms: ALGORITHM_IDS,
     voters: 3,
+  },
+  {
+    name: 'partial-write',
+    about:
+      'reads a write that reached one member, first through a majority with that member, then without it',
+    algorithms: ['custom'],
+    voters: 3,
+  },
+  {
+    name: 'concurrent-writes',
+    about: 'writes at two members that cannot hear each other, and reads through every majority',
+    algorithms: ['custom'],
+    voters: 3,
+  },
+  {
+    name: 'durability',
+    about: 'writes, crashes and restarts all voters, and reads',
+    algorithms: ALGORITHM_IDS,
+    voters: 1,
   },
   {
     name: 'state-machine',
     about:
       'appends Fibonacci numbers with compare-and-swap, from one client and then from several concurrently',
-    algorithms: ['raft'],
+    algorithms: ['raft', 'custom'],
     voters: 1,
   },
   {
     name: 'nemesis',
     about: 'checks reads and writes under random faults; with Raft, also transactions, watches and locks',
-    algorithms: ['raft', 'abd'],
+    algorithms: ALGORITHM_IDS,
     voters: 3,
   },
   {
     name: 'performance',
     about: 'measures pings, writes and reads on random nodes, sequentially and with 64 in flight',
-    algorithms: ['raft', 'abd'],
+    algorithms: ALGORITHM_IDS,
     voters: 1,
   },
 ] as const satisfies readonly TestDescription[];

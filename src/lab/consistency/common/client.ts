@@ -52,7 +52,7 @@ interface Attempts {
 type Attempt<R> = (endpoint: Endpoint, timeoutMs: number) => Promise<R | Failure>;
 
 /**
- * A client of either algorithm. It does one operation after the other, and retries at another member if that is
+ * A client of any algorithm. It does one operation after the other, and retries at another member if that is
  * safe. Its outcomes mean the same as those of `window.tabraft` (docs/lab-api.md).
  */
 export class TestClient {
@@ -105,16 +105,18 @@ export class TestClient {
     );
   }
 
-  /** Compare-and-swap, for Raft only. Fails with the code `assertion` if the key's value is not `expected`. */
+  /** Compare-and-swap, for Raft or a user's module. Fails with the code `assertion` if the key's value is not `expected`. */
   async cas(key: string, expected: string | null, value: string | null): Promise<WriteResult> {
+    const instructions: LabInstruction[] = [
+      { op: 'ASSERT', key, val: expected },
+      { op: 'SET', key, val: value },
+    ];
+    const swap: Attempt<WriteResult> = ({ custom }, timeoutMs) =>
+      custom.cas(key, expected, value, { timeoutMs });
     return this.#write({ f: 'cas', key, value: [expected, value] }, async (attempts) =>
-      this.#transact(
-        [
-          { op: 'ASSERT', key, val: expected },
-          { op: 'SET', key, val: value },
-        ],
-        attempts,
-      ),
+      hasLog(this.parts.algorithm)
+        ? this.#transact(instructions, attempts)
+        : this.#try(false, swap, attempts.tries),
     );
   }
 

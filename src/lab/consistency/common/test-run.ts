@@ -1,4 +1,11 @@
-import type { FaultRule, TestFigure, TestViolation, WriteResult } from '../../model/api.ts';
+import type {
+  CustomStatus,
+  FaultRule,
+  Status,
+  TestFigure,
+  TestViolation,
+  WriteResult,
+} from '../../model/api.ts';
 import type { HistoryEvent } from '../../../instruments/check/history/history.ts';
 import { nextInteger, type Random } from '../../../core/common/random.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
@@ -70,6 +77,8 @@ export interface TestRunDeps {
 
 const SETTLE_TIMEOUT_MS = 120_000;
 const POLL_MS = 100;
+/** How long a client of a user's module retries. A new module is more often broken than slow. */
+const MODULE_TIMEOUT_MS = 10_000;
 /** The deadline of one read of the traces. An overloaded machine may record events faster than it can read them. */
 const TRACE_READ_MS = 30_000;
 const TRACE_POLL_MS = 25;
@@ -87,6 +96,8 @@ export class TestRun extends ScriptDriver<void> {
   /** The names of the members whose tabs are open. */
   members: readonly string[] = [];
   voters: readonly string[] = [];
+  /** The user's module at the start of the run. Null for a built-in algorithm. */
+  module: CustomStatus | null = null;
   /** The first failure of `checkInBackground`. */
   sideFailure: TestFailure | null = null;
   readonly #clients: TestClient[] = [];
@@ -162,10 +173,15 @@ export class TestRun extends ScriptDriver<void> {
       history: isRecorded ? this.history : null,
       openWrites: this.openWrites,
       signal: this.signal,
-      retryPolicy,
+      retryPolicy: { ...(this.module !== null && { totalMs: MODULE_TIMEOUT_MS }), ...retryPolicy },
     });
     this.#clients.push(client);
     return client;
+  }
+
+  /** Creates a client of one member, under a name that no other client has. */
+  newClient(role: string, member: string, retryPolicy: Partial<RetryPolicy> = {}): TestClient {
+    return this.client(`${role} ${this.#clients.length + 1} at ${member}`, { at: [member], retryPolicy });
   }
 
   pick<T>(choices: readonly T[]): T {
@@ -250,6 +266,10 @@ export class TestRun extends ScriptDriver<void> {
     this.members = status.members.filter(({ reachable }) => reachable).map(({ name }) => name);
     this.voters = status.members.filter(({ kind }) => kind === 'voter').map(({ name }) => name);
     return unsettled(status, voters);
+  }
+
+  async status(): Promise<Status> {
+    return this.deps.port.status();
   }
 
   async leader(): Promise<string | null> {

@@ -27,7 +27,7 @@ export async function eventualConsistency(run: TestRun): Promise<void> {
   run.step(`healed: all nodes converged after ${Math.round(performance.now() - healedAt)} ms`);
 }
 
-/** Polls with local reads for Raft. ABD has no local reads, so it uses quorum reads. */
+/** Polls with local reads for Raft. The other algorithms have none, and use their normal reads. */
 async function pollUntilAgreed(
   run: TestRun,
   member: string,

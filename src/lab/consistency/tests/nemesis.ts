@@ -22,7 +22,7 @@ const MAX_OVERTIME = 4;
 const MIN_LIMIT_PER_KIND_MS = 10_000;
 /** The minimum throughput, averaged over the run. A cluster that recovers between faults reaches it easily. */
 const MIN_COMPLETED_PER_SECOND = 100 / 3;
-/** The lower rate for a custom selection of faults, which may prevent almost all progress. */
+/** The lower rate for a user's algorithm or selection of faults, which may allow almost no progress. */
 const MIN_UNDER_CHOSEN_FAULTS = 1;
 /** The part of the progress bar that the faults fill. The recovery and the checks take the rest. */
 const FAULTS_SHARE = 0.9;
@@ -53,7 +53,8 @@ export async function nemesis(run: TestRun): Promise<void> {
   await workload.readAll();
   run.step(`faults: ${seen.describe()}`);
   if (run.sideFailure === null) await run.checkInBackground(() => library?.finish());
-  const rate = run.options.faults.length === 0 ? MIN_COMPLETED_PER_SECOND : MIN_UNDER_CHOSEN_FAULTS;
+  const isKnownRate = run.options.faults.length === 0 && run.module === null;
+  const rate = isKnownRate ? MIN_COMPLETED_PER_SECOND : MIN_UNDER_CHOSEN_FAULTS;
   const wanted = Math.ceil((run.options.durationMs / 1000) * rate);
   run.need(
     completedUnderFaults >= wanted,
@@ -64,7 +65,9 @@ export async function nemesis(run: TestRun): Promise<void> {
 
 function kindsOf(run: TestRun): FaultKind[] {
   const { faults } = run.options;
-  const isPossible = ({ needs }: FaultKind): boolean => needs.every((action) => run.actions.includes(action));
+  // A wipe changes the voters, which would empty the state of a user's algorithm.
+  const actions = run.actions.filter((action) => action !== 'wipe' || run.module === null);
+  const isPossible = ({ needs }: FaultKind): boolean => needs.every((action) => actions.includes(action));
   const unknown = faults.filter(
     (name) => !FAULT_KINDS.some((kind) => kind.name === name && isPossible(kind)),
   );
@@ -190,7 +193,7 @@ class Workload {
 
   async #operate(client: TestClient, key: string, value: string): Promise<void> {
     const chance = nextFraction(this.run.random);
-    const { hasCas } = ALGORITHMS[this.run.options.algorithm];
+    const { hasCas } = this.run.module ?? ALGORITHMS[this.run.options.algorithm];
     if (hasCas && chance < 0.3) {
       const read = await client.get(key);
       // Compare against the value just read, so that many swaps succeed. Only a successful swap can reveal that a

@@ -48,12 +48,14 @@ async function isDone(result: Promise<{ outcome: string }> | undefined): Promise
 async function measure(run: TestRun, what: string, inFlight: number, ask: Ask): Promise<void> {
   const total = inFlight === 1 ? COUNT : COUNT * ROUNDS;
   const times: number[] = [];
+  // Concurrent operations of a user's algorithm may compete for a key, and need not all succeed.
+  const mayFail = run.module !== null && inFlight > 1 ? total - 1 : 0;
   let asked = 0;
   let failed = 0;
   const start = performance.now();
   await Promise.all(
     Array.from({ length: inFlight }, async () => {
-      while (asked < total && failed === 0 && !run.signal.aborted) {
+      while (asked < total && failed <= mayFail && !run.signal.aborted) {
         asked += 1;
         const before = performance.now();
         if (!(await ask(run.pick(run.members), asked))) failed += 1;
@@ -62,18 +64,18 @@ async function measure(run: TestRun, what: string, inFlight: number, ask: Ask): 
     }),
   );
   const seconds = (performance.now() - start) / 1000;
-  run.need(failed === 0, `${what}: ${failed} of ${asked} did not succeed`);
+  run.need(failed <= mayFail, `${what}: ${failed} of ${asked} did not succeed`);
   times.sort((a, b) => a - b);
   const quantile = (fraction: number): number => times[Math.ceil(fraction * times.length) - 1] ?? 0;
   const figure = {
     what,
     count: total,
-    perSecond: total / seconds,
+    perSecond: (total - failed) / seconds,
     medianMs: quantile(0.5),
     p99Ms: quantile(0.99),
   };
   run.figures.push(figure);
   run.step(
-    `${what}: ${total}, ${Math.round(figure.perSecond)} per second, median ${figure.medianMs.toFixed(1)} ms, p99 ${figure.p99Ms.toFixed(1)} ms`,
+    `${what}: ${total}, ${Math.round(figure.perSecond)} per second, median ${figure.medianMs.toFixed(1)} ms, p99 ${figure.p99Ms.toFixed(1)} ms${failed === 0 ? '' : `; ${failed} did not succeed`}`,
   );
 }

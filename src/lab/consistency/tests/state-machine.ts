@@ -1,3 +1,4 @@
+import type { WriteResult } from '../../model/api.ts';
 import type { TestClient } from '../common/client.ts';
 import type { TestRun } from '../common/test-run.ts';
 import { reasonOf } from '../common/words.ts';
@@ -8,11 +9,56 @@ const EACH = 8;
 /** The attempt limit for each racing client, which often loses to the others. */
 const MAX_TRIES = 2000;
 
+export async function stateMachine(run: TestRun): Promise<void> {
+  await (run.module === null ? withTransactions(run) : withSwaps(run));
+}
+
+/**
+ * A user's algorithm has no transactions, so one key holds the whole sequence. It has no sessions either, so a swap
+ * that competes with another may have an unknown outcome.
+ */
+async function withSwaps(run: TestRun): Promise<void> {
+  run.need(run.module?.hasCas === true, 'The algorithm has no cas, which this test needs.');
+  const key = run.key('sequence');
+  const first = run.client('appender');
+  for (let count = 0; count < ALONE; count += 1) {
+    const result = await first.cas(key, sequenceOf(count), sequenceOf(count + 1));
+    run.expect(!isRefusal(result), `number ${count} was rejected, although no other client was writing`);
+    run.need(result.outcome === 'ok', `an append did not complete: ${reasonOf(result)}`);
+  }
+  run.step(`one client appended ${ALONE} numbers in sequence`);
+  run.progress(0.5, 'racing');
+  const total = ALONE + RACERS * EACH;
+  const won = new Set<number>();
+  const race = async (client: TestClient): Promise<void> => {
+    for (let tries = 0; tries < MAX_TRIES; tries += 1) {
+      const read = await client.get(key);
+      run.need(read.outcome === 'ok', `a racing client could not read: ${reasonOf(read)}`);
+      const count = read.value?.split(' ').length ?? 0;
+      if (count >= total) return;
+      if ((await client.cas(key, read.value, sequenceOf(count + 1))).outcome !== 'ok') continue;
+      run.expect(!won.has(count), `two clients appended at position ${count}`);
+      won.add(count);
+    }
+    run.need(false, `the sequence was not complete after ${MAX_TRIES} swaps of one client`);
+  };
+  await Promise.all(Array.from({ length: RACERS }, (_, number) => race(run.client(`racer ${number + 1}`))));
+  run.step(`${RACERS} racing clients appended ${total - ALONE} numbers: none lost, none repeated`);
+}
+
+function sequenceOf(count: number): string | null {
+  return count === 0 ? null : Array.from({ length: count }, (_, place) => fibonacci(place)).join(' ');
+}
+
+function isRefusal(result: WriteResult): boolean {
+  return result.outcome === 'failed' && result.code === 'assertion';
+}
+
 /**
  * Each transaction asserts the sequence's length and appends the next Fibonacci number, so two clients cannot both
  * append at the same position.
  */
-export async function stateMachine(run: TestRun): Promise<void> {
+async function withTransactions(run: TestRun): Promise<void> {
   const alone = new Sequence(run, 'alone');
   const client = run.client('appender');
   for (let count = 0; count < ALONE; count += 1) {
@@ -61,10 +107,7 @@ class Sequence {
       { put: this.#version, value: String(count + 1) },
     ]);
     if (result.outcome === 'ok') return true;
-    this.run.need(
-      result.outcome === 'failed' && result.code === 'assertion',
-      `an append did not complete: ${reasonOf(result)}`,
-    );
+    this.run.need(isRefusal(result), `an append did not complete: ${reasonOf(result)}`);
     return false;
   }
 

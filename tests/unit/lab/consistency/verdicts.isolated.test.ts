@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { scriptOf } from '../../../../src/shared/base/script-keys.ts';
+import { isBuiltIn } from '../../../../src/lab/model/algorithms.ts';
 import type { Status, TestObstacle } from '../../../../src/lab/model/api.ts';
 import type { ClusterCondition, ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
 import { ObstacleFinder } from '../../../../src/lab/consistency/obstacles.ts';
@@ -95,27 +96,31 @@ const FAULTS: [TestObstacle['kind'], string | null, (cluster: UsedCluster) => un
   ['closed', 'C', ({ states }) => states.set('C', 'gone')],
 ];
 
-/** The scenarios need real nodes, so they have their own test file. */
-const NAMES = TESTS.map(({ name }) => name).filter(
-  (name) => !SCENARIOS.some((scenario) => scenario.name === name),
-);
+/** The scenarios need real nodes or modules, so they have their own test files. */
+const NAMES = TESTS.filter(({ algorithms }) => algorithms.some(isBuiltIn))
+  .map(({ name }) => name)
+  .filter((name) => !SCENARIOS.some((scenario) => scenario.name === name));
 
 describe.each(NAMES)('%s', (name) => {
-  describe.each(['before', 'during'])('with a user-injected fault %s the run', (when) => {
-    it.each(FAULTS)('ends soon, is inconclusive, and names the fault: %s', async (kind, member, cause) => {
-      const cluster = new UsedCluster();
-      if (when === 'before') cause(cluster);
-      else setTimeout(() => cause(cluster), 100);
-      const { report } = await cluster.run(name);
-      expect(report).toMatchObject({ passed: false, inconclusive: true, obstacles: [{ kind, member }] });
-      expect(report.error).toMatch(
-        /(^The test could not finish, because|\. During the run,) (C|a fault rule) /,
-      );
-      expect(report.durationMs).toBeLessThan(25_000);
-      expect([...cluster.fake.rules].filter((id) => id.startsWith('test:'))).toEqual([]);
-      expect(cluster.fake.store.size).toBe(0);
-    });
-  });
+  // `durability` restarts every voter, which also ends a fault that the user has added meanwhile.
+  describe.each(name === 'durability' ? ['before'] : ['before', 'during'])(
+    'with a user-injected fault %s the run',
+    (when) => {
+      it.each(FAULTS)('ends soon, is inconclusive, and names the fault: %s', async (kind, member, cause) => {
+        const cluster = new UsedCluster();
+        if (when === 'before') cause(cluster);
+        else setTimeout(() => cause(cluster), 100);
+        const { report } = await cluster.run(name);
+        expect(report).toMatchObject({ passed: false, inconclusive: true, obstacles: [{ kind, member }] });
+        expect(report.error).toMatch(
+          /(^The test could not finish, because|\. During the run,) (C|a fault rule) /,
+        );
+        expect(report.durationMs).toBeLessThan(25_000);
+        expect([...cluster.fake.rules].filter((id) => id.startsWith('test:'))).toEqual([]);
+        expect(cluster.fake.store.size).toBe(0);
+      });
+    },
+  );
 
   it('passes while an unrelated fault rule is active', async () => {
     const cluster = new UsedCluster();

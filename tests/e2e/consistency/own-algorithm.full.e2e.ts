@@ -1,0 +1,47 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { CASPAXOS, edited, MISTAKES, REGISTER } from '../../support/algorithms.ts';
+import { runClient, type ClientResult } from '../support/client-command.ts';
+import { expect, test } from '../support/fixtures.ts';
+
+// The default run of `tabraft client` on a user's algorithm, in real tabs.
+
+const RUNS = 5;
+
+async function judge(text: string, directory: string): Promise<ClientResult> {
+  test.setTimeout(900_000);
+  const file = join(directory, 'mine.js');
+  await writeFile(file, text);
+  return runClient(['--algorithm', file, '--log-dir', directory]);
+}
+
+for (const [name, text, hasCas] of [
+  ['the example', REGISTER, false],
+  ['CASPaxos', CASPAXOS, true],
+] as const)
+  test(`${name} passes`, async ({ profile }) => {
+    const { status, reports, err } = await judge(text, profile);
+    expect(status, err).toBe(0);
+    expect(reports.at(-1)?.name).toBe('performance');
+    expect(reports.some((report) => report.name === 'state-machine')).toBe(hasCas);
+  });
+
+for (const [name, { text, caughtBy }] of Object.entries(MISTAKES))
+  for (let run = 1; run <= RUNS; run += 1)
+    test(`${name} fails (run ${run} of ${RUNS})`, async ({ profile }) => {
+      const { status, reports, err } = await judge(text, profile);
+      expect(reports.at(-1), err).toMatchObject({ passed: false, verdict: 'not linearizable' });
+      // An earlier test may catch it by chance. It must not need the nemesis, which comes later.
+      expect(reports.slice(0, -1).map((report) => report.name)).not.toContain(caughtBy);
+      expect(err).toMatch(
+        /the shortest wrong part[^]*again: .*--algorithm \S*mine\.js --test \S+ --seed \d+/,
+      );
+      expect(status).toBe(1);
+    });
+
+for (const start of ['function start(node) {', 'async put(key, value) {'])
+  test(`an endless loop after "${start}" ends the run with an explanation`, async ({ profile }) => {
+    const { status, err } = await judge(edited(REGISTER, [start, `${start} for (;;);`]), profile);
+    expect(err).toContain('mine.js may be in an endless loop');
+    expect(status).toBe(1);
+  });
