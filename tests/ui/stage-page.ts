@@ -11,7 +11,7 @@ import { FakeController, readyView } from './fake-controller.ts';
 import { untilPainted } from './painting.ts';
 
 let app: LabApp;
-let controller: FakeController;
+export let controller: FakeController;
 
 /** Each test begins with the page of a cluster of three, at 1280 by 800 px. */
 export function openPageForEachTest(): void {

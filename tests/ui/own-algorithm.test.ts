@@ -1,0 +1,186 @@
+import { expect, test } from 'vitest';
+import { page, userEvent } from 'vitest/browser';
+import type { TraceEvent } from '../../src/instruments/trace/events/event.ts';
+import { pageTime } from '../../src/lab/model/page-time.ts';
+import type { PageView } from '../../src/lab/model/view.ts';
+import type { CustomDetail } from '../../src/lab/node/contract.ts';
+import { id } from '../support/core-cluster.ts';
+import { clusterOf, withReport } from './cluster-of.ts';
+import {
+  all,
+  button,
+  callsOf,
+  card,
+  controller,
+  goTo,
+  openPageForEachTest,
+  resize,
+  show,
+  textsOf,
+  toggleDetails,
+} from './stage-page.ts';
+
+openPageForEachTest();
+
+const MODULE: CustomDetail = {
+  file: 'register.js',
+  instance: 'first',
+  hasCas: false,
+  types: ['query', 'store'],
+  held: [],
+  hasMore: false,
+  emptiedBy: null,
+  error: null,
+};
+
+/** Three members run the module. Each change applies to the member at its place. */
+function running(...changes: Partial<CustomDetail>[]): Pick<PageView, 'live' | 'algorithmFile'> {
+  let cluster = clusterOf(3);
+  for (const at of [0, 1, 2])
+    cluster = withReport(cluster, at, {}, { custom: { ...MODULE, ...changes[at] } });
+  return { live: cluster.live, algorithmFile: MODULE.file };
+}
+
+const holding = (...pairs: [string, string][]) => ({ held: pairs.map(([key, value]) => ({ key, value })) });
+const banners = (): string[] =>
+  [
+    ...(document
+      .querySelector('tabraft-app')
+      ?.shadowRoot?.querySelector('tabraft-banner-list')
+      ?.shadowRoot?.querySelectorAll('.banner') ?? []),
+  ].map(({ textContent }) => textContent.replace(/\s+/g, ' ').trim());
+
+test('the switch offers Yours only with a module, and selects it by default', async () => {
+  expect(textsOf('.algorithms button')).toEqual(['Raft', 'ABD']);
+  await show(running());
+  expect(textsOf('.algorithms [aria-pressed="true"]')).toEqual(['Yours']);
+  await button('Put').click();
+  await button('Get').click();
+  await expect.poll(() => [callsOf('custom.put').length, callsOf('custom.get').length]).toEqual([1, 1]);
+  await button('Raft').click();
+  await expect.element(card('A')).toHaveAccessibleName(/^A: Leader/);
+  await userEvent.keyboard('{Tab}{Tab}{Enter}');
+  await expect.element(card('A')).toHaveAccessibleName(/^A: Replica/);
+  delete controller.view.algorithmFile;
+  await show({});
+  expect(textsOf('.algorithms [aria-pressed="true"]')).toEqual(['Raft']);
+});
+
+test('compare-and-swap is enabled only if the module offers it', async () => {
+  await show(running());
+  await goTo('data');
+  await page.getByText('Compare-and-swap, ephemeral keys').click();
+  await expect.element(button('Compare and swap')).toBeDisabled();
+  await show(running({ hasCas: true }));
+  await page.getByRole('textbox', { name: 'Key', exact: true }).fill('x');
+  await button('Compare and swap').click();
+  await expect.poll(() => callsOf('custom.cas')).toHaveLength(1);
+  expect(callsOf('raft.cas')).toEqual([]);
+});
+
+test('the stage shows each member’s stored values, and no leader or log', async () => {
+  await show(running(holding(['x', '2']), holding(['x', '2']), holding(['x', '1'], ['y', '3'])));
+  expect(textsOf('.member .box')).toEqual(['2', '', '2', '', '1', '3']);
+  const [a, b, c] = all('.member .box.write').map(({ style }) => style.getPropertyValue('--term'));
+  expect([a === b, a === c]).toEqual([true, false]);
+  expect(textsOf('.card .term')).toEqual(['1 key', '1 key', '2 keys']);
+  expect(textsOf('.stage').join()).not.toMatch(/leader|\bterm\b|\blogs?\b|majority/i);
+  await expect.element(card('C')).toHaveAccessibleName(/It stores 1 under x\. It stores 3 under y\./);
+});
+
+test.each([390, 1280])('long keys, values and errors stay text, and fit at %i px', async (width) => {
+  const markup = `<img src=x>${'W'.repeat(110)}`;
+  const long = { ...holding(['old', '1'], [markup, markup]), hasMore: true, error: markup.repeat(3) };
+  await resize(width, 800);
+  await show(running(long, long, long));
+  expect(textsOf('[data-row="A"] .box')).toContain(markup);
+  await expect.poll(banners).toEqual([expect.stringContaining(long.error)]);
+  const { right } = all('.logs')[0]?.getBoundingClientRect() ?? { right: 0 };
+  expect(all('.logs .place, .logs .box').filter((one) => one.getBoundingClientRect().right > right)).toEqual(
+    [],
+  );
+  expect(all('.logs .place').filter((one) => one.scrollWidth > one.clientWidth + 1)).toEqual([]);
+  expect(document.documentElement.scrollWidth).toBeLessThanOrEqual(width);
+});
+
+test('a message is labelled with its type, and its panel drops only that type', async () => {
+  const view = running();
+  // A query and a store are in flight whenever the stage draws.
+  const events = Array.from({ length: 2000 }, (_, seq): TraceEvent => {
+    const time = pageTime() + 100 * (seq - 10);
+    const facts = { type: seq % 2 === 0 ? 'query' : 'store', body: '"x"' };
+    const message = {
+      kind: 'receive',
+      from: id('A'),
+      message: 'custom',
+      facts,
+      sent: seq,
+      sentAt: time,
+    } as const;
+    return { ...message, seq, node: id('B'), name: 'B', time, clock: {} };
+  });
+  await show({ ...view, live: { ...view.live, events } });
+  await toggleDetails();
+  await button('Messages').click();
+  await expect.poll(() => new Set(textsOf('.token'))).toEqual(new Set(['query', 'store']));
+  await page.getByRole('button', { name: /^Drop future messages: custom:(query|store) from A to B/ }).click();
+  await expect
+    .poll(() => callsOf('faults.set'))
+    .toMatchObject([{ args: [{ messages: [expect.stringMatching(/^custom:(query|store)$/)] }] }]);
+});
+
+test('the rule editor offers the module’s message types', async () => {
+  const type = (name: string) => page.getByRole('checkbox', { name, exact: true });
+  await goTo('faults');
+  await page.getByText('Add or edit a rule').click();
+  await expect.element(type('heartbeat')).toBeVisible();
+  expect(type('custom').query()).toBeNull();
+  await show(running());
+  await expect.element(type('custom')).toBeVisible();
+  await type('custom:storeResponse').click();
+  await button('Add rule').click();
+  await expect
+    .poll(() => callsOf('faults.set'))
+    .toMatchObject([{ args: [{ messages: ['custom:storeResponse'] }] }]);
+});
+
+test('panels about Raft say so, and the tests get a column for the module', async () => {
+  const note = page.getByText('This panel shows Raft, not your algorithm.');
+  const run = button('Run Read-after-write with Yours');
+  await goTo('tests');
+  await expect.element(button('Run Read-after-write with ABD')).toBeVisible();
+  expect(run.query()).toBeNull();
+  await show(running());
+  await expect.element(run).toBeVisible();
+  expect(note.query()).toBeNull();
+  await goTo('logs');
+  await expect.element(note).toBeVisible();
+  await button('Raft').click();
+  await expect.element(note).not.toBeInTheDocument();
+});
+
+test('a banner shows an error and where it happened, and returns for the next error', async () => {
+  const error = 'register.js:12:5: TypeError: x is not a function';
+  await show(running({}, { error }, { error }));
+  await expect.poll(banners).toEqual([`Error in your algorithm on B and C ${error}`]);
+  await button('Hide this banner').click();
+  await expect.poll(banners).toEqual([]);
+  await show(running({}, { error: 'register.js:3:1: Error: other' }));
+  await expect.poll(banners).toEqual([expect.stringContaining('on B register.js:3:1')]);
+});
+
+test.each([
+  ['edit', 'register.js was edited'],
+  ['voters', 'The voters changed'],
+] as const)(
+  'a banner says that the state was emptied, even in a tab that had none (%s)',
+  async (emptiedBy, words) => {
+    await show(running({}, { emptiedBy }));
+    await expect.poll(banners).toEqual([expect.stringContaining(words)]);
+  },
+);
+
+test('a banner names the members that run another instance, and omits their errors', async () => {
+  await show(running({}, {}, { instance: 'older', error: 'register.js:1:1: Error: fixed since' }));
+  await expect.poll(banners, { timeout: 10_000 }).toEqual([expect.stringContaining('no messages with C.')]);
+});

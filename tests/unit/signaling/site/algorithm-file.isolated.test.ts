@@ -1,0 +1,41 @@
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { parseConfig } from '../../../../src/shared/config/schema.ts';
+import { serveFolder } from '../../../support/served-folder.ts';
+
+test('each text of an algorithm has its own path, and a deleted file does not break the configuration', async () => {
+  const { folder } = await serveFolder('the lab', { 'my register.js': 'first' });
+  const algorithmFile = join(folder, 'my register.js');
+  const site = await serveFolder('the lab', {}, { algorithmFile });
+  const currentPath = async (): Promise<string> => {
+    const checked = parseConfig(JSON.parse(String((await site.ask('/config.json')).body)));
+    return checked.ok ? `/${checked.config.algorithm}` : checked.problems.join();
+  };
+  const served = async (path: string, server = site): Promise<string> => {
+    const { status, headers, body } = await server.ask(`${path}?1`);
+    return `${status} ${headers['content-type']?.split(';')[0]} ${String(body)}`;
+  };
+  const first = await currentPath();
+  expect(first).toMatch(/^\/algorithm\/\w{16}\/my%20register\.js$/);
+  await writeFile(algorithmFile, 'second');
+  const second = await currentPath();
+  expect([await served(first), await served(second)]).toEqual([
+    '200 text/javascript first',
+    '200 text/javascript second',
+  ]);
+  const restarted = await serveFolder('the lab', {}, { algorithmFile });
+  expect([await served(second, restarted), await served(first, restarted)]).toEqual([
+    '200 text/javascript second',
+    '404 text/plain the file has changed; reload all tabs',
+  ]);
+  await rm(algorithmFile);
+  expect(await served(await currentPath())).toBe('404 text/plain there is no such file');
+});
+
+test.each([
+  ['missing.js', '--algorithm: missing.js: there is no such file'],
+  [import.meta.filename, 'expected a JavaScript file'],
+])('the server does not start with the algorithm %s', async (algorithmFile, problem) => {
+  await expect(serveFolder('the lab', {}, { algorithmFile })).rejects.toThrow(problem);
+});
