@@ -16,6 +16,10 @@ test('the app guides total at most 9,000 words, including code', () => {
   expect(PAGES.flatMap((page) => textOf(page).trim().split(/\s+/)).length).toBeLessThanOrEqual(9000);
 });
 
+test('the README has at most 900 words, including code', () => {
+  expect(textOf('README.md').trim().split(/\s+/).length).toBeLessThanOrEqual(900);
+});
+
 test('no code that guests may run imports the full library statically', async () => {
   const forGuests = readReleasedExports().modules['tabraft/guest']?.values ?? expect.unreachable();
   const pages = readdirSync(new URL('../../docs', import.meta.url)).filter((name) => name.endsWith('.md'));

@@ -50,7 +50,10 @@ export interface MemberStatus {
   id: string;
   name: string;
   kind: 'voter' | 'learner';
-  /** True if a message from this member arrived recently, despite any fault rules. Always true for this node. */
+  /**
+   * True if a message from this member got through in the last three seconds. Always true for this node. In large
+   * clusters, voters report this about learners to the other learners.
+   */
   reachable: boolean;
 }
 
@@ -111,7 +114,10 @@ export interface LabInstruction {
   val: string | null;
 }
 
-/** Message counts from one member to another since both nodes started. */
+/**
+ * Message counts from one member to another since both nodes started. `delivered` can exceed `sent` because of
+ * duplicates, and because real tabs report at different times and reset their counts when they restart.
+ */
 export interface LinkCounters extends FaultCounters {
   from: string;
   to: string;
@@ -122,6 +128,7 @@ export interface LinkCounters extends FaultCounters {
 }
 
 export interface StatesResult {
+  /** The values by key. A requested key that is missing has null. */
   states: Record<string, string | null>;
   commitIndex: number;
   lastIndex: number;
@@ -209,6 +216,7 @@ export interface CheckReport {
 /** An action on a node. `crash` terminates the worker abruptly, and the node stays down until `restart`. */
 export type NodeAction = 'pause' | 'resume' | 'restart' | 'crash' | 'campaign' | 'wipe';
 
+/** A call's deadline. It defaults to `timing.requestTimeoutMs`, and cannot exceed an hour. */
 interface Timeout {
   timeoutMs?: number;
 }
@@ -220,6 +228,7 @@ interface ReadOptions extends Timeout {
   consistency?: Consistency;
 }
 
+/** `raft.log`, `raft.states`, `node`, `faults` and `trace.recording` reject if this tab has no running node. */
 export interface Tabraft {
   ready(timeoutMs?: number): Promise<Status>;
   status(): Promise<Status>;
@@ -230,26 +239,51 @@ export interface Tabraft {
   startAnew(): Promise<void>;
   raft: {
     get(key: string, o?: ReadOptions): Promise<ReadResult>;
+    /**
+     * A retried write's result has the retry's term. A forwarded write that the leader rejects with `overloaded`,
+     * `too-large` or `not-a-member` is `unknown`, because a duplicate of its message could still succeed.
+     */
     put(key: string, value: string | null, o?: WriteOptions): Promise<WriteResult>;
     cas(key: string, expected: string | null, value: string | null, o?: WriteOptions): Promise<WriteResult>;
     transact(instructions: LabInstruction[], o?: WriteOptions): Promise<WriteResult>;
     /** Opens a session for writes that may be repeated at other nodes. It ends after an hour without use. */
     openSession(o?: Timeout): Promise<SessionResult>;
+    /** Reads these keys, or all keys, atomically. Rejects if the read fails. */
     states(keys?: string[], o?: { consistency?: Consistency }): Promise<StatesResult>;
+    /**
+     * Returns this node's entries within at most `limits.logPageEntries` indexes. `from` defaults to 1. Compacted
+     * entries are omitted, so start from `snapshotIndex + 1` to avoid an empty first page.
+     */
     log(o?: { from?: number; to?: number }): Promise<LogEntryView[]>;
     removeMember(name: string): Promise<WriteResult>;
+    /** Makes a learner a voter. If that makes two voters, the promotion lasts until the leader changes. */
     promote(name: string): Promise<WriteResult>;
+    /**
+     * Makes a voter, or the cluster's second member, the leader, and returns its term. Any tab can call this, and new
+     * operations wait meanwhile. If the target has not taken over within the minimum election timeout, the old leader
+     * resumes. The outcome is then `failed`, or `unknown` if the target was already told to campaign.
+     */
     transferLeadership(name: string): Promise<WriteResult>;
+    /** Compacts this node's log, waiting up to ten minutes. Rejects if the node is paused or its disk is full. */
     snapshot(): Promise<void>;
   };
-  /** The library's API for keys, revisions, watches and locks (docs/library-reference.md). Failed calls throw. */
+  /**
+   * The library's API for keys, revisions, watches and locks (docs/library-reference.md). Failed calls throw. A watch
+   * survives the node's restarts, but ends if the tab changes clusters.
+   */
   cluster: Shared;
-  /** The quorum register. It needs a majority of the replicas, and no leader. */
+  /**
+   * The quorum register. It needs a majority of the replicas, and no leader. In a write's result, `index` is the
+   * tag's counter and `term` is the epoch.
+   */
   abd: {
     get(key: string, o?: Timeout): Promise<ReadResult>;
     put(key: string, value: string | null, o?: Timeout): Promise<WriteResult>;
   };
-  /** Your own algorithm, which the server was given with `--algorithm` (docs/own-algorithm.md). */
+  /**
+   * Your own algorithm, which the server was given with `--algorithm` (docs/own-algorithm.md). In a write's result,
+   * `index` and `term` are 0.
+   */
   custom: {
     get(key: string, o?: Timeout): Promise<ReadResult>;
     put(key: string, value: string | null, o?: Timeout): Promise<WriteResult>;
@@ -260,17 +294,37 @@ export interface Tabraft {
     stallDisk(ms: number): Promise<{ outcome: 'ok' } | Failure>;
   };
   faults: {
+    /**
+     * Adds or replaces a rule, and resolves once every responsive tab applies it. Throws a `RangeError` beyond 256
+     * rules.
+     */
     set(rule: FaultRule): Promise<void>;
+    /** Clears these rules, or all rules, and returns their ids. */
     clear(ids?: string[]): Promise<string[]>;
     list(): Promise<FaultRule[]>;
+    /**
+     * Applies a preset, and returns its rule ids. `swizzle` takes 500 ms per step and resolves at its end. If its tab
+     * closes, the others clear its rules.
+     */
     preset(name: string, ...names: string[]): Promise<string[]>;
-    /** Returns the message counts of every directed link, as last reported by the nodes. */
+    /**
+     * Returns the message counts of every directed link. A node that takes over a second or two to respond has its
+     * last known counts.
+     */
     links(): Promise<LinkCounters[]>;
   };
-  /** Acts on this tab's node, or asks the named member's tab to do it. */
+  /**
+   * Acts on this tab's node, or asks the named member's tab to do it. A call waits up to five seconds for that tab to
+   * reconnect, and rejects if it fails or does not respond. For `restart` and `wipe`, a closed connection counts as
+   * success. `campaign` rejects if the node cannot be elected, and `wipe` if another tab has taken over the member.
+   */
   node: Record<NodeAction, (name?: string) => Promise<void>>;
+  /** Is subject to fault rules. In large clusters, a voter relays the pings between learners. */
   ping(name: string): Promise<PingResult>;
-  /** What the nodes did, as typed events with vector clocks (docs/testing/traces.md). */
+  /**
+   * What the nodes did, as typed events with vector clocks (docs/testing/traces.md). `export` and `page` reject if
+   * tracing is off. They also read a crashed node's trace, unless it was only in memory.
+   */
   trace: {
     /**
      * `scope` is `node` (default) for this tab's node, or `cluster` for all nodes whose tabs answer, merged by
@@ -278,16 +332,32 @@ export interface Tabraft {
      * may take minutes.
      */
     export(format: 'jsonl' | 'shiviz' | 'text', scope?: 'node' | 'cluster', span?: Span): Promise<string>;
-    /** One page of this node's stored trace. Pass 0 as `after`, then each page's `next` until that is null. */
+    /**
+     * One page of this node's stored trace. Pass 0 as `after`, then each page's `next`. A running node keeps
+     * recording, so stop when `next` is null or reaches the first page's `newest`.
+     */
     page(after: number): Promise<TracePage>;
     /** The recorded inputs to this node's cores, for `npm run replay`. Rejects if recording is off. */
     recording(): Promise<string>;
   };
-  /** Checks your own workload for linearizability, one check at a time in each browser profile. */
+  /**
+   * Checks your own workload for linearizability, one check at a time in each browser profile. Each recorded call
+   * waits for two writes to IndexedDB, and rejects if one fails. A write whose tab reloads before the response is
+   * `unknown`, and the retries of a session's write count as one. `states` appears as a `transact` without changes.
+   * With several algorithms, the history names their keys as in `abd:stock`.
+   */
   check: {
-    /** Resolves once every tab records its calls. Rejects if a member has no tab in this browser profile. */
+    /**
+     * Resolves once every tab records its calls. Rejects if a check is running, a member has no tab in this browser
+     * profile, a tab does not acknowledge within ten seconds, or this tab cannot read through Raft.
+     */
     start(): Promise<void>;
-    /** Ends the check, from any tab. Rejects if the history may lack a write. */
+    /**
+     * Ends the check, from any tab. Rejects if no call succeeded, the history did not fit on the disk, or it may lack
+     * a write. That includes a key that existed at the start, or had an earlier write in flight or `unknown`. After
+     * 500 such writes' keys in one tab, start a new cluster. For ABD and your module, an existing key is reported
+     * only if an earlier value would explain a violation.
+     */
     finish(): Promise<CheckReport>;
   };
   /** Consistency tests of this cluster, one at a time. */

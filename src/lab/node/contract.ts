@@ -314,12 +314,20 @@ export interface LinkTraffic extends FaultCounters {
   lost: number;
 }
 
+/**
+ * A log entry. The kinds, with their `data`, are `transaction` (instructions, or a `malformed` reason),
+ * `configuration` (members), `session` (`ttlMs`), `epoch` (a step of ABD's reconfiguration), `level` (the cluster
+ * version) and `noop` (null).
+ */
 export interface LogEntryView {
   index: number;
   term: number;
   kind: string;
   data: unknown;
-  /** The node has applied this transaction, and none of its keys changed, for example because a condition failed. */
+  /**
+   * The node has applied this transaction, and none of its keys changed, for example because a condition failed. The
+   * node knows this only within its last 4,096 changes, or fewer if the values are large.
+   */
   changedNothing?: true | undefined;
 }
 
