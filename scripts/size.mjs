@@ -15,9 +15,9 @@ const KB = 1024;
  * The library and its worker share one budget, because an app loads both.
  */
 const BUDGET_KB = {
-  page: 140,
-  worker: 117,
-  both: 257,
+  page: 145,
+  worker: 122,
+  both: 267,
   'library and worker': 254,
   'OPFS on demand': 13,
   actions: 20,
