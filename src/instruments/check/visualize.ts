@@ -26,7 +26,7 @@ const FAULT_LEGEND: Record<DrawnFault['kind'], string> = {
 export function renderHtml(shown: readonly Shown[]): string {
   const sections = shown.map(({ file, result, faults = [] }) => {
     const keys = result.keys.map((key) => renderKey(key, faults)).join('\n');
-    return `<section><h1>${escapeHtml(file)}</h1><p>${badge(result.verdict)} ${plural(result.operations, 'operation')}, ${plural(result.keys.length, 'key')}</p>${keys}</section>`;
+    return `<section><h1>${escapeHtml(file)}</h1><p>${badge(result.verdict)} ${plural(result.operations, 'operation')}</p>${keys}</section>`;
   });
   const hasFaults = shown.some(({ faults }) => faults !== undefined);
   const legend = legendOf('sample', BAR_LEGEND) + (hasFaults ? legendOf('fault', FAULT_LEGEND) : '');

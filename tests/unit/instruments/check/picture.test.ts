@@ -314,10 +314,7 @@ describe('a page', () => {
       { file: 'b.jsonl', result: { verdict: 'unknown', operations: 1, keys: [undecided] } },
     ]);
     expect(textOf(html, 'h1')).toEqual(['a.jsonl', 'b.jsonl']);
-    expect(textOf(html, 'p')).toEqual([
-      '✗ not linearizable 3 operations, 2 keys',
-      '? unknown 1 operation, 1 key',
-    ]);
+    expect(textOf(html, 'p')).toEqual(['✗ not linearizable 3 operations', '? unknown 1 operation']);
     expect(textOf(html, 'h2')).toEqual([
       'Key "x" ✓ linearizable',
       'Key "y" ✗ not linearizable',
