@@ -153,6 +153,7 @@ for (const consistency of ['linearizable', 'local'] as const) {
     await info.attach('history.html', { body: html, contentType: 'text/html' });
     expect(verdict, explanation.join('\n')).toBe(expected);
     expect(Number(states['ada']) + Number(states['bob'])).toBe(0);
+    expect(Number(states['bob'])).toBeGreaterThan(0);
   });
 }
 
