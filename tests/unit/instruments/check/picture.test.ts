@@ -185,6 +185,13 @@ describe('a picture', () => {
     expect(edges(faults[1])[1]).toBe(size.x - 12);
   });
 
+  it('omits a fault after its last event, even if an operation never returns', () => {
+    const key = keyOf([...put('1'), ...ending('info', put('2'))]);
+    expect(
+      drawKey(key, [], undefined, null, [{ kind: 'pause', label: 'late', from: 8.5, to: 9 }]),
+    ).not.toContain('late');
+  });
+
   it('can be drawn without an order, and with the caller’s clock', () => {
     const key = keyOf([...put('1'), ...ending('info', call({ f: 'entries' }))]);
     expect(shapesIn(drawKey(key, [], (time) => `T${time}`)).bars.map(({ why }) => why)).toEqual([

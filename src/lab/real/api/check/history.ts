@@ -174,5 +174,5 @@ function endOf({ call, result, attempts }: RecordedCall): Pick<HistoryEvent, 'ty
   if (result === null || !isAnswer(result))
     return { type: call.f !== 'write' || attempts === 0 ? 'fail' : 'info' };
   if ('reason' in result) return { type: 'ok', applied: false };
-  return call.f === 'get' && 'value' in result ? { type: 'ok', value: result.value } : { type: 'ok' };
+  return 'value' in result ? { type: 'ok', value: result.value } : { type: 'ok' };
 }

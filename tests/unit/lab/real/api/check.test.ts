@@ -8,8 +8,9 @@ import type {
   EntryBody,
   TabState,
 } from '../../../../../src/lab/real/api/check/entries.ts';
+import { faultsOf } from '../../../../../src/lab/real/api/check/faults.ts';
 
-// Journals that a correct algorithm in simulated tabs does not produce.
+// Written journals. tests/rooms/lab/real/check.isolated.test.ts records them in simulated tabs.
 
 const A = { id: 'a', name: 'A' };
 const STARTED: EntryBody = { kind: 'started', clusterId: 'c', index: 5, existing: [], openWrites: [] };
@@ -50,10 +51,15 @@ const cas = (expected: string | null, val: string, result: CallResult) =>
     result,
   );
 
-function verdictOn(bodies: readonly EntryBody[], start: readonly EntryBody[] = [STARTED]): string {
-  const entries = [{ kind: 'begun' } as const, state(), ...start, ...bodies];
+/** The entries are one millisecond apart. */
+function journalOf(bodies: readonly EntryBody[], start: readonly EntryBody[] = [STARTED]): Entry[] {
+  const all = [{ kind: 'begun' } as const, state(), ...start, ...bodies];
+  return all.map((body, at) => ({ check: 'k', page: 'p', atMs: 1000 + at, ...body }));
+}
+
+function verdictOn(bodies: readonly EntryBody[], start?: readonly EntryBody[]): string {
   try {
-    return judge(entries.map((body): Entry => ({ ...body, check: 'k', page: 'p', atMs: 0 }))).verdict;
+    return judge(journalOf(bodies, start)).verdict;
   } catch (error) {
     return String(error);
   }
@@ -109,4 +115,60 @@ it('a session’s write gets no verdict if its retry has other instructions', ()
   expect(verdictOn([...first, ...attempt({ op: 'SET', key: 'x', val: '2' }, OK)])).toContain(
     'its own number',
   );
+});
+
+it('a tab that forgot which of its writes are open prevents a verdict on any key', () => {
+  expect(verdictOn([{ kind: 'joined', openWrites: [''] }, ...put('1')])).toContain('Start a new cluster');
+});
+
+describe('the history', () => {
+  const UNKNOWN: CallResult = { outcome: 'unknown', code: 'timed-out', reason: '' };
+  const FAILED: CallResult = { outcome: 'failed', code: 'not-running', reason: '' };
+
+  it('has numbered, timed events, and keeps a process busy while its write may still take effect', () => {
+    const bodies = [
+      ...cas(null, '1', UNKNOWN),
+      ...cas(null, '2', FAILED),
+      ...cas(null, '3', UNKNOWN),
+      ...done({ f: 'get', algorithm: 'custom', key: 'x' }, UNKNOWN),
+      ...get('3'),
+    ];
+    const { history, verdict } = judge(journalOf(bodies));
+    expect(verdict).toBe('linearizable');
+    expect(history.flatMap(({ type, process }) => (type === 'invoke' ? [] : `${process} ${type}`))).toEqual([
+      'A info',
+      'A.1 fail',
+      'A.1 info',
+      'A.2 fail',
+      'A.2 ok',
+    ]);
+    expect(history.map(({ index, time }) => [index, time])).toEqual(
+      bodies.map((_, at) => [at, (at + 3) * 1e6]),
+    );
+  });
+
+  it('omits a `states` that has read no key', () => {
+    const read = done(
+      { f: 'states', algorithm: 'raft', keys: null },
+      { states: {}, commitIndex: 5, lastIndex: 5 },
+    );
+    expect(judge(journalOf([...read, ...put('1')])).operations).toBe(1);
+  });
+});
+
+it('a reload lasts from the new page’s first entry until its node runs, between the calls around it', () => {
+  const inNewPage = (body: EntryBody) => ({ ...body, page: 'new' });
+  const entries = journalOf([
+    ...put('1'),
+    inNewPage(state({ node: 'down', name: null })),
+    ...get('1'),
+    inNewPage(state()),
+    inNewPage(state({ faults: ['cut'] })),
+  ]);
+  const faults = faultsOf(entries, [0, 0, 0, 0, 1, 2, 2, 3, 4, 4]);
+  // A fault at position 1.5 lies between the events 1 and 2.
+  expect(faults.map(({ kind, label, from, to }) => [kind, label, Math.floor(from), Math.floor(to)])).toEqual([
+    ['reload', 'A reloaded', 1, 3],
+    ['network', 'cut', 3, Infinity],
+  ]);
 });

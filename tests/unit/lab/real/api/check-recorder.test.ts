@@ -1,0 +1,77 @@
+import { afterEach, expect, it, vi } from 'vitest';
+import type { Tabraft } from '../../../../../src/lab/model/api.ts';
+import { start } from '../../../../../src/lab/real/api/check/check.ts';
+import { watchedCluster } from '../../../../../src/lab/real/api/check/cluster.ts';
+import { entriesOf, type Entry } from '../../../../../src/lab/real/api/check/entries.ts';
+import type { Journal } from '../../../../../src/lab/real/api/check/journal.ts';
+import { CallRecorder, type RecorderDeps } from '../../../../../src/lab/real/api/check/recorder.ts';
+import type { Shared } from '../../../../../src/tab/index.ts';
+
+afterEach(() => vi.unstubAllGlobals());
+
+const nextTask = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+
+/** A single page. Each append takes one task, and the page does not hear its own announcements. */
+async function openPage() {
+  vi.stubGlobal('addEventListener', () => undefined);
+  const entries: Entry[] = [];
+  const journal: Journal = {
+    enter: () => Promise.resolve(),
+    pages: () => Promise.resolve([recorder.page]),
+    announce: () => undefined,
+    current: () => Promise.resolve(entries[0]?.check ?? null),
+    begin: (begun) => Promise.resolve(entries.push(begun) === 1),
+    append: (entry) => nextTask().then(() => void entries.push(entry)),
+    read: () => Promise.resolve([...entries]),
+    take: () => Promise.resolve(entries.splice(0)),
+  };
+  let clusterId = 'first';
+  const recorder: CallRecorder = new CallRecorder({
+    journal,
+    platform: {
+      createSecret: () => crypto.randomUUID(),
+      browserStorage: { removeItem: () => undefined },
+    } as unknown as RecorderDeps['platform'],
+    clusterId: () => clusterId,
+    member: () => null,
+    onChange: () => () => undefined,
+  });
+  await nextTask();
+  const startCheck = (states = () => Promise.resolve({ states: {}, commitIndex: 1 })) =>
+    start(recorder, {
+      raft: { states },
+      status: () => Promise.resolve({ clusterId, members: [] }),
+    } as unknown as Tabraft);
+  return { entries, recorder, startCheck, moveTo: (id: string) => (clusterId = id) };
+}
+
+it('stores a call before it runs, and the new state and the result before it returns', async () => {
+  const { entries, recorder, startCheck, moveTo } = await openPage();
+  await startCheck();
+  await recorder.record({ f: 'get', algorithm: 'raft', key: 'x' }, () => {
+    expect(entries.at(-1)?.kind).toBe('call');
+    moveTo('second');
+    return Promise.resolve({ outcome: 'ok', value: null } as const);
+  });
+  expect(entries.map(({ kind }) => kind).join(' ')).toBe('begun state joined started call state result');
+  expect(entriesOf(entries, 'state').map(({ state }) => state.clusterId)).toEqual(['first', 'second']);
+});
+
+it('leaves no check running after a failed start', async () => {
+  const { entries, startCheck } = await openPage();
+  await expect(startCheck(() => Promise.reject(new Error('No quorum.')))).rejects.toThrow('No quorum.');
+  expect(entries).toEqual([]);
+});
+
+it('remembers 500 keys with unknown writes, apart from those of tests, and then suspects all keys', async () => {
+  const { recorder } = await openPage();
+  const unknown = () => Promise.reject(Object.assign(new Error('timed out'), { outcome: 'unknown' }));
+  const data = { get: unknown, entries: unknown, watch: unknown, put: unknown };
+  const cluster = watchedCluster(data as unknown as Shared, recorder);
+  const put = (key: string) => expect(cluster.put(key, '1')).rejects.toThrow('timed out');
+  await put('lesson:x');
+  for (let key = 0; key < 500; key += 1) await put(String(key));
+  expect(recorder.openWrites.scopes).toHaveLength(500);
+  await put('one more');
+  expect(recorder.openWrites.scopes).toEqual(['']);
+});
