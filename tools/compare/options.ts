@@ -9,7 +9,12 @@ import { MAX_SEEDS } from './verdict.ts';
 const DESCRIPTION =
   'Plays ordinary apps, rooms and conditions with two versions of the library, and prints the cells in which users wait longer or see a new anomaly (docs/testing/comparison.md).';
 
-const NOTES = `Exit status: 0 no cell is worse, apart from tools/compare/trade-offs.ts; 1 a cell is worse, or the
+const NOTES = `Each cell works for eight simulated seconds, and then has a minute to settle. Lines carry 100 Mbit/s with a one-way
+delay of about 20 ms, unless the condition changes that. A mixed room is compared with one that runs only the baseline,
+which cannot be older than the last release. Unconfirmed and accepted differences are printed, but do not fail.
+You can delete the cache at any time.
+
+Exit status: 0 no cell is worse, apart from tools/compare/trade-offs.ts; 1 a cell is worse, or the
 candidate cannot run it; 2 bad usage, or the versions could not be compared.`;
 
 export interface Options {

@@ -1,6 +1,7 @@
 /**
  * Bugs that measure the explorer (docs/testing/explorer.md). They were written before it had run on any of them. The
  * simulator does not run them, so `breaks` names one of the explorer's invariants.
+ * `tests/explore/unsafe.test.ts` scripts a run that violates safety for each. A new measurement needs new bugs.
  */
 
 import type { MemberId } from '../../src/core/common/ids.ts';

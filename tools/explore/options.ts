@@ -36,7 +36,13 @@ const NOTES = `Operations. A search defaults to the first line, and a walk to bo
   toggle      the leader promotes or demotes one member
   hurry       an early election, because the leader seems to have left
   busy        a node handles its next two inputs in one turn
-  tick        one tick of a node's clock; time passes only here and in a timeout
+  tick        one tick of a node's clock; time passes only here and in a timeout, so the lab's leader needs
+              one to leave a joint configuration
+
+--slow all covers every interleaving. An ordered link can still stall forever, like one WebRTC connection.
+Walks in rounds deliver late copies of messages even if --among omits duplicate. A search checks liveness only if it
+meets an endless exchange of messages. A rule that returns a malformed object can stop the explorer with a TypeError;
+npx tsc reports such a rule.
 
 Exit status: 0 passed; 1 an invariant is violated; 2 bad usage; 3 unfinished, because a search reached the
 time limit, would need more than 2 GB, or met an endless exchange of messages that stops once the faults end.`;

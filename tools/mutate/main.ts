@@ -22,7 +22,8 @@ const NOTES = `Verdicts:
   survived   all tests within the budget passed
   unreached  no Node test runs the line; tools/mutate/suites.ts lists the excluded tests
   undecided  the test also failed without the edit, or was killed or exceeded 20 minutes
-The signaling server's tests run only if --tests selects them.
+Only edits that compile are sampled. The signaling server's tests run only if --tests selects them.
+To measure the tests, use a new seed each time, because survivors get new tests.
 
 Exit status: 0 all edits were killed; 1 one was not, or a test fails without an edit;
 2 bad usage, or there are no edits to make.`;

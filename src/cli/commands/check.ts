@@ -20,7 +20,16 @@ import { exitStatusOf, toolCommand, UsageError } from './usage.ts';
 
 const DESCRIPTION = `Checks whether client histories are linearizable. See ${HOME.doc('testing/checker.md')}.`;
 
-const NOTES = `Exit status: 0 all histories are linearizable; 1 one is not; 2 bad usage, or a file cannot be read,
+const NOTES = `Histories: a process may keep its name after an info, and a read without a result is an info. Duplicate fields and
+responses that contradict their call are rejected. Times and integers are compared exactly, however long they are.
+In Jepsen's format, :time and :index are optional, events can be tagged records or inside one vector or list, and an
+:ok of a :cas may have :applied false. In JSON, its keywords are strings and nil is null, and the first event decides
+the format. EDN counts as Porcupine's if it has only :get, :put and :append, with strings as values.
+
+With --json, "hint" suggests an initial value, "limit" says whether time or memory ran out, and "isFirst" is false
+if an earlier violation may exist.
+
+Exit status: 0 all histories are linearizable; 1 one is not; 2 bad usage, or a file cannot be read,
 is ambiguous or has no successful operation; 3 a verdict is unknown; 130 interrupted.
 With several files, 2 takes precedence over 1, and 1 over 3.`;
 

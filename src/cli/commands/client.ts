@@ -30,7 +30,7 @@ import { exitStatusOf, toolCommand, UsageError } from './usage.ts';
 const FAULTS = FAULT_KINDS.map(({ name }) => name);
 
 const DESCRIPTION =
-  "Opens tabs in an installed browser, with a separate profile, and runs consistency tests on the cluster that they form. Without --url, it also serves the page. It needs Playwright and Chromium, and tries CHROMIUM_PATH, Playwright's browser and the system's, in that order.";
+  "Opens tabs in an installed browser, with a separate profile, and runs consistency tests on the cluster that they form. Without --url, it also serves the page. It needs Playwright and Chromium, and tries CHROMIUM_PATH, Playwright's browser and the system's, in that order. The browser's sandbox is disabled, with a warning, only for root or where it cannot start.";
 
 const NOTES = `Tests:
 ${TESTS.map(({ name, about }) => `  ${name}:\n    ${about}`).join('\n')}
@@ -63,7 +63,7 @@ function commandOf(assets: ToolAssets) {
     )
     .option(
       '--test <name>',
-      'run only this test; may be repeated (default: all tests that the tabs can run, until one finds a safety violation)',
+      'run only this test; may be repeated (default: all tests that the tabs can run, until one finds a safety violation or your own algorithm does not pass one)',
       repeated(String),
     )
     .option(

@@ -261,7 +261,8 @@ export interface Tabraft {
     /**
      * Makes a voter, or the cluster's second member, the leader, and returns its term. Any tab can call this, and new
      * operations wait meanwhile. If the target has not taken over within the minimum election timeout, the old leader
-     * resumes. The outcome is then `failed`, or `unknown` if the target was already told to campaign.
+     * resumes. The outcome is then `failed`, or `unknown` if the target was already told to campaign. A transfer to a
+     * learner fails at once, and one to the leader succeeds at once.
      */
     transferLeadership(name: string): Promise<WriteResult>;
     /** Compacts this node's log, waiting up to ten minutes. Rejects if the node is paused or its disk is full. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert';
 import { describe, expect, onTestFinished, test } from 'vitest';
-import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
 import { createTestNetwork, type TestNetwork } from '../../../src/rooms/test-kits/index.ts';
+import { recipeScript } from '../../support/recipes.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };
 
@@ -103,10 +103,8 @@ describe('a backup of a browser', () => {
   });
 });
 
-test.each(['stageFork(', 'backUp('])('the manual’s example of %s) runs', async (call) => {
-  const blocks = await codeBlocksOf('docs/testing/your-app.md');
-  const code = blocks.find((block) => block.code.includes(call))?.code.replace(/^import .*/gm, '');
-  assert(code !== undefined);
+test.each(['guest-outage', 'staged-fork', 'reverted-browser'])('the recipe %s runs', async (name) => {
+  const { code } = recipeScript(`testing/${name}.js`);
   // oxlint-disable-next-line typescript/no-implied-eval -- the code is the manual's
   const run = new Function('assert', 'createTestNetwork', `return (async () => {${code}})()`);
   await (run as (...given: unknown[]) => Promise<void>)(assert, start);

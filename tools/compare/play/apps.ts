@@ -172,6 +172,9 @@ function importRows(page: Page): void {
 /** The light apps share every run, as they would share a real page. Forming a room costs as much CPU as using it. */
 const LIGHT = [smallWrites, presence, channel, locks, actions, watch, pagedList];
 
+/**
+ * `autosave` adds 30 KB three times a second, and `import` adds 1 MB at once.
+ */
 export const LOADS = {
   light: LIGHT,
   autosave: [...LIGHT, autosave],

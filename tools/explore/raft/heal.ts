@@ -6,7 +6,12 @@ import { nameOf } from './invariants.ts';
 /** Ten election timeouts. */
 const MAX_TICKS = 200;
 
-/** The nodes tick in turn, and each tick's messages arrive before the next, so equal timeouts split no votes. */
+/**
+ * The nodes tick in turn, and each tick's messages arrive before the next, so equal timeouts split no votes.
+ *
+ * Every member must follow one leader that has left any joint configuration, apply its whole log, and answer its open
+ * reads and repeatable writes.
+ */
 export function heal(cluster: HealingCluster<RaftNode, NodeEvent>): void {
   const { nodes } = cluster;
   cluster.settle();

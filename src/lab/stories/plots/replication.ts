@@ -78,6 +78,9 @@ export const ownWriteNotAwaited: Story = [
   { words: ownWrite.asked, cues: [restart('B'), 800, read('C'), CALL_MS] },
 ];
 
+/**
+ * Local reads need not be linearizable, but this story checks them anyway, to show a replica moving backwards.
+ */
 export const commitIndexAssigned: Story = [
   {
     words: commitIndex.elected,

@@ -34,7 +34,35 @@ const DESCRIPTION =
   'Keeps rooms online by opening each link in headless Chromium and joining the room as its keeper.';
 
 const NOTES = `Without a task, it keeps the rooms of the --links file. A task uses the options from the keeper's last start.
-Only --health needs the keeper to be running. See ${HOME.doc('keepers.md')}.`;
+Only --health needs the keeper to be running. It ignores a new room that waits for its data, if another is ready.
+
+Log: each room's state changes, and up to ten errors per room per minute. These are uncaught errors, console.error,
+failed timers and bugs in actions, so a custom onTimerError must call console.error. With --json, a line is
+{ time, room, line, state, message }, and a task's result is { room, state, message }.
+
+Rooms: a profile serves one keeper at a time. At --max-rooms, new links never displace existing rooms. On SIGTERM,
+the keeper backs up and closes each room, but retains its votes.
+
+Backups: --backup-count excludes the -last backup from the shutdown, the -manual ones from --backup-now, and
+rollbacks. Empty backups are counted separately, and a backup never replaces one with a higher revision. Without a
+majority, --backup-now saves the keeper's own data, with a warning.
+
+Deploys: a higher actions version in another tab triggers an early check. A broken deploy is retried after 1 to 15
+minutes. If the checks fail, the room stays ready, and its message says why after three failures.
+
+--restore comments out the old link, keeps the old backups, and backs up the old replica before deleting it. If that
+fails or the old room has no majority, it warns, and the replica stays until you --forget the old room. --room is
+needed only to restore a room again, or for a backup that has no invitations.
+
+--release needs disk space for a second replica while the keeper runs. It writes a backup, transfers the votes, deletes
+the replica and comments out the link. If the backup or the transfer fails, the keeper continues to serve the room.
+
+--forget also works after --release, and includes the rooms that this one was restored from.
+
+A killed task is completed or undone at the next start. One that fails halfway, or needs a site that is down, is
+retried every ten minutes. Until then, the room may be closed, except after --release.
+
+See ${HOME.doc('keepers.md')}.`;
 
 const TASKS = ['health', 'add', 'backupNow', 'release', 'forget', 'restore'];
 

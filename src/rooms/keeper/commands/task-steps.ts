@@ -66,7 +66,8 @@ function forgetPredecessor(keeper: Keeper, id: string): Promise<string | null> {
  * the keeper leaves with each of its replicas, until the library has deleted them all.
  *
  * A page that serves the room continues until a second page has joined the room and can take over. Otherwise a broken
- * deploy would leave the votes with a keeper that cannot open the room.
+ * deploy would leave the votes with a keeper that cannot open the room. The serving page leaves first, and then the
+ * second page, whose room the app never gets and so cannot reopen.
  */
 export async function takeLeaveStep(keeper: Keeper, link: RoomLink): Promise<void> {
   const { id, url } = link;

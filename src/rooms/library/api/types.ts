@@ -394,6 +394,11 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    *
    * The event fires up to 200 ms after the change, so a call can succeed before the status is `ready`. No event fires
    * for the initial status.
+   *
+   * A room becomes idle after five seconds without reads or writes. Its status then reports quorum loss or an
+   * unreachable member within seven seconds, plus up to three round trips. Guests' statuses, timers and promotions can
+   * be up to three seconds later than in an active room. If the leader has hung meanwhile, the next call waits for an
+   * election.
    */
   readonly status: ClusterStatus;
   /** This tab's state for a bug report. It takes at most a second and never rejects, even after `close`. */

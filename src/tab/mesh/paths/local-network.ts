@@ -17,6 +17,8 @@ export interface LocalHandlers {
  *
  * Each page holds a Web Lock named after itself for as long as it lives. Another page that is granted this lock knows
  * that the page is gone, even after a crash. A frozen page keeps its lock.
+ *
+ * Only this channel shows that two pages share a browser. A stored browser id would allow forgery and tracking.
  */
 export class LocalNetwork {
   readonly #channel: BroadcastChannel;

@@ -22,6 +22,9 @@ interface Marker {
  * A marker belongs to its member's lease. If it expires, the guest's next write fails, and the guest reconnects with a
  * higher number. The member cannot store it again, because it cannot tell that case from a successor that has come and
  * gone. An entry can disappear meanwhile, until the guest writes its newest value again.
+ *
+ * The conditions travel with the write, so they cost no round trip. The log orders them, so leader changes and members
+ * that join late need no special handling.
  */
 export class ConnectionFence {
   readonly marker: Marker;
