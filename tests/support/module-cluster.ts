@@ -13,6 +13,8 @@ import type { AlgorithmModule } from '../../src/lab/node/custom/module.ts';
 import { sleep, systemClock } from '../../src/shared/base/clock.ts';
 
 const PATH = 'algorithm/0123456789abcdef/mine.js';
+/** Longer than an operation, so that a test that does not wait for a rule runs without it. */
+const RULE_DELAY_MS = 50;
 
 /** Runs a module's text in the real hosts, over links and disks with short, seeded delays. Use fake timers. */
 export class ModuleCluster implements ClusterPort {
@@ -123,6 +125,7 @@ export class ModuleCluster implements ClusterPort {
   }
 
   async setRules(rules: readonly FaultRule[]): Promise<void> {
+    await sleep(systemClock, RULE_DELAY_MS);
     await this.clearRules(rules.map(({ id }) => id));
     this.rules = [...this.rules, ...rules];
   }

@@ -52,7 +52,7 @@ export function shrink(operations: readonly RegisterCall[], now: () => number): 
  * part, so removing operations cannot invent a violation.
  */
 function withCauses(all: readonly RegisterCall[], kept: Set<RegisterCall>): RegisterCall[] {
-  const writes = all.filter(({ f, applied, outcome }) => f !== 'get' && (applied || outcome !== 'ok'));
+  const writes = all.filter(({ f, applied }) => f !== 'get' && applied);
   const byValue = new Map<string | null, RegisterCall[]>();
   for (const write of writes) {
     const [, value] = casParts(write);

@@ -4,7 +4,7 @@ import { Recorder, type RecordedRequest } from '../../../../src/instruments/chec
 import { checkOperations } from '../../../../src/instruments/check/linearizability.ts';
 import { describeWrongPart } from '../../../../src/instruments/check/wrong-part.ts';
 
-type Call = Omit<RecordedRequest, 'key'> & { key?: string; applied?: boolean };
+type Call = Omit<RecordedRequest, 'key'> & { key?: string; applied?: boolean; end?: 'ok' | 'info' };
 
 const put = (value: string | null): Call => ({ f: 'put', value });
 const get = (value: string | null): Call => ({ f: 'get', value });
@@ -20,15 +20,15 @@ const noise = (name: string, count: number): Call[] =>
 function wrongPartOf(...calls: Call[]): string[] {
   const history: HistoryEvent[] = [];
   const recorder = new Recorder('p', history, () => history.length);
-  for (const { f, value, key = 'k', applied = true } of calls) {
+  for (const { f, value, key = 'k', applied = true, end = 'ok' } of calls) {
     recorder.record('invoke', { f, key, value: f === 'get' ? null : value });
-    recorder.record('ok', { f, key, value }, { applied });
+    recorder.record(end, { f, key, value }, end === 'ok' ? { applied } : {});
   }
   const parsed = operationsOf(history);
   if (!parsed.ok) throw new Error(parsed.reason);
   const now = (): number => 0;
   const lines = describeWrongPart(checkOperations(parsed.operations, { timeLimitMs: 1, now }), now);
-  return lines.slice(1).map((line) => line.replace(/^.* p: /, '').trim());
+  return lines.slice(1).map((line) => line.replace(/^.* p[.\d]*: /, '').trim());
 }
 
 it('a linearizable history has no wrong part', () => {
@@ -50,6 +50,14 @@ it('a swap keeps the write that it saw', () => {
     'put "x"',
     'cas "x" to "y"',
     'cas "x" to "z"',
+  ]);
+});
+
+it('a read keeps the swap that it saw, even if its outcome is unknown', () => {
+  expect(wrongPartOf({ ...cas(null, 'x'), end: 'info' }, get('x'), get(null))).toEqual([
+    'cas nothing to "x", outcome unknown',
+    'get, read "x"',
+    'get, read nothing',
   ]);
 });
 

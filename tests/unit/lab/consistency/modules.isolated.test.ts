@@ -95,6 +95,16 @@ it('a failure shows only the operations that contradict each other', async () =>
   ]);
 });
 
+it.each<[TestName, RegExp]>([
+  ['partial-write', /"store" was dropped; with A, B read "of A"; without A, C read "of A"$/],
+  ['concurrent-writes', /"store" was dropped; then A read "of A", C read "of [AB]", B read/],
+  ['durability', /disks of B, C were stalled, a write at B was not acknowledged$/],
+])('%s reaches its situation with the example, and does not retry a hopeless write', async (name, step) => {
+  const { steps, durationMs } = await run(name, new ModuleCluster(REGISTER));
+  expect(steps).toContainEqual(expect.stringMatching(step));
+  expect(durationMs).toBeLessThan(4000);
+});
+
 it('the Fibonacci test needs cas, and catches one that is not atomic', async () => {
   const without = await run('state-machine', new ModuleCluster(REGISTER));
   expect([endOf(without), without.error]).toEqual(['inconclusive', expect.stringContaining('has no cas')]);
@@ -112,7 +122,7 @@ it('the Fibonacci test needs cas, and catches one that is not atomic', async () 
 it('a test is inconclusive if new voters empty the state', async () => {
   const cluster = new ModuleCluster(REGISTER);
   setTimeout(() => cluster.configure('ABCD'), 500);
-  expect(await run('nemesis', cluster)).toMatchObject({
+  expect(await run('partial-write', cluster)).toMatchObject({
     inconclusive: true,
     verdict: null,
     error: expect.stringContaining('the voters changed during the run') as unknown,

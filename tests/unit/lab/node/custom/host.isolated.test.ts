@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { Expected, ModuleErrors } from '../../../../../src/lab/node/custom/errors.ts';
 import { REGISTER } from '../../../../support/algorithms.ts';
 import { ModuleCluster } from '../../../../support/module-cluster.ts';
 
@@ -140,6 +141,20 @@ it('a learner is a client, and only another set of voters starts empty', async (
   expect(await read(cluster, 'D')).toMatchObject({ outcome: 'failed', code: 'not-running' });
   expect(await read(cluster)).toEqual({ outcome: 'ok', value: 'old' });
   expect(cluster.warnings).toEqual([]);
+});
+
+it('a new learner does not restart the module', async () => {
+  const cluster = clusterWith('return String((reads += 1))', 'let reads = 0');
+  await read(cluster);
+  cluster.configure('ABC', 'D');
+  expect(await read(cluster)).toEqual({ outcome: 'ok', value: '2' });
+});
+
+it('an uncaught error belongs to the module if it is expected, or was thrown there', () => {
+  const errors = new ModuleErrors('algorithm/0123abcd/mine.js', () => undefined);
+  const thrown = Object.assign(new Error('bug'), { stack: 'at get (algorithm/0123abcd/mine.js?1:3:5)' });
+  const candidates = [new Expected('timeout'), thrown, new Error('a bug in the lab')];
+  expect(candidates.map((error) => errors.isOwn(error))).toEqual([true, true, false]);
 });
 
 it('the timers of an ended instance can neither send nor store', async () => {
