@@ -16,8 +16,9 @@ export default function start(node) {
     new Promise((resolve) => {
       /** @type {Item[]} */
       const answers = [];
+      // No call is repeated, so each waits long enough for a busy member.
       for (const to of node.members)
-        node.call(to, type, body).then(
+        node.call(to, type, body, 5000).then(
           (answer) => answers.push(answer) > node.members.length / 2 && resolve(answers),
           () => {},
         );
