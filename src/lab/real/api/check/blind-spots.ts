@@ -6,6 +6,7 @@ import {
   type CheckOptions,
   type CheckResult,
 } from '../../../../instruments/check/linearizability.ts';
+import { hasLog, isBuiltIn } from '../../../model/algorithms.ts';
 import { scriptOf } from '../../../../shared/base/script-keys.ts';
 import { entriesOf, scopeOfKey, type Entry, type TabState } from './entries.ts';
 import { isAnswer, keysOf, type RecordedCall, type UsedKey } from './history.ts';
@@ -40,7 +41,7 @@ export function blindSpotOf(entries: readonly Entry[], calls: readonly RecordedC
   if (calls.some(({ isAmbiguous }) => isAmbiguous))
     return 'Two different writes used one sequence number of a session. Give each write its own number.';
 
-  const answered = calls.filter(({ call, result }) => call.algorithm === 'custom' && isAnswer(result));
+  const answered = calls.filter(({ call, result }) => !isBuiltIn(call.algorithm) && isAnswer(result));
   const instances = answered.flatMap((one) => one.states.flatMap(({ instance }) => instance ?? []));
   if (new Set(instances).size > 1)
     return 'Your module or the voters changed, which emptied the algorithm’s state. Open all voters before the check.';
@@ -66,7 +67,7 @@ function earlierWriteIn(
   for (const { call } of calls)
     for (const key of keysOf(call)) {
       const scope = scopeOfKey(call.algorithm, key);
-      if (call.algorithm === 'raft' && existing.has(key))
+      if (hasLog(call.algorithm) && existing.has(key))
         return `The key ${JSON.stringify(key)} existed before it. ${NEW_KEYS}`;
       if (open.includes('')) return 'Too many earlier writes have an unknown outcome. Start a new cluster.';
       if (open.some((other) => scope.startsWith(other)))
@@ -83,7 +84,7 @@ export function earlierValueIn(
 ): string | null {
   for (const { key, verdict, failure, operations } of result.keys) {
     const used = keys.get(key);
-    if (verdict !== 'not linearizable' || used === undefined || used.algorithm === 'raft') continue;
+    if (verdict !== 'not linearizable' || used === undefined || hasLog(used.algorithm)) continue;
     const wrong = failure?.prefix ?? operations;
     const explains = (value: string): boolean =>
       checkOperations(withInitialValue(wrong, value), { ...options, explainLimitMs: 0 }).verdict !==

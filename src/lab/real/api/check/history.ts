@@ -1,6 +1,7 @@
 import type { HistoryEvent } from '../../../../instruments/check/history/history.ts';
 import type { RecordedAnswer, RecordedRequest } from '../../../../instruments/check/history/recorder.ts';
 import type { RequestedChange, StoreCondition } from '../../../../instruments/check/history/store-request.ts';
+import { hasLog } from '../../../model/algorithms.ts';
 import type { Algorithm, LabInstruction } from '../../../model/api.ts';
 import { entriesOf, type Call, type CallResult, type Entry, type TabState } from './entries.ts';
 
@@ -96,7 +97,7 @@ export function historyOf(entries: readonly Entry[], calls: readonly RecordedCal
   const nameOf = (algorithm: Algorithm, key: string): string => (isMixed ? `${algorithm}:${key}` : key);
   const used = calls.flatMap(({ call }) => keysOf(call).map((key) => ({ algorithm: call.algorithm, key })));
   const keys = new Map(used.map((one) => [nameOf(one.algorithm, one.key), one]));
-  const raftKeys = [...keys.values()].flatMap(({ algorithm, key }) => (algorithm === 'raft' ? key : []));
+  const raftKeys = [...keys.values()].flatMap(({ algorithm, key }) => (hasLog(algorithm) ? key : []));
   const tabs = new Map(
     entriesOf(entries, 'state').flatMap(({ page, state }) => (state.name ? [[page, state.name]] : [])),
   );
