@@ -10,6 +10,8 @@ import type { NetworkOptions, TestNetwork } from './simulated/types.ts';
  * modules, so Jest needs `--experimental-vm-modules`, and an `import`. With Jest 30.5 on Node.js 24.9 or later,
  * `require` works too.
  *
+ * Virtual time advances by itself until the pages are idle, so a plain `await` works for both calls and views.
+ *
  * To let the process exit, virtual time stops after 30 virtual seconds without page activity, or ten virtual minutes
  * without a successful call or transfer progress. The next call restarts it. To wait for a later action timer, use
  * `sleep`, or `until` with `timeoutMs`.

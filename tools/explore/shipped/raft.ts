@@ -8,8 +8,9 @@ import type { LogEnd, ReadRounds, Vote } from '../../../src/core/raft/rules.ts';
  * The reference with which the explorer and the exercise compare edited rules. No node runs this copy. To break a rule,
  * edit src/core/raft/rules.ts, which also explains each one.
  *
- * Git cannot provide the reference, because an archive has no history and a student may commit the edit. Helpers such
- * as `isQuorum` are shared with the core, so an edit of those counts as outside the rules.
+ * Git cannot provide the reference, because an archive has no history and a student may commit the edit. A copy made
+ * at install time could contain the edit too. Helpers such as `isQuorum` are shared with the core, so an edit of those
+ * counts as outside the rules.
  */
 export const SHIPPED_RULES = {
   isUpToDate(candidate: LogEnd, own: LogEnd): boolean {

@@ -121,6 +121,7 @@ const partD: StoryStep = {
 /**
  * Figure 8 of the Raft paper. In (b), the paper crashes the first leader. Here it is isolated instead, so that its
  * client is still waiting in (c). E restarts in term 3 and the others have voted in term 4, so E must time out twice.
+ * The leader's no-op adds an entry, and in (c), the entry reaches two more servers instead of one.
  */
 export const commitOlderTerm: Story = [
   {

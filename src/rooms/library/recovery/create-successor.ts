@@ -31,6 +31,9 @@ const NOT_RECORDED =
  * Creates a successor from the newest reachable replica, and resolves with null (docs/decisions/recovery.md). If
  * `mayJoin` is true and there is something to join, nothing is created. The result is then the cluster to join, or
  * `other-copy` for a conflicting replica of this cluster.
+ *
+ * The initial state is written atomically before the browser records the room, so a crash in between leaves the tab in
+ * the old room.
  */
 export async function createSuccessor<V>(
   deps: RecoveryDeps<V>,
