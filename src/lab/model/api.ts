@@ -346,6 +346,9 @@ export interface Tabraft {
    * waits for two writes to IndexedDB, and rejects if one fails. A write whose tab reloads before the response is
    * `unknown`, and the retries of a session's write count as one. `states` appears as a `transact` without changes.
    * With several algorithms, the history names their keys as in `abd:stock`.
+   *
+   * A killed tab appears in the picture as a reload, when it opens again. A tab that is killed before `start` cannot
+   * report its writes in flight, so use new keys for each check.
    */
   check: {
     /**
