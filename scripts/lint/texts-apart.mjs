@@ -10,7 +10,7 @@ const WORD = /\b(?!tabraft\b)\w*[a-z]{2}/;
 const SENTENCE = /^[A-Z][^ ]* [a-z]/;
 
 /**
- * A component's texts belong in the `texts` folder of its feature, so that they can be translated. It
+ * A component's texts belong in `src/lab/texts`, so that they can be translated. It
  * finds every text in a template, and whole sentences elsewhere, except those of errors.
  */
 export const textsApart = {
@@ -18,7 +18,7 @@ export const textsApart = {
     type: 'suggestion',
     schema: [],
     messages: {
-      inline: 'Move "{{text}}" to the texts of this component, in the folder texts of its feature.',
+      inline: 'Move "{{text}}" to the file of this feature in src/lab/texts.',
     },
   },
   create(context) {

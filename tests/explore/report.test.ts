@@ -6,7 +6,7 @@ import { finalState } from '../../tools/explore/report/grid.ts';
 import { invitationTo } from '../../tools/explore/report/link.ts';
 import { Cluster } from '../../tools/explore/walk/cluster.ts';
 import { pictureAfter } from '../../src/lab/counterexample/frame.ts';
-import { tag } from '../../src/lab/diagram/texts/ring/registers.ts';
+import { tag } from '../../src/lab/texts/stage.ts';
 import { MAX_STEPS, membersAfter, type Recording } from '../../src/lab/counterexample/recording.ts';
 import { temporaryFolder } from '../exercise/support.ts';
 import { server, TWO_STEPS } from '../unit/lab/counterexample/support.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import { CHALLENGES } from '../../src/lab/simulated/challenges/catalog.ts';
-import { moves } from '../../src/lab/play/texts/challenges.ts';
+import { moves } from '../../src/lab/texts/play.ts';
 import { LabApp } from '../../src/lab/shell/app.ts';
 import '../../src/lab/common/look/theme.css';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';

@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import './all-views.ts';
-import { namedIn } from '../../src/lab/diagram/texts/ring/named.ts';
+import { namedIn } from '../../src/lab/texts/narration.ts';
 import { LESSONS } from '../../src/lab/lessons/common/catalog.ts';
 import { LabApp } from '../../src/lab/shell/app.ts';
 import '../../src/lab/common/look/theme.css';

@@ -24,9 +24,6 @@ const EXAMPLES = [
   'tests/e2e/mine.spec.ts',
   'src/lab/texts-de',
   'src/lab/inspect/terms.ts',
-  'src/lab/inspect/texts/terms.ts',
-  'src/lab/stories/plots/second-term.ts',
-  'src/lab/stories/texts/plots/second-term.ts',
 ];
 
 const textOf = (path: string): string => readFileSync(join(ROOT, path), 'utf8');

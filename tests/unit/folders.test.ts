@@ -10,9 +10,7 @@ const entries = ['src', 'signaling']
     parent: relative(ROOT, entry.parentPath).replaceAll('\\', '/'),
     name: entry.name,
     isFolder: entry.isDirectory(),
-  }))
-  // Translations fix the paths of texts, and a translation itself may be in the lab's folder.
-  .filter(({ parent, name }) => !/^src\/lab\/([^/]+\/texts\/|texts-)/.test(`${parent}/${name}`));
+  }));
 
 test('the lab’s top-level folder contains only its entry point', () => {
   const files = entries.filter(({ parent, isFolder }) => parent === 'src/lab' && !isFolder);

@@ -3,7 +3,7 @@ import { customElement, property } from 'lit/decorators.js';
 import type { ClassScene } from '../model/classroom.ts';
 import type { Trouble } from '../real/viewers/follower.ts';
 import { pictureOf } from './scene.ts';
-import * as text from './texts/follow.ts';
+import * as text from '../texts/classroom.ts';
 import { controls } from '../common/look/controls.ts';
 import '../common/look/library.ts';
 import '../diagram/stage/stage.ts';

@@ -2,7 +2,7 @@ import { fragmentOf, type Fragment } from '../../tab/index.ts';
 import type { PageConfig } from '../../shared/config/schema.ts';
 import './follow.ts';
 import { StartError } from '../site/start-error.ts';
-import * as text from './texts/follow.ts';
+import * as text from '../texts/classroom.ts';
 import { Follower } from '../real/viewers/follower.ts';
 import { foundNext } from '../real/viewers/creation.ts';
 

@@ -6,7 +6,7 @@ import type { ClassView } from '../model/classroom.ts';
 import type { OperationRecord } from '../model/operation.ts';
 import { pageTime } from '../model/page-time.ts';
 import { observedLeader } from '../real/tabs/observed.ts';
-import * as text from './texts/present.ts';
+import * as text from '../texts/classroom.ts';
 import type { PageView } from '../model/view.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
@@ -243,7 +243,7 @@ function answerOf(latest: OperationRecord | null): string | null {
   if (latest === null) return null;
   if (latest.result === null) return text.writing;
   const isNews = latest.startedAt + latest.result.durationMs + ANSWER_MS > pageTime();
-  return isNews ? text.answers[latest.result.outcome.outcome] : null;
+  return isNews ? text.writeAnswers[latest.result.outcome.outcome] : null;
 }
 
 /** The default screen reader text, which changes only when the leader does. */

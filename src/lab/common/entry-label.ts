@@ -3,7 +3,7 @@ import { isChange, isKnownOp } from '../../core/kv/ops.ts';
 import type { LogEntryView } from '../model/api.ts';
 import { LESSON_KEY, type ScriptRun } from '../../shared/base/script-keys.ts';
 import type { KnownEntry } from '../node/contract.ts';
-import * as text from './texts/entry-label.ts';
+import * as text from '../texts/common.ts';
 
 /**
  * The label of a log entry. `kind` says where the entry came from:

@@ -5,8 +5,8 @@ import { ActionEvent, type Action } from './action.ts';
 import { controls } from './look/controls.ts';
 import { label } from './look/label.ts';
 import type { ShownNodeState, PageView } from '../model/view.ts';
-import * as actions from '../model/texts/actions.ts';
-import * as text from './texts/node-faults.ts';
+import * as actions from '../texts/actions.ts';
+import * as text from '../texts/common.ts';
 
 export const NODE_ACTION_LABELS: Record<NodeAction, string> = {
   pause: actions.pause,

@@ -1,5 +1,5 @@
 import { deviceTime, pageTime } from '../model/page-time.ts';
-import { formatDay, formatTime } from '../model/texts/format.ts';
+import { formatDay, formatTime } from '../texts/format.ts';
 
 /** Formats a page timestamp as a time of day. */
 export function timeOfDay(at: number): string {

@@ -1,5 +1,5 @@
 import { css, html, nothing } from 'lit';
-import * as text from './texts/outcome.ts';
+import * as text from '../texts/common.ts';
 
 /** The value that a read has returned, if it is longer than `room` characters. */
 export function longValueOf(outcome: object | undefined, room: number): string | null {

@@ -1,5 +1,5 @@
 import type { RecordedMistake } from './recording.ts';
-import * as text from './texts/counterexample.ts';
+import * as text from '../texts/counterexample.ts';
 
 /** Describes the call and both of its results, for the page and for the terminal. */
 export function describeMistake(mistake: RecordedMistake): [call: string, results: string] {

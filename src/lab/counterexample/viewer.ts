@@ -5,15 +5,15 @@ import { ALGORITHMS } from '../model/algorithms.ts';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
 import { ShowPlayer, stageOf } from '../diagram/show-player.ts';
-import { whatHappens } from '../diagram/texts/show-player.ts';
+import { whatHappens } from '../texts/narration.ts';
 import type { StageDetails } from '../model/view.ts';
-import { violated } from '../simulated/texts/player.ts';
+import { violated } from '../texts/simulated.ts';
 import { pathTo } from '../site/address-bar.ts';
 import { clipsOf, detailsOf, messagesAfter } from './frame.ts';
 import { describeMistake } from './mistake.ts';
 import { membersAfter, type RecordedMessage, type Recording } from './recording.ts';
 import { styles } from './styles.ts';
-import * as text from './texts/counterexample.ts';
+import * as text from '../texts/counterexample.ts';
 
 /** A page that steps through a counterexample on the stage. */
 @customElement('tabraft-counterexample')

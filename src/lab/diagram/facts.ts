@@ -2,8 +2,8 @@ import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import type { Status } from '../model/api.ts';
 import { controls } from '../common/look/controls.ts';
-import { formatCount } from '../model/texts/format.ts';
-import * as text from './texts/facts.ts';
+import { formatCount } from '../texts/format.ts';
+import * as text from '../texts/diagram.ts';
 
 /** Shows the term, leader and log indexes of this tab's node. */
 @customElement('tabraft-facts')

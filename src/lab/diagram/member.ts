@@ -3,14 +3,14 @@ import { customElement, property } from 'lit/decorators.js';
 import type { MemberStatus, PeerStatus } from '../model/api.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
-import { formatMs } from '../model/texts/format.ts';
+import { formatMs } from '../texts/format.ts';
 import { icon } from '../common/look/icons.ts';
 import { label } from '../common/look/label.ts';
 import { hueOf } from '../common/names.ts';
 import type { ShownNodeState, PageView } from '../model/view.ts';
-import * as actions from '../model/texts/actions.ts';
-import * as text from './texts/member.ts';
-import { roles } from '../common/texts/roles.ts';
+import * as actions from '../texts/actions.ts';
+import * as text from '../texts/diagram.ts';
+import { roles } from '../texts/model.ts';
 
 /** How many letters fit in a badge. A longer name is shown in full next to it. */
 const BADGE_LETTERS = 2;

@@ -11,7 +11,7 @@ import { leadersAmong } from '../playback/members.ts';
 import './facts.ts';
 import './member.ts';
 import './node-actions.ts';
-import * as text from './texts/members.ts';
+import * as text from '../texts/diagram.ts';
 
 /** The member list, with each member's connection and actions, and the controls for this tab's node. */
 @customElement('tabraft-members')

@@ -4,8 +4,8 @@ import type { Role } from '../model/api.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
-import * as actions from '../model/texts/actions.ts';
-import * as text from './texts/node-actions.ts';
+import * as actions from '../texts/actions.ts';
+import * as text from '../texts/diagram.ts';
 
 /** The controls for this tab's node. */
 @customElement('tabraft-node-actions')

@@ -4,8 +4,8 @@ import { messageName } from '../../instruments/trace/events/describe.ts';
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
 import { firstAt } from '../../shared/base/first-at.ts';
 import { timeLabel } from '../common/time-labels.ts';
-import * as text from './texts/playback/bar.ts';
-import { reloadAll } from './texts/stage/summary.ts';
+import { reloadAll } from '../texts/narration.ts';
+import * as text from '../texts/narration.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import { label } from '../common/look/label.ts';
@@ -142,7 +142,7 @@ export class PlaybackBar extends LitElement {
   #steps(playback: Playback): unknown {
     return html`<div class="row" data-repeatable>
       <wa-button appearance="outlined" size="s" @click=${() => this.#step(-1)}
-        >${label(text.back, text.stepBack)}</wa-button
+        >${label(text.stepBackLabel, text.stepBack)}</wa-button
       >
       <wa-button appearance="outlined" size="s" @click=${() => this.#step(1)}
         >${label(text.forward, text.stepForward)}</wa-button

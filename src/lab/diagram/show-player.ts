@@ -4,7 +4,7 @@ import { isCalm } from '../common/look/reduced-motion.ts';
 import type { StageDetails } from '../model/view.ts';
 import { Show, type Clip, type Frame } from '../playback/show.ts';
 import './stage/stage.ts';
-import * as text from './texts/show-player.ts';
+import * as text from '../texts/narration.ts';
 
 /** Caps the elapsed time per frame, so that the show does not skip ahead while the page is hidden. */
 const MAX_FRAME_MS = 250;

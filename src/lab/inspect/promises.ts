@@ -15,8 +15,8 @@ import type { LiveNodesView } from '../model/view.ts';
 import type { ShownCluster } from '../playback/cluster-at.ts';
 import { ClusterView } from './common/cluster-view.ts';
 import { titleOf } from './tests/words.ts';
-import * as text from './texts/promises.ts';
-import * as views from '../common/texts/views.ts';
+import * as text from '../texts/inspect.ts';
+import * as views from '../texts/views.ts';
 
 const MARKS = { holds: 'ok', violated: 'failed', unknown: 'unknown' } as const;
 const TONES = { holds: 'good', violated: 'bad', unknown: 'calm' } as const;
@@ -57,7 +57,7 @@ export class Promises extends ClusterView {
   protected override renderCluster({ at, picture: { live } }: ShownCluster): unknown {
     const { unchecked = [] } = live;
     const notes = [
-      at === null ? '' : text.isPast,
+      at === null ? '' : text.verdictsArePast,
       unchecked.length === 0 ? '' : text.lacksEvents(unchecked),
       live.isObserved === true && live.marks !== undefined ? text.staysViolated : '',
     ];

@@ -1,7 +1,7 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query } from 'lit/decorators.js';
 import type { ClassView } from '../model/classroom.ts';
-import * as text from './texts/class-panel.ts';
+import * as text from '../texts/invite.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
@@ -44,7 +44,7 @@ export class ClassPanel extends LitElement {
     return html`<p class="link small mono">${link}</p>
       <div class="row">
         <wa-button appearance="outlined" @click=${() => void this.dialog?.show(link)}
-          >${icon('qr', 'start')}${text.code}</wa-button
+          >${icon('qr', 'start')}${text.classCode}</wa-button
         >
         <wa-button
           appearance="outlined"

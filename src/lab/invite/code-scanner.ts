@@ -1,7 +1,7 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, query, state } from 'lit/decorators.js';
 import { controls } from '../common/look/controls.ts';
-import * as text from './texts/code-scanner.ts';
+import * as text from '../texts/invite.ts';
 
 /** The interval between scans. A scan takes about 20 ms on a phone. */
 const PERIOD_MS = 150;

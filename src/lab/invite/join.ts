@@ -10,15 +10,15 @@ import { opensHereOnly } from './join-link.ts';
 import type { PairingDialog } from './pairing-dialog.ts';
 import './qr-dialog.ts';
 import type { QrDialog } from './qr-dialog.ts';
-import * as text from './texts/join.ts';
-import * as views from '../common/texts/views.ts';
+import * as text from '../texts/invite.ts';
+import * as views from '../texts/views.ts';
 
 const CONFIRMATION_MS = 4000;
 type Copied = 'no' | 'copied' | 'selected';
 
 const LOOKS: Readonly<Record<Copied, { icon: IconName | null; tone: string; text: string | null }>> = {
   no: { icon: null, tone: 'soft', text: null },
-  copied: { icon: 'ok', tone: 'good', text: text.copied },
+  copied: { icon: 'ok', tone: 'good', text: text.linkCopied },
   selected: {
     icon: 'warning',
     tone: 'doubt',

@@ -9,11 +9,11 @@ import { controls } from '../common/look/controls.ts';
 import { largeDialog } from '../common/look/dialog-styles.ts';
 import { icon } from '../common/look/icons.ts';
 import { opensHereOnly } from './join-link.ts';
-import { PROBLEMS } from './texts/pairing-problems.ts';
+import { PROBLEMS } from '../texts/invite.ts';
+import * as text from '../texts/invite.ts';
 import { drawQrCode, type QrCode } from './qr-code.ts';
 import './shown-code.ts';
-import * as actions from '../model/texts/actions.ts';
-import * as text from './texts/pairing-dialog.ts';
+import * as actions from '../texts/actions.ts';
 
 /** A code on the screen. An offer is shown as a link, so that a phone's camera opens the page with it. */
 interface Shown {

@@ -6,8 +6,8 @@ import { largeDialog } from '../common/look/dialog-styles.ts';
 import { icon } from '../common/look/icons.ts';
 import { opensHereOnly } from './join-link.ts';
 import { drawQrCode, pictureOf, type QrCode } from './qr-code.ts';
-import * as actions from '../model/texts/actions.ts';
-import * as text from './texts/qr-dialog.ts';
+import * as actions from '../texts/actions.ts';
+import * as text from '../texts/invite.ts';
 
 /** Shows a link as a QR code that scans from a distance: as large as possible, and dark on light in both themes. */
 @customElement('tabraft-qr-dialog')
@@ -74,7 +74,7 @@ export class QrDialog extends LitElement {
           </header>
           ${opensHereOnly(this.link) ? HERE_ONLY : null} ${this.#renderCode()}
           <p class="link small mono">${this.link}</p>
-          <p class="small soft">${text.point} ${this.follows ? text.whoFollows : text.whoJoins}</p>
+          <p class="small soft">${text.scanThis} ${this.follows ? text.whoFollows : text.whoJoins}</p>
         </div>
       </dialog>
     `;
@@ -83,7 +83,7 @@ export class QrDialog extends LitElement {
   #renderCode(): unknown {
     const { code, problem } = this;
     if (problem !== null) {
-      return html`<p role="alert"><span class="bad">${icon('error')}</span> ${text.noCode(problem)}</p>`;
+      return html`<p role="alert"><span class="bad">${icon('error')}</span> ${text.noQrCode(problem)}</p>`;
     }
     if (code === null) return html`<div class="code" role="status">${text.drawing}</div>`;
     return html`<div class="code">${pictureOf(code, text.codeOf(this.link, this.follows))}</div>`;
@@ -102,7 +102,7 @@ export class QrDialog extends LitElement {
   };
 }
 
-const HERE_ONLY = html`<p class="doubt small">${icon('warning')} ${text.hereOnly}</p>`;
+const HERE_ONLY = html`<p class="doubt small">${icon('warning')} ${text.qrIsHereOnly}</p>`;
 
 declare global {
   interface HTMLElementTagNameMap {

@@ -3,7 +3,7 @@ import { customElement, property, state } from 'lit/decorators.js';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
 import { pictureOf, type QrCode } from './qr-code.ts';
-import * as text from './texts/shown-code.ts';
+import * as text from '../texts/invite.ts';
 
 const CONFIRMATION_MS = 4000;
 type Copied = 'no' | 'copied' | 'refused';

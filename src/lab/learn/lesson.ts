@@ -6,7 +6,7 @@ import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
 import type { LessonAct, LessonMoment, LessonView, Said, TimelineSpan } from '../model/view.ts';
 import { placeAfter, screensOf, type Screen } from '../lessons/screens.ts';
-import * as text from './texts/lessons/lesson.ts';
+import * as text from '../texts/learn.ts';
 
 /** Returns to the list of lessons. */
 export class CloseLessonEvent extends CustomEvent<null> {

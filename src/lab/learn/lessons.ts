@@ -1,5 +1,5 @@
-import * as text from './texts/lessons/lessons.ts';
-import * as views from '../common/texts/views.ts';
+import * as text from '../texts/learn.ts';
+import * as views from '../texts/views.ts';
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { LESSONS, type LessonDescription } from '../lessons/common/catalog.ts';

@@ -1,7 +1,7 @@
 import { html, type TemplateResult } from 'lit';
 import { ActionEvent } from '../common/action.ts';
 import { icon } from '../common/look/icons.ts';
-import { watch } from './texts/lessons/lessons.ts';
+import { watch } from '../texts/learn.ts';
 
 /** Plays the opening story. */
 export function openingLink(): TemplateResult {

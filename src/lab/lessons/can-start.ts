@@ -1,7 +1,7 @@
 import { hasEnded, isAway, stateOf, type PageView } from '../model/view.ts';
 import { LESSON_VOTERS } from './common/catalog.ts';
 import { isOfLesson } from '../model/rule-prefix.ts';
-import * as text from './texts/lessons/hindrance.ts';
+import * as text from '../texts/lessons.ts';
 
 /** Returns the reason why a lesson cannot start now, or null if it can. */
 export function whyCannotStart({ phase, status, nodes, rules, test }: PageView): string | null {

@@ -3,7 +3,7 @@ import { scriptOf } from '../../shared/base/script-keys.ts';
 import type { LessonRun } from './common/run.ts';
 import type { StageDeps } from './common/stage.ts';
 import type { ClientCall, LessonAct, LessonView, PageView } from '../model/view.ts';
-import * as text from './texts/lessons/player.ts';
+import * as text from '../texts/shell.ts';
 
 export interface LessonsDeps {
   readonly stage: StageDeps;
@@ -53,7 +53,7 @@ export class LessonPlayer {
     try {
       await this.#play(name);
     } catch (error) {
-      this.#end(name, text.notLoaded(messageOf(error)));
+      this.#end(name, text.lessonNotLoaded(messageOf(error)));
     } finally {
       this.#isBusy = false;
       this.#run = null;

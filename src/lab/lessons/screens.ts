@@ -1,4 +1,4 @@
-import { sentencesOf } from './texts/lessons/words.ts';
+import { sentencesOf } from '../texts/lessons.ts';
 import type { LessonView, Picture, StageDetails } from '../model/view.ts';
 
 /** One sentence of a lesson. */

@@ -1,5 +1,5 @@
 import type { Algorithm } from './api.ts';
-import * as names from './texts/algorithms.ts';
+import * as names from '../texts/model.ts';
 import type { Picture } from './view.ts';
 
 interface Traits {

@@ -1,5 +1,5 @@
 import type { PresetName } from '../../instruments/proxy/presets.ts';
-import * as text from './texts/fault-notices.ts';
+import * as text from '../texts/model.ts';
 
 /** Listed again, so that the first download need not include the presets' code. The compiler checks the list. */
 const PRESETS: { readonly [Name in PresetName]: Name } = {

@@ -1,8 +1,8 @@
 import type { FaultRule } from './api.ts';
 import { faultName } from './fault-name.ts';
 import type { Notice, PageView, ShownNodeState } from './view.ts';
-import * as text from './texts/fault-notices.ts';
-import { faultSentence } from './texts/fault-rule.ts';
+import { faultSentence } from '../texts/model.ts';
+import * as text from '../texts/model.ts';
 
 export type PresentFaults = Pick<PageView, 'rules' | 'nodes'>;
 export type NewNotice = Omit<Notice, 'id' | 'time'>;

@@ -3,16 +3,15 @@ import { customElement, property } from 'lit/decorators.js';
 import { keyed } from 'lit/directives/keyed.js';
 import { controls } from '../common/look/controls.ts';
 import { hueOf } from '../common/names.ts';
-import * as views from '../common/texts/views.ts';
+import * as views from '../texts/views.ts';
 import type { Grade } from '../model/grade.ts';
 import type { SimulatedView } from '../model/simulation.ts';
 import './share-link.ts';
 import { steer, steerButton, valueOf } from './steer.ts';
-import * as time from './texts/time-bar.ts';
+import * as text from '../texts/play.ts';
 import type { ClientCall, PageView } from '../model/view.ts';
 import { challengeNamedBy, CHALLENGES } from '../simulated/challenges/catalog.ts';
 import { KEY, movesAt, nextValue } from './moves.ts';
-import * as text from './texts/challenges.ts';
 
 const SHOWN_CALLS = 3;
 
@@ -127,8 +126,8 @@ function challengeIn(
     </details>
     ${view.status.members.map(({ name }) => nodeRow(view, name, isOver))}
     <div class="row">
-      ${steerButton(isPaused ? time.run : time.pause, { do: isPaused ? 'play' : 'pause' }, undefined, isOver)}
-      ${steerButton(time.nextOf('commit'), { do: 'next', until: 'commit' }, undefined, isOver)}
+      ${steerButton(isPaused ? text.run : text.pause, { do: isPaused ? 'play' : 'pause' }, undefined, isOver)}
+      ${steerButton(text.nextOf('commit'), { do: 'next', until: 'commit' }, undefined, isOver)}
       ${steerButton(text.again, { do: 'start', setup })}
     </div>
     <div class="calls hidden-text" role="log">

@@ -3,7 +3,7 @@ import { customElement, property } from 'lit/decorators.js';
 import { NODES, type Act, type Setup } from '../../sim/steered/script.ts';
 import type { Algorithm } from '../model/api.ts';
 import { controls } from '../common/look/controls.ts';
-import * as views from '../common/texts/views.ts';
+import * as views from '../texts/views.ts';
 import type { OperationRecord } from '../model/operation.ts';
 import '../start/client.ts';
 import { hasLeader, stateOf, type PageView } from '../model/view.ts';
@@ -13,7 +13,7 @@ import { SLOW_DISK_MS } from './moves.ts';
 import { recipeOf } from './rule-switches.ts';
 import './share-link.ts';
 import { steer, steerButton, valueOf } from './steer.ts';
-import * as text from '../simulated/texts/free-play.ts';
+import * as text from '../texts/simulated.ts';
 import { whatIsOff } from '../simulated/safety-rules.ts';
 
 const MAX_SEED = 1_000_000;
@@ -110,7 +110,7 @@ export class FreePlay extends LitElement {
         (load) => start({ load: load as 'none' }),
       )}
       ${choice(
-        text.seat,
+        text.yourNode,
         status.members.map(({ name }) => [name, name] as const),
         seat,
         (name) => steer(this, { do: 'seat', name }),

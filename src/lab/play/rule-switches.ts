@@ -5,11 +5,11 @@ import type { Setup } from '../../sim/steered/script.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import { label } from '../common/look/label.ts';
-import * as views from '../common/texts/views.ts';
+import * as views from '../texts/views.ts';
 import { FIRST_SETUP } from '../simulated/player.ts';
 import { SAFETY_RULES, type SafetyRule } from '../simulated/safety-rules.ts';
 import { steer } from './steer.ts';
-import * as text from './texts/rule-switches.ts';
+import * as text from '../texts/play.ts';
 
 /** Raft's safety rules. Each has a story of what goes wrong without it, and a switch for free play. */
 @customElement('tabraft-rule-switches')

@@ -3,7 +3,7 @@ import { LitElement, css, html } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { controls } from '../common/look/controls.ts';
 import { steerButton } from './steer.ts';
-import * as text from '../simulated/texts/free-play.ts';
+import * as text from '../texts/simulated.ts';
 
 /** Offers a link to the simulation's current state. */
 @customElement('tabraft-share-link')

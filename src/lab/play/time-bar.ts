@@ -6,7 +6,7 @@ import { barStyles, timeButton } from '../diagram/bar-parts.ts';
 import type { Playback } from '../playback/playback.ts';
 import type { SimulatedView } from '../model/simulation.ts';
 import { steer, steerButton, valueOf } from './steer.ts';
-import * as text from './texts/time-bar.ts';
+import * as text from '../texts/play.ts';
 
 const SPEEDS = [1 / 20, 1 / 10, 1 / 4, 1 / 2, 1, 2, 10];
 /** One step of the slider. */

@@ -37,7 +37,7 @@ import type { PageParts } from './sections/section.ts';
 import type { SectionId } from './sections/sections.ts';
 import { ViewSubscription } from './view-subscription.ts';
 import { deviceTime, pageTime } from '../model/page-time.ts';
-import * as text from './texts/app.ts';
+import * as text from '../texts/shell.ts';
 import type { PageView, TimelineSpan } from '../model/view.ts';
 import { PRESENT, viewOf, sectionNamed, sectionsOf, type View } from './sections/views.ts';
 import { whenVisible } from '../common/when-visible.ts';

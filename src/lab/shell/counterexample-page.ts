@@ -1,5 +1,5 @@
 import { recordingIn } from '../counterexample/link.ts';
-import * as text from '../counterexample/texts/counterexample.ts';
+import * as text from '../texts/counterexample.ts';
 import { CounterexampleViewer } from '../counterexample/viewer.ts';
 import { StartError } from '../site/start-error.ts';
 import type { LabApp } from './app.ts';

@@ -4,6 +4,6 @@ import '../diagram/members.ts';
 import '../diagram/playback-bar.ts';
 import '../diagram/stage/parts.ts';
 
-export { confirmationOf, startOver } from './texts/confirmation.ts';
+export { confirmationOf, startOver } from '../texts/confirmation.ts';
 export { focusFirstControl } from './first-control.ts';
 export { perform } from './perform.ts';

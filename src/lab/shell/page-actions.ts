@@ -5,14 +5,14 @@ import { isAsked, type Action, type PageCommand } from '../common/action.ts';
 import type { ClassHost } from '../classroom/class-host.ts';
 import { NEWS_MS } from '../model/news.ts';
 import type { PageController } from '../model/page-controller.ts';
-import type { Confirmation } from './texts/confirmation.ts';
+import type { Confirmation } from '../texts/confirmation.ts';
 import type { LockRequests } from '../use/lock-requests.ts';
 import { OperationRecords } from '../use/operation-records.ts';
 import type * as Later from './later.ts';
 import { whenVisible } from '../common/when-visible.ts';
 import type { BarReport } from './frame/report-bar.ts';
 import type { Question } from '../common/reveal.ts';
-import * as text from './texts/page-actions.ts';
+import * as text from '../texts/shell.ts';
 
 interface ActionDeps {
   controller(): PageController | null;

@@ -1,6 +1,6 @@
 import { isolationRules, type PageCommand } from '../common/action.ts';
 import { saveText } from '../common/save.ts';
-import * as text from '../common/texts/action.ts';
+import * as text from '../texts/common.ts';
 import type { PageController } from '../model/page-controller.ts';
 import { isHeldByLesson, isOfLesson } from '../model/rule-prefix.ts';
 import type { PageView, TestView } from '../model/view.ts';

@@ -10,7 +10,7 @@ import { SimulatedController } from '../simulated/controller.ts';
 import '../play/free-play.ts';
 import { keep, restore, type KeptRun } from '../simulated/kept-run.ts';
 import '../play/rule-switches.ts';
-import * as text from '../simulated/texts/player.ts';
+import * as text from '../texts/simulated.ts';
 import '../play/time-bar.ts';
 import { sectionNamed } from './sections/views.ts';
 

@@ -1,7 +1,7 @@
 import type { PageController } from '../model/page-controller.ts';
 import { actionTag, TRANSIENT, transientIsolation } from '../model/transient-rules.ts';
 import { isAway, stateOf } from '../model/view.ts';
-import * as text from './texts/split-vote.ts';
+import * as text from '../texts/shell.ts';
 
 /** The maximum time to isolate the leader, even if too few members remain for another election. */
 const CUT_OFF_MS = 10_000;
@@ -16,7 +16,7 @@ export async function splitVote(controller: PageController): Promise<void> {
   const rivals = members
     .filter(({ kind, name }) => kind === 'voter' && name !== leader && !isAway(stateOf(view.nodes, name)))
     .map(({ name }) => name);
-  if (leader === null || rivals.length < 2) throw new Error(text.impossible);
+  if (leader === null || rivals.length < 2) throw new Error(text.noSplitVote);
   const hold = `split-vote:${actionTag()}${TRANSIENT}`;
   const cuts = transientIsolation(leader);
   try {

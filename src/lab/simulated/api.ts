@@ -10,7 +10,7 @@ import { createOperations, type OperationDeps } from '../real/api/operations.ts'
 import { entriesIn } from '../node/log-view.ts';
 import { SEED_RULE, type WorldView } from './world-view.ts';
 import type { Player } from './player.ts';
-import * as text from './texts/player.ts';
+import * as text from '../texts/simulated.ts';
 
 export interface SimulatedParts {
   readonly config: PageConfig;

@@ -24,7 +24,7 @@ import type { SimulatedView, Steer } from '../model/simulation.ts';
 import { whatIsOff } from './safety-rules.ts';
 import { WorldView } from './world-view.ts';
 import { FIRST_SETUP, Player } from './player.ts';
-import * as text from './texts/player.ts';
+import * as text from '../texts/simulated.ts';
 
 /** The parts of a view that only real tabs have. */
 const OF_REAL_TABS = {

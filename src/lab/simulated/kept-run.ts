@@ -1,6 +1,6 @@
 import { linkOf, scriptIn } from '../../sim/steered/link.ts';
 import type { SimulatedController } from './controller.ts';
-import * as text from './texts/player.ts';
+import * as text from '../texts/simulated.ts';
 
 /** The state of a run that survives a reload. Scripts are stored as links, so a later release validates them too. */
 export interface KeptRun {

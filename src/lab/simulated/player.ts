@@ -1,4 +1,4 @@
-import * as text from './texts/player.ts';
+import * as text from '../texts/simulated.ts';
 import type { OperationResponse } from '../../node/contract/contract.ts';
 import { findWorldMutant } from '../../sim/mutants/world-mutants.ts';
 import type { Done } from '../../sim/steered/actor.ts';

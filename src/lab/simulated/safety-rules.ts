@@ -1,6 +1,6 @@
 import type { Setup } from '../../sim/steered/script.ts';
-import * as text from './texts/free-play.ts';
-import { rules } from './texts/safety-rules.ts';
+import { rules } from '../texts/simulated.ts';
+import * as text from '../texts/simulated.ts';
 
 export interface SafetyRule {
   readonly mutant: keyof typeof rules;

@@ -4,13 +4,13 @@ import { hasLog } from '../model/algorithms.ts';
 import type { Algorithm, TestRunOptions } from '../model/api.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
-import { cancel } from '../model/texts/actions.ts';
-import { capitalized, sentence } from '../model/texts/format.ts';
+import { cancel } from '../texts/actions.ts';
+import { capitalized, sentence } from '../texts/format.ts';
 import { GoToEvent } from '../common/go-to.ts';
 import type { PageView, TestView } from '../model/view.ts';
 import { haltedIn, openTabsIn, TOUR_TABS, type EvidenceVerdict } from './evidence.ts';
 import { startStyles } from './styles.ts';
-import * as text from './texts/check.ts';
+import * as text from '../texts/start.ts';
 
 /** The tour's test. It takes about three seconds longer than `durationMs`, for the last fault and the recovery. */
 const SHORT_TEST: TestRunOptions = { durationMs: 7000, faults: ['isolate', 'crash'] };

@@ -9,13 +9,13 @@ import { controls } from '../common/look/controls.ts';
 import { algorithmOfOperation, type PageOperation, type OperationRecord } from '../model/operation.ts';
 import { storeOfRead, TONES } from '../use/outcome.ts';
 import { TabMemory } from '../common/tab-memory.ts';
-import { formatMs } from '../model/texts/format.ts';
-import { meanings } from '../common/texts/outcome.ts';
+import { formatMs } from '../texts/format.ts';
+import { meanings } from '../texts/common.ts';
 import { longValueOf, wholeValue, wholeValueStyles } from '../common/whole-value.ts';
-import * as form from '../use/texts/key-value-form.ts';
-import { describeOperation } from '../use/texts/operation.ts';
+import { describeOperation } from '../texts/use.ts';
+import * as form from '../texts/use.ts';
 import { startStyles } from './styles.ts';
-import * as text from './texts/client.ts';
+import * as text from '../texts/start.ts';
 
 const SHOWN_CALLS = 3;
 /** How many characters of a read's call and value fit on one line. */

@@ -3,12 +3,12 @@ import { customElement, property } from 'lit/decorators.js';
 import type { Algorithm } from '../model/api.ts';
 import { controls } from '../common/look/controls.ts';
 import { openingLink } from '../learn/opening-link.ts';
-import { welcome, whyConsensus } from '../learn/texts/lessons/lessons.ts';
+import { welcome, whyConsensus } from '../texts/learn.ts';
 import type { OperationRecord } from '../model/operation.ts';
 import { hasLeader, type PageView } from '../model/view.ts';
 import './client.ts';
 import { NO_PROGRESS, type TourProgress } from './progress.ts';
-import { aboutSwitch } from './texts/tour.ts';
+import { aboutSwitch } from '../texts/start.ts';
 import './tour.ts';
 
 /** The Start view, loaded on demand: a welcome message, a client and the tour. */

@@ -11,7 +11,7 @@ import { shownEnd, VERDICT_TONES } from './check.ts';
 import type { EvidenceVerdict } from './evidence.ts';
 import { NO_PROGRESS, STEPS, type TourProgress, type TourStep } from './progress.ts';
 import { startStyles } from './styles.ts';
-import * as text from './texts/tour.ts';
+import * as text from '../texts/start.ts';
 
 /** The steps that have their own button. The user completes the others in the form or on the stage. */
 const BUTTONS: Readonly<Partial<Record<TourStep, { label: string; action: Action }>>> = {

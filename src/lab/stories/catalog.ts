@@ -17,7 +17,7 @@ import {
 import { earlyReadIndex, readWithoutQuorum } from './plots/reads.ts';
 import type { Story } from './common/story.ts';
 import { SAFETY_RULES, type SafetyRule } from '../simulated/safety-rules.ts';
-import { openingTitle } from './texts/story-dialog.ts';
+import { openingTitle } from '../texts/stories.ts';
 
 const OF_RULES: Readonly<Record<SafetyRule['mutant'], Story>> = {
   'vote-before-durable': voteBeforeDurable,

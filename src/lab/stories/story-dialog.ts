@@ -3,12 +3,12 @@ import { customElement, property, query } from 'lit/decorators.js';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
 import { ShowPlayer, stageOf } from '../diagram/show-player.ts';
-import { whatHappens } from '../diagram/texts/show-player.ts';
+import { whatHappens } from '../texts/narration.ts';
 import type { Frame, Show } from '../playback/show.ts';
 import { STORIES } from './catalog.ts';
 import { clipsOf, record, type Take } from './record.ts';
 import { styles } from './styles.ts';
-import * as text from './texts/story-dialog.ts';
+import * as text from '../texts/stories.ts';
 
 /** The option that the user chose at the end of the opening story. */
 export type StoryChoice = 'lessons' | 'tab';

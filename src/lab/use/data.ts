@@ -13,8 +13,8 @@ import './locks.ts';
 import './operation-history.ts';
 import './states-table.ts';
 import './transaction-form.ts';
-import * as text from './texts/data.ts';
-import * as views from '../common/texts/views.ts';
+import * as text from '../texts/use.ts';
+import * as views from '../texts/views.ts';
 
 /** The Data section: key-value operations, their outcomes, and this tab's replica. */
 @customElement('tabraft-data')

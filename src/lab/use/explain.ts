@@ -11,7 +11,7 @@ import type { OperationRecord } from '../model/operation.ts';
 import type { PageController } from '../model/page-controller.ts';
 import { deviceTime } from '../model/page-time.ts';
 import { timeOf } from '../model/view.ts';
-import * as text from './texts/explain.ts';
+import * as text from '../texts/use.ts';
 
 /** How much of the trace before an operation to read, to find conditions that were already in effect. */
 const BEFORE_MS = 60_000;

@@ -11,9 +11,9 @@ import { latestOutcome } from './outcome.ts';
 import './value-field.ts';
 import type { ValueField } from './value-field.ts';
 import { TabMemory } from '../common/tab-memory.ts';
-import { SHOWN_CHARACTERS } from '../model/texts/format.ts';
+import { SHOWN_CHARACTERS } from '../texts/format.ts';
 import { longValueOf, wholeValue, wholeValueStyles } from '../common/whole-value.ts';
-import * as text from './texts/key-value-form.ts';
+import * as text from '../texts/use.ts';
 
 type Kind = 'get' | 'put' | 'put-cut-off' | 'put-ephemeral' | 'cas' | 'delete';
 

@@ -2,7 +2,7 @@ import type { ReactiveController, ReactiveControllerHost } from 'lit';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { PageController } from '../model/page-controller.ts';
 import type { StatesExcerpt } from '../node/contract.ts';
-import { SHOWN_CHARACTERS } from '../model/texts/format.ts';
+import { SHOWN_CHARACTERS } from '../texts/format.ts';
 import { hasEnded } from '../model/view.ts';
 
 /** How many keys are shown at most. */

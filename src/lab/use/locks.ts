@@ -5,7 +5,7 @@ import { repeat } from '../common/look/repeat.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import type { LockRow, LocksView } from './lock-requests.ts';
-import * as text from './texts/locks.ts';
+import * as text from '../texts/use.ts';
 
 /** Lists the cluster's locks, and lets the user acquire and release them. */
 @customElement('tabraft-locks')

@@ -4,9 +4,9 @@ import { repeat } from '../common/look/repeat.ts';
 import { controls } from '../common/look/controls.ts';
 import { timeOfDay } from '../common/time-labels.ts';
 import type { OperationRecord } from '../model/operation.ts';
-import { describeOperation } from './texts/operation.ts';
+import { describeOperation } from '../texts/use.ts';
+import * as text from '../texts/use.ts';
 import { outcomeView, whyView } from './outcome.ts';
-import * as text from './texts/operation-history.ts';
 
 /** The last operations of this tab's user, the newest first. */
 @customElement('tabraft-operation-history')

@@ -7,7 +7,7 @@ import { timeOf, type ClientCall } from '../model/view.ts';
 import { runOperation } from './operation.ts';
 import { clientFor } from './page-client.ts';
 import { TabMemory } from '../common/tab-memory.ts';
-import * as text from './texts/operation-records.ts';
+import * as text from '../texts/shell.ts';
 
 const MAX_RECORDS = 20;
 

@@ -4,7 +4,7 @@ import type { Algorithm, Tabraft } from '../model/api.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { PageOperation, PageOutcome } from '../model/operation.ts';
 import { transientIsolation } from '../model/transient-rules.ts';
-import { onlyMembers } from './texts/operation-records.ts';
+import { onlyMembers } from '../texts/shell.ts';
 
 export type { Algorithm };
 

@@ -3,12 +3,12 @@ import type { Algorithm, WriteResult } from '../model/api.ts';
 import { hasLog } from '../model/algorithms.ts';
 import { ActionEvent } from '../common/action.ts';
 import { algorithmOfOperation, type OperationRecord } from '../model/operation.ts';
-import { formatMs } from '../model/texts/format.ts';
+import { formatMs } from '../texts/format.ts';
 import { icon } from '../common/look/icons.ts';
 import { label } from '../common/look/label.ts';
-import { describeOperation, describeOutcome, describeTag } from './texts/operation.ts';
+import { describeOperation, describeOutcome, describeTag } from '../texts/use.ts';
 import { RevealEvent } from '../common/reveal.ts';
-import * as text from '../common/texts/outcome.ts';
+import * as text from '../texts/common.ts';
 
 export const TONES = { ok: 'good', failed: 'bad', unknown: 'doubt' } as const;
 

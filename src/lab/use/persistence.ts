@@ -4,7 +4,7 @@ import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
 import type { PersistenceView } from '../model/view.ts';
-import * as text from './texts/keeping.ts';
+import * as text from '../texts/use.ts';
 
 /** Shows whether the browser may evict this tab's replica, and lets the user request persistent storage. */
 @customElement('tabraft-keeping')

@@ -4,9 +4,9 @@ import { customElement, property } from 'lit/decorators.js';
 import { repeat } from '../common/look/repeat.ts';
 import type { StatesExcerpt } from '../node/contract.ts';
 import { controls } from '../common/look/controls.ts';
-import { formatValue } from '../model/texts/format.ts';
+import { formatValue } from '../texts/format.ts';
 import type { StatesView } from './local-states.ts';
-import * as text from './texts/states-table.ts';
+import * as text from '../texts/use.ts';
 
 /** Asks the page to show only the keys that contain the given string. */
 export class FilterKeysEvent extends CustomEvent<string> {

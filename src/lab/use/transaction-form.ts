@@ -9,7 +9,7 @@ import { icon } from '../common/look/icons.ts';
 import type { OperationRecord } from '../model/operation.ts';
 import { latestOutcome } from './outcome.ts';
 import { TabMemory } from '../common/tab-memory.ts';
-import * as text from './texts/transaction-form.ts';
+import * as text from '../texts/use.ts';
 
 interface Row {
   id: number;
@@ -102,7 +102,7 @@ export class TransactionForm extends LitElement {
         autocomplete="off"
         autocapitalize="off"
         spellcheck="false"
-        placeholder=${text.key}
+        placeholder=${text.rowKey}
         label=${text.keyOf(number)}
         .value=${row.key}
         @input=${(event: Event) => edit({ key: valueOf(event) })}
@@ -113,7 +113,7 @@ export class TransactionForm extends LitElement {
         autocapitalize="off"
         spellcheck="false"
         label=${text.valueOf(number)}
-        placeholder=${row.isAbsent ? text.absent : text.value}
+        placeholder=${row.isAbsent ? text.absent : text.rowValue}
         .value=${row.isAbsent ? '' : row.text}
         ?disabled=${row.isAbsent}
         @input=${(event: Event) => edit({ text: valueOf(event) })}

@@ -2,7 +2,7 @@ import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js'
 import { LitElement, css, html } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { controls } from '../common/look/controls.ts';
-import * as text from './texts/value-field.ts';
+import * as text from '../texts/use.ts';
 
 /** A text field for a value that may also be absent. The form reads `value`: a string or null. */
 @customElement('tabraft-value-field')

@@ -16,7 +16,7 @@ const CASES: [folder: string, source: string, rules: string[]][] = [
   ['src/lab/ring', `${HTML}export const view = html\`<p>leader</p>\`;`, ['texts-apart']],
   ['src/lab/ring', `${HTML}export const view = html\`<img alt="leader" />\`;`, ['texts-apart']],
   ['src/lab/ring', "throw new Error('The leader has left.');", []],
-  ['src/lab/ring/texts', SENTENCE, []],
+  ['src/lab/texts', SENTENCE, []],
   ['src/lab/node', SENTENCE, []],
 
   ['src/tab', 'export const all = { ...{ a: 1 } };', ['one-statement-a-line']],

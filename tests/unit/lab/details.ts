@@ -1,4 +1,4 @@
-import { namedIn } from '../../../src/lab/diagram/texts/ring/named.ts';
+import { namedIn } from '../../../src/lab/texts/narration.ts';
 import type { StageDetails } from '../../../src/lab/model/view.ts';
 
 /** The names of the details that are on, and the indexes of the entries. */

@@ -1,5 +1,5 @@
 import { describeMistake } from '../../../src/lab/counterexample/mistake.ts';
-import { unknownMistake } from '../../../src/lab/counterexample/texts/counterexample.ts';
+import { unknownMistake } from '../../../src/lab/texts/counterexample.ts';
 import { topologyOf, type Bounds } from '../explore.ts';
 import type { Difference, Edit } from '../mistake/edit.ts';
 import { locateMistake } from '../mistake/locate.ts';

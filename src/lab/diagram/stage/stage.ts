@@ -19,7 +19,7 @@ import type { Parts } from './parts.ts';
 import type { StageScene } from './common/scene.ts';
 import { edgeOf, placesOf, type Place, type Size } from '../layout/places.ts';
 import { styles } from './styles.ts';
-import * as text from '../texts/ring/ring.ts';
+import * as text from '../../texts/diagram.ts';
 
 /** The cluster: one sentence, the client, the members with their links and messages, and the logs or registers. */
 @customElement('tabraft-stage')

@@ -7,7 +7,7 @@ import { label } from '../../common/look/label.ts';
 import type { PageView } from '../../model/view.ts';
 import { faultRows, type FaultRow } from './fault-rows.ts';
 import { styles } from './styles.ts';
-import * as text from '../texts/active-faults.ts';
+import * as text from '../../texts/faults.ts';
 
 /** Lists the active faults, with buttons to heal them. */
 @customElement('tabraft-active-faults')

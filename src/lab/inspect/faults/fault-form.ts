@@ -5,11 +5,11 @@ import type { FaultKind, FaultRule } from '../../model/api.ts';
 import { FAULT_KINDS, FAULTS, isBlocking } from '../../../shared/config/fault-rule.ts';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';
-import { faultSentence } from '../../model/texts/fault-rule.ts';
+import { faultSentence } from '../../texts/model.ts';
 import { TabMemory } from '../../common/tab-memory.ts';
 import { styles } from './styles.ts';
-import * as actions from '../../model/texts/actions.ts';
-import * as text from '../texts/fault-form.ts';
+import * as actions from '../../texts/actions.ts';
+import * as text from '../../texts/faults.ts';
 
 /** The delay range that the form suggests. */
 function suggestedMs(kind: FaultKind): readonly [number, number] {
@@ -110,7 +110,7 @@ export class FaultForm extends LitElement {
           ${this.#renderChoices(text.from, this.names, this.from, (names) => (this.from = names))}
           ${this.#renderChoices(text.to, this.names, this.to, (names) => (this.to = names))}
           ${this.#renderTypes()}
-          <p class="wide small soft">${text.effect(faultSentence(this.#rule()))}</p>
+          <p class="wide small soft">${text.preview(faultSentence(this.#rule()))}</p>
           <div class="row wide">
             <wa-button type="submit" appearance="outlined"
               >${edited === null ? text.add : text.change}</wa-button

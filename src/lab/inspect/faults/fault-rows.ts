@@ -2,8 +2,8 @@ import type { PageCommand } from '../../common/action.ts';
 import { isHeldByLesson, isOfLesson } from '../../model/rule-prefix.ts';
 import type { PageView } from '../../model/view.ts';
 import { countsOf, networkFaults } from './network-faults.ts';
-import * as actions from '../../model/texts/actions.ts';
-import * as text from '../texts/active-faults.ts';
+import * as actions from '../../texts/actions.ts';
+import * as text from '../../texts/faults.ts';
 
 /** An active fault. */
 export interface FaultRow {

@@ -3,7 +3,7 @@ import { customElement, property, state } from 'lit/decorators.js';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';
 import { commandFor, type SliderKind } from './all-links.ts';
-import * as text from '../texts/faults.ts';
+import * as text from '../../texts/faults.ts';
 
 const SCALES = {
   delay: { name: text.delay, max: 1000, step: 10, format: text.milliseconds },

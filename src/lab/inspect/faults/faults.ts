@@ -10,17 +10,16 @@ import './active-faults.ts';
 import { amountOf } from './all-links.ts';
 import './fault-form.ts';
 import './fault-slider.ts';
-import { faultSentence } from '../../model/texts/fault-rule.ts';
+import { faultSentence } from '../../texts/model.ts';
 import { label } from '../../common/look/label.ts';
 import './link-matrix.ts';
 import '../../common/node-faults.ts';
 import './presets.ts';
 import { styles } from './styles.ts';
 import type { PageView } from '../../model/view.ts';
-import * as actions from '../../model/texts/actions.ts';
-import * as text from '../texts/faults.ts';
-import * as presetText from '../texts/presets.ts';
-import * as views from '../../common/texts/views.ts';
+import * as actions from '../../texts/actions.ts';
+import * as text from '../../texts/faults.ts';
+import * as views from '../../texts/views.ts';
 
 const FOLDED_PRESETS = PRESETS.filter(({ name }) => name === 'majorities-ring' || name === 'swizzle');
 const MAIN_PRESETS = PRESETS.filter((preset) => !FOLDED_PRESETS.includes(preset));
@@ -70,7 +69,7 @@ export class FaultsPanel extends LitElement {
         <tabraft-active-faults .view=${view}></tabraft-active-faults>
         <div>
           <div class="row title">
-            <h3>${presetText.breakNetwork}</h3>
+            <h3>${text.breakNetwork}</h3>
             ${this.#renderTicks(view)}
           </div>
           ${this.#renderPresets(MAIN_PRESETS, view)}
@@ -86,8 +85,8 @@ export class FaultsPanel extends LitElement {
   }
 
   #renderTicks({ nodes }: PageView): unknown {
-    return html`<div class="row" role="group" aria-label=${presetText.presets}>
-      <span class="label" aria-hidden="true">${presetText.aimAt}</span>
+    return html`<div class="row" role="group" aria-label=${text.presets}>
+      <span class="label" aria-hidden="true">${text.aimAt}</span>
       ${nodes.map(
         ({ name }) =>
           html`<label class="check">
@@ -120,9 +119,9 @@ export class FaultsPanel extends LitElement {
     const { rules, links, nodes, simulated } = view;
     return html`
       <details>
-        <summary>${presetText.more}</summary>
+        <summary>${text.more}</summary>
         ${this.#renderPresets(FOLDED_PRESETS, view)}
-        <h3>${presetText.what}</h3>
+        <h3>${text.what}</h3>
         <dl class="small soft">
           ${PRESETS.map(
             ({ about, usage }) =>

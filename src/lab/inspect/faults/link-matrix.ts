@@ -7,7 +7,7 @@ import { linkRuleId, setLinkFault } from '../../common/link-rules.ts';
 import { controls } from '../../common/look/controls.ts';
 import { icon, type IconName } from '../../common/look/icons.ts';
 import type { PageView } from '../../model/view.ts';
-import * as text from '../texts/link-matrix.ts';
+import * as text from '../../texts/faults.ts';
 
 const ICONS: Record<LinkFaultState, IconName> = {
   open: 'open-link',

@@ -4,11 +4,11 @@ import type { FaultRule } from '../../model/api.ts';
 import type { Preset } from '../../../instruments/proxy/presets.ts';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';
-import { capitalized } from '../../model/texts/format.ts';
+import { capitalized } from '../../texts/format.ts';
 import type { PageView } from '../../model/view.ts';
 import { offerOf, type PresetOffer } from './preset-offer.ts';
 import { pictureStyles, presetPicture } from './preset-picture.ts';
-import * as text from '../texts/presets.ts';
+import * as text from '../../texts/faults.ts';
 
 /** Shows each preset as a picture. Clicking a preset applies it, and clicking again heals it. */
 @customElement('tabraft-presets')

@@ -1,7 +1,7 @@
 import { html, type TemplateResult } from 'lit';
 import type { LabInstruction, LogEntryView } from '../../model/api.ts';
-import { formatValue } from '../../model/texts/format.ts';
-import * as text from '../texts/logs/entry.ts';
+import { formatValue } from '../../texts/format.ts';
+import * as text from '../../texts/inspect.ts';
 
 /** Reads an entry from this tab's log. Resolves with null if the log does not contain it. */
 export type ReadEntry = (index: number) => Promise<LogEntryView | null>;

@@ -3,7 +3,7 @@ import { customElement, property, state } from 'lit/decorators.js';
 import type { LogEntryView } from '../../model/api.ts';
 import { controls } from '../../common/look/controls.ts';
 import { entryContent, type ReadEntry } from './entry.ts';
-import * as text from '../texts/timeline/event-details.ts';
+import * as text from '../../texts/timeline.ts';
 
 /** Shows the log entry that an event refers to. Traces contain no values, so the entry is read from the log. */
 @customElement('tabraft-event-entry')

@@ -23,8 +23,8 @@ import { ClusterView } from '../common/cluster-view.ts';
 import './event-entry.ts';
 import { compareLogs } from './comparison.ts';
 import type { ReadEntry } from './entry.ts';
-import * as text from '../texts/logs/logs.ts';
-import * as views from '../../common/texts/views.ts';
+import * as text from '../../texts/inspect.ts';
+import * as views from '../../texts/views.ts';
 
 /** The selected index, and the last index that gets a column. */
 interface Selection {

@@ -1,7 +1,7 @@
 import { LitElement, css, html, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { controls } from '../../common/look/controls.ts';
-import * as text from '../texts/tests.ts';
+import * as text from '../../texts/tests.ts';
 
 /** Code with a button that copies it. */
 @customElement('tabraft-code-block')

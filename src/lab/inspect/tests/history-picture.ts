@@ -1,4 +1,4 @@
-import * as text from '../texts/history-picture.ts';
+import * as text from '../../texts/tests.ts';
 import { LitElement, css, html, nothing, unsafeCSS, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { unsafeHTML } from 'lit/directives/unsafe-html.js';

@@ -3,7 +3,7 @@ import { customElement, property, state } from 'lit/decorators.js';
 import { controls } from '../../common/look/controls.ts';
 import { Resized } from '../../common/resized.ts';
 import { SLICES, type RunChart, type ChartLane, type FaultPeriod } from '../../model/run-chart.ts';
-import * as text from '../texts/run-picture.ts';
+import * as text from '../../texts/tests.ts';
 import { marksOf, placeLabels, type PlacedLabel } from './run-layout.ts';
 import { faultName } from './words.ts';
 

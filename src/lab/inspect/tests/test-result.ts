@@ -2,12 +2,11 @@ import { LitElement, css, html, nothing, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { hasLog } from '../../model/algorithms.ts';
 import type { TestFigure } from '../../model/api.ts';
-import * as text from '../texts/test-result.ts';
+import * as text from '../../texts/tests.ts';
 import { ActionEvent } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';
-import { formatCount, formatMs } from '../../model/texts/format.ts';
+import { formatCount, formatMs } from '../../texts/format.ts';
 import type { TestView } from '../../model/view.ts';
-import * as picture from '../texts/run-picture.ts';
 import './run-picture.ts';
 import type { MomentEvent } from './run-picture.ts';
 
@@ -82,7 +81,7 @@ export class TestResultCard extends LitElement {
   #renderHistory(test: TestView): unknown {
     const { check, chart, historyBegin, algorithm } = test;
     return html`<div class="row">
-        <p class="small soft" ?hidden=${chart === null}>${picture.hint}</p>
+        <p class="small soft" ?hidden=${chart === null}>${text.chartHint}</p>
         <button
           class="text-button"
           aria-expanded=${this.showsHistory}

@@ -4,7 +4,7 @@ import { icon } from '../../common/look/icons.ts';
 import { countOf, endOf, isSameTest, runsOf, type TestChoice } from '../../consistency/report.ts';
 import { TESTS, type TestDescription, type TestName } from '../../consistency/common/catalog.ts';
 import type { TestView } from '../../model/view.ts';
-import * as text from '../texts/test-table.ts';
+import * as text from '../../texts/tests.ts';
 import { algorithmName, titleOf } from './words.ts';
 
 export interface TestTable {

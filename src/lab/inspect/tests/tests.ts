@@ -8,13 +8,12 @@ import { ActionEvent, type Action } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';
 import { icon } from '../../common/look/icons.ts';
 import { TabMemory } from '../../common/tab-memory.ts';
-import * as actions from '../../model/texts/actions.ts';
+import * as actions from '../../texts/actions.ts';
 import { TESTS } from '../../consistency/common/catalog.ts';
 import { runsOf, type TestChoice } from '../../consistency/report.ts';
-import * as views from '../../common/texts/views.ts';
+import * as views from '../../texts/views.ts';
 import type { PageView, TestView } from '../../model/view.ts';
-import * as result from '../texts/test-result.ts';
-import * as text from '../texts/tests.ts';
+import * as text from '../../texts/tests.ts';
 import './code-block.ts';
 import { healingOf, nextStepOf, type NextStep } from './healing.ts';
 import { commandOf, playwrightTestOf } from './scripts.ts';
@@ -29,7 +28,7 @@ const MARKS: Readonly<Record<string, 'ok' | 'unknown' | 'failed'>> = {
 };
 
 const NEXT_LABELS: Record<NextStep, string> = {
-  run: text.run,
+  run: text.runTest,
   again: text.runOnceMore,
   heal: text.healAndRun,
   'open-tab': actions.openTab,
@@ -104,9 +103,9 @@ export class TestsPanel extends LitElement {
     return html`
       <section aria-label=${views.tests}>
         <header>
-          <div class="verdict" role="status" aria-label=${result.result}>
+          <div class="verdict" role="status" aria-label=${text.result}>
             <h2 class="mark ${TONES[kind] ?? ''}">
-              ${mark === undefined ? nothing : icon(mark)}${result.headlines[kind]}
+              ${mark === undefined ? nothing : icon(mark)}${text.headlines[kind]}
             </h2>
             <p class="soft">${sentences.join(' ')}</p>
           </div>
@@ -186,7 +185,7 @@ export class TestsPanel extends LitElement {
           @input=${({ target }: Event) => (this.seed = (target as WaInput).value ?? '')}
         ></wa-input>
         <wa-input
-          label=${text.seconds}
+          label=${text.secondsLabel}
           type="number"
           min="1"
           max="3600"
@@ -242,7 +241,7 @@ function scripts(test: TestView | null, openTabs: number): unknown {
 function steps(test: TestView): unknown {
   return html`<details>
     <summary class="soft">${text.countedSteps(test.steps.length)}</summary>
-    ${test.report === null ? nothing : html`<p class="small">${result.facts(test.report)}</p>`}
+    ${test.report === null ? nothing : html`<p class="small">${text.facts(test.report)}</p>`}
     <ol class="scroller small" tabindex="0" aria-label=${text.steps}>
       ${test.steps.map((step) => html`<li>${step}</li>`)}
     </ol>

@@ -1,11 +1,9 @@
 import { PRESETS } from '../../../instruments/proxy/presets.ts';
 import { ALGORITHMS, hasLog } from '../../model/algorithms.ts';
-import { capitalized, sentence } from '../../model/texts/format.ts';
+import { capitalized, sentence } from '../../texts/format.ts';
 import { countOf, endOf } from '../../consistency/report.ts';
 import type { TestView } from '../../model/view.ts';
-import * as picture from '../texts/run-picture.ts';
-import * as text from '../texts/test-result.ts';
-import * as table from '../texts/test-table.ts';
+import * as text from '../../texts/tests.ts';
 
 export interface ShownVerdict {
   readonly kind: keyof typeof text.headlines;
@@ -44,7 +42,7 @@ export function shownVerdict(test: TestView | null): ShownVerdict {
 }
 
 export function titleOf(test: string): string {
-  return table.titles[test] ?? test;
+  return text.titles[test] ?? test;
 }
 
 export function algorithmName(algorithm: TestView['algorithm']): string {
@@ -54,5 +52,5 @@ export function algorithmName(algorithm: TestView['algorithm']): string {
 export function faultName({ kind, member }: { kind: string; member: string | null }): string {
   const preset = PRESETS.find(({ name }) => name === kind);
   if (preset !== undefined) return capitalized(preset.needsName === true ? `${kind} ${member ?? ''}` : kind);
-  return picture.faults[kind]?.(member ?? '') ?? kind;
+  return text.faults[kind]?.(member ?? '') ?? kind;
 }

@@ -7,7 +7,7 @@ import { timeLabel } from '../../common/time-labels.ts';
 import '../logs/event-entry.ts';
 import type { ReadEntry } from '../logs/entry.ts';
 import { relationTo } from './groups.ts';
-import * as text from '../texts/timeline/event-details.ts';
+import * as text from '../../texts/timeline.ts';
 
 /** Describes the selected event, its log entry and its causal relation to other events. */
 export function eventDetails(

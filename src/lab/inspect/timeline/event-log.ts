@@ -17,7 +17,7 @@ import { styles } from './event-log-styles.ts';
 import { relationTo, type Group, type Relation } from './groups.ts';
 import { matcherOf, wordsOf } from './row-words.ts';
 import { countNewer, isEvent, keyOf, placeAt, placeOf, rowsOf, type Filter, type Row } from './rows.ts';
-import * as text from '../texts/timeline/event-log.ts';
+import * as text from '../../texts/timeline.ts';
 
 /** How often the list picks up new events. User input is handled immediately. */
 const PERIOD_MS = 200;

@@ -8,7 +8,7 @@ import '../../common/look/library.ts';
 import { saveText } from '../../common/save.ts';
 import './timeline.ts';
 import type { ExportRangeEvent } from './timeline.ts';
-import * as text from '../texts/timeline/file.ts';
+import * as text from '../../texts/timeline.ts';
 
 /** The page that `npm run monitor -- --format html` writes. It contains a merged trace and its report. */
 @customElement('tabraft-trace-file')

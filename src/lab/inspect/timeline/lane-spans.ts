@@ -2,7 +2,7 @@ import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import type { Span } from '../../model/api.ts';
 import { faultName } from '../../model/fault-name.ts';
 import type { EventGap } from '../../model/view.ts';
-import * as text from '../texts/timeline/model.ts';
+import * as text from '../../texts/timeline.ts';
 
 type RoleChange = Extract<TraceEvent, { readonly kind: 'role' }>;
 

@@ -1,7 +1,7 @@
 import { html, type TemplateResult } from 'lit';
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { groupOf } from './groups.ts';
-import { marks as meanings } from '../texts/timeline/timeline.ts';
+import { marks as meanings } from '../../texts/timeline.ts';
 
 /** A symbol on a lane. Each has its own shape and height as well as its own colour. */
 interface Mark {

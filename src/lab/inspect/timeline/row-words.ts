@@ -3,7 +3,7 @@ import type { LabelOf } from '../../common/entry-label.ts';
 import { timeLabel } from '../../common/time-labels.ts';
 import { markOf } from './marks.ts';
 import { groupOfRow, isEvent, type Row } from './rows.ts';
-import { withoutEffect } from '../texts/timeline/event-log.ts';
+import { withoutEffect } from '../../texts/timeline.ts';
 
 /** The most writes that one row lists. A member that catches up appends many entries at once. */
 const MAX_WRITES = 8;

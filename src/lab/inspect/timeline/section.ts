@@ -7,17 +7,17 @@ import { VisibilityObserver } from '../../common/visibility-observer.ts';
 import { clusterAt } from '../../playback/cluster-at.ts';
 import type { Moments } from '../../playback/moments.ts';
 import type { Playback } from '../../playback/playback.ts';
-import { drawn, noneDrawn } from '../../diagram/texts/ring/ring.ts';
+import { drawn, noneDrawn } from '../../texts/diagram.ts';
 import type { OperationRecord } from '../../model/operation.ts';
-import { describeOperation } from '../../use/texts/operation.ts';
+import { describeOperation } from '../../texts/use.ts';
 import { isAway, type Notice, type PageView } from '../../model/view.ts';
 import type { ReadEntry } from '../logs/entry.ts';
 import { answerStyles, panelHeading } from '../../common/panel-answer.ts';
 import { firstRolesOf } from './first-roles.ts';
 import './timeline.ts';
 import type { SeekEvent, Timeline } from './timeline.ts';
-import * as text from '../texts/timeline/section.ts';
-import * as views from '../../common/texts/views.ts';
+import * as text from '../../texts/timeline.ts';
+import * as views from '../../texts/views.ts';
 
 /** Embeds the timeline in the page, and keeps it in sync with playback in both directions. */
 @customElement('tabraft-timeline-section')

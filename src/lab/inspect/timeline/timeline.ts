@@ -30,7 +30,7 @@ import { centred, pan, spanOf, spanText, zoom } from './scale.ts';
 import { styles } from './styles.ts';
 import { summaryOf } from './summary.ts';
 import { neighbour, nextLandmark } from './walk.ts';
-import * as text from '../texts/timeline/timeline.ts';
+import * as text from '../../texts/timeline.ts';
 
 /** The width that is shown until the user chooses another. */
 const FOLLOWED_MS = 20_000;

@@ -1,4 +1,4 @@
-import * as text from '../texts/lessons/catalog.ts';
+import * as text from '../../texts/lessons.ts';
 
 export interface LessonDescription {
   readonly name: string;

@@ -9,7 +9,7 @@ import type {
 } from '../../model/view.ts';
 import { Inconclusive } from '../../model/script-driver.ts';
 import { LessonStage, type StageDeps } from './stage.ts';
-import * as text from '../texts/lessons/run.ts';
+import * as text from '../../texts/lessons.ts';
 
 /** The reader has left the lesson. */
 class Left extends Error {}

@@ -10,7 +10,7 @@ import {
 } from '../../model/view.ts';
 import type { LogSummary, ProgressView } from '../../node/contract.ts';
 import { LESSON_VOTERS } from './catalog.ts';
-import * as text from '../texts/lessons/scene.ts';
+import * as text from '../../texts/lessons.ts';
 
 /** A voter, as its own node last reported it. */
 export interface SceneMember {

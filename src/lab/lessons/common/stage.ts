@@ -18,7 +18,7 @@ import {
   type Scene,
   type SceneMember,
 } from './scene.ts';
-import * as text from '../texts/lessons/stage.ts';
+import * as text from '../../texts/lessons.ts';
 
 /** The voters' roles at the start of a lesson. */
 export interface Cast {

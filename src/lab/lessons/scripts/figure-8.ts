@@ -12,8 +12,8 @@ import {
   type Scene,
 } from '../common/scene.ts';
 import type { LessonStage } from '../common/stage.ts';
-import * as actions from '../../model/texts/actions.ts';
-import * as text from '../texts/lessons/scripts/figure-8.ts';
+import * as actions from '../../texts/actions.ts';
+import * as text from '../../texts/lessons/figure-8.ts';
 
 /** How long the client of the isolated leader waits for its answer. */
 const ALONE_MS = 1000;

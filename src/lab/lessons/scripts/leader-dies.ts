@@ -1,6 +1,6 @@
 import type { LessonRun } from '../common/run.ts';
 import { isFollowing, leaderIn, type Scene } from '../common/scene.ts';
-import * as text from '../texts/lessons/scripts/leader-dies.ts';
+import * as text from '../../texts/lessons/leader-dies.ts';
 
 interface Election {
   readonly name: string;

@@ -3,8 +3,8 @@ import { Inconclusive } from '../../model/script-driver.ts';
 import type { LessonRun } from '../common/run.ts';
 import { actorIn, holders, isFollowing, leaderIn, termAt, uncommitted } from '../common/scene.ts';
 import { expectOk } from '../common/stage.ts';
-import { shownOutcome, shownRead } from '../texts/lessons/words.ts';
-import * as text from '../texts/lessons/scripts/lost-write.ts';
+import { shownOutcome, shownRead } from '../../texts/lessons.ts';
+import * as text from '../../texts/lessons/lost-write.ts';
 
 const KEPT = 'x';
 const LOST = 'y';

@@ -3,9 +3,9 @@ import { Inconclusive } from '../../model/script-driver.ts';
 import type { LessonRun } from '../common/run.ts';
 import { actorIn, termAt } from '../common/scene.ts';
 import { expectOk, type LessonWrite } from '../common/stage.ts';
-import { shownRead } from '../texts/lessons/words.ts';
-import * as actions from '../../model/texts/actions.ts';
-import * as text from '../texts/lessons/scripts/one-value.ts';
+import { shownRead } from '../../texts/lessons.ts';
+import * as actions from '../../texts/actions.ts';
+import * as text from '../../texts/lessons/one-value.ts';
 
 const KEY = 'colour';
 

@@ -3,10 +3,10 @@ import { Inconclusive } from '../../model/script-driver.ts';
 import type { LessonRun } from '../common/run.ts';
 import { isFollowing, leaderIn, type SceneMember } from '../common/scene.ts';
 import { expectOk } from '../common/stage.ts';
-import { shownOutcome } from '../texts/lessons/words.ts';
-import * as actions from '../../model/texts/actions.ts';
-import * as algorithms from '../../model/texts/algorithms.ts';
-import * as text from '../texts/lessons/scripts/raft-and-abd.ts';
+import { shownOutcome } from '../../texts/lessons.ts';
+import * as actions from '../../texts/actions.ts';
+import * as algorithms from '../../texts/model.ts';
+import * as text from '../../texts/lessons/raft-and-abd.ts';
 
 const KEY = 'x';
 const ALONE_MS = 1500;

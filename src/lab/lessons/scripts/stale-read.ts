@@ -2,8 +2,8 @@ import type { ReadResult } from '../../model/api.ts';
 import type { LessonRun } from '../common/run.ts';
 import { actorIn } from '../common/scene.ts';
 import { expectOk } from '../common/stage.ts';
-import { shownRead } from '../texts/lessons/words.ts';
-import * as text from '../texts/lessons/scripts/stale-read.ts';
+import { shownRead } from '../../texts/lessons.ts';
+import * as text from '../../texts/lessons/stale-read.ts';
 
 const KEY = 'colour';
 /** A pause that is long enough for the user to see that one of the reads is blocked. */

@@ -3,9 +3,9 @@ import { Inconclusive } from '../../model/script-driver.ts';
 import type { LessonRun } from '../common/run.ts';
 import { actorIn, holders, isFollowing, termAt, uncommitted, type Scene } from '../common/scene.ts';
 import { expectOk } from '../common/stage.ts';
-import { shownOutcome } from '../texts/lessons/words.ts';
-import * as actions from '../../model/texts/actions.ts';
-import * as text from '../texts/lessons/scripts/two-leaders.ts';
+import { shownOutcome } from '../../texts/lessons.ts';
+import * as actions from '../../texts/actions.ts';
+import * as text from '../../texts/lessons/two-leaders.ts';
 
 /** How long the client of the old leader waits for its answer. */
 const ALONE_MS = 1500;

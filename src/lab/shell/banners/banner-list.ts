@@ -7,7 +7,7 @@ import type { PageView } from '../../model/view.ts';
 import type { Banner } from './banner.ts';
 import { bannerStyles, bannerView } from './banner-view.ts';
 import { bannersOf } from './banners.ts';
-import * as words from '../texts/banners.ts';
+import * as words from '../../texts/banners.ts';
 
 const VARIANTS = { info: 'brand', warning: 'warning', error: 'danger' } as const;
 /** The delay before a transient state gets a banner. A join or an election usually finishes within this time. */

@@ -2,7 +2,7 @@ import { css, html, nothing, type TemplateResult } from 'lit';
 import { ActionEvent } from '../../common/action.ts';
 import { icon } from '../../common/look/icons.ts';
 import type { Banner, BannerOffer } from './banner.ts';
-import * as words from '../texts/banners.ts';
+import * as words from '../../texts/banners.ts';
 
 const TONES = { info: 'calm', warning: 'doubt', error: 'bad' } as const;
 

@@ -1,5 +1,5 @@
 import type { Action } from '../../common/action.ts';
-import type { Words } from '../texts/banners.ts';
+import type { Words } from '../../texts/banners.ts';
 
 /** A button of a banner. */
 export interface BannerOffer {

@@ -1,9 +1,9 @@
 import { isLocalHost, mayHaveLostItsCase, parseFragment } from '../../../tab/index.ts';
-import { openTab } from '../../model/texts/actions.ts';
+import { openTab } from '../../texts/actions.ts';
 import { hasEnded, type PageView } from '../../model/view.ts';
 import type { Banner, BannerOffer } from './banner.ts';
 import { isBrokenOnPurpose, quorumBanner } from './quorum-banner.ts';
-import * as text from '../texts/banners.ts';
+import * as text from '../../texts/banners.ts';
 
 const RELOAD: BannerOffer = { label: text.reload, action: { kind: 'reload' } };
 const RELOAD_ALL: BannerOffer = { label: text.reloadAll, action: { kind: 'reload-all' } };

@@ -1,9 +1,9 @@
 import { networkFaults } from '../../inspect/faults/network-faults.ts';
-import { sentence } from '../../model/texts/format.ts';
+import { sentence } from '../../texts/format.ts';
 import { isOfLesson } from '../../model/rule-prefix.ts';
 import { hearsNoLeader, stateOf, type PageView } from '../../model/view.ts';
 import type { Banner } from './banner.ts';
-import * as text from '../texts/banners.ts';
+import * as text from '../../texts/banners.ts';
 
 interface Lack {
   readonly title: string;

@@ -2,9 +2,8 @@ import { LitElement, html } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { controls } from '../../common/look/controls.ts';
 import { hearsNoLeader, type PageView } from '../../model/view.ts';
-import * as text from '../texts/announcer.ts';
-import * as ownNode from '../texts/own-node.ts';
-import { statusText } from '../texts/status.ts';
+import { statusText } from '../../texts/shell.ts';
+import * as text from '../../texts/shell.ts';
 
 /** Announces this node's status, elections and fault changes to screen readers. */
 @customElement('tabraft-announcer')
@@ -27,8 +26,8 @@ export class LiveAnnouncer extends LitElement {
   override render(): unknown {
     const { view } = this;
     return html`<div class="hidden-text">
-      <p>${ownNode.thisNodeIs} ${view?.status.name ?? ownNode.noName}</p>
-      <p role="status" aria-label=${ownNode.state} aria-atomic="true">
+      <p>${text.thisNodeIs} ${view?.status.name ?? text.noName}</p>
+      <p role="status" aria-label=${text.state} aria-atomic="true">
         ${view && (view.simulated?.seatText ?? statusText(view, hearsNoLeader(view)))}
       </p>
       <p role="status" aria-label=${text.subject}>${this.text}</p>

@@ -1,9 +1,9 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, query, state } from 'lit/decorators.js';
-import type { Confirmation } from '../texts/confirmation.ts';
+import type { Confirmation } from '../../texts/confirmation.ts';
 import { controls } from '../../common/look/controls.ts';
 import { dialogFrame } from '../../common/look/dialog-styles.ts';
-import * as actions from '../../model/texts/actions.ts';
+import * as actions from '../../texts/actions.ts';
 
 /** Confirms an action that is hard to undo. Focus starts on Cancel, and is restored when the dialog closes. */
 @customElement('tabraft-confirm-dialog')

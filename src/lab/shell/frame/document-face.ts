@@ -1,5 +1,5 @@
 import { chromaOf, hueOf } from '../../common/names.ts';
-import { documentTitle } from '../texts/status.ts';
+import { documentTitle } from '../../texts/shell.ts';
 import type { PageView } from '../../model/view.ts';
 
 /** Shows the node's name in the browser's tab strip: in the title and as the icon. */

@@ -3,7 +3,7 @@ import { customElement, property } from 'lit/decorators.js';
 import { controls } from '../../common/look/controls.ts';
 import { icon } from '../../common/look/icons.ts';
 import type { Fatal } from '../../site/start-error.ts';
-import * as text from '../texts/fatal-error.ts';
+import * as text from '../../texts/shell.ts';
 
 @customElement('tabraft-fatal-error')
 export class FatalError extends LitElement {

@@ -2,9 +2,9 @@ import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { version } from '../../../../package.json';
 import { controls } from '../../common/look/controls.ts';
-import { formatCount } from '../../model/texts/format.ts';
+import { formatCount } from '../../texts/format.ts';
 import type { OfflineView, PageView } from '../../model/view.ts';
-import * as text from '../texts/footer.ts';
+import * as text from '../../texts/shell.ts';
 
 const OFFLINE: Readonly<Record<OfflineView['state'], string>> = {
   preparing: text.preparing,

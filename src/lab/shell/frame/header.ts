@@ -7,7 +7,7 @@ import type { PageView } from '../../model/view.ts';
 import { GoToEvent } from '../../common/go-to.ts';
 import { styles } from './header-styles.ts';
 import { popoverStyles } from '../../common/look/popover-styles.ts';
-import * as text from '../texts/header.ts';
+import * as text from '../../texts/shell.ts';
 import './theme-switch.ts';
 import { viewOf, viewsOf } from '../sections/views.ts';
 

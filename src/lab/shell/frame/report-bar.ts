@@ -3,7 +3,7 @@ import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { controls } from '../../common/look/controls.ts';
 import { icon, type IconName } from '../../common/look/icons.ts';
-import * as text from '../texts/report-bar.ts';
+import * as text from '../../texts/shell.ts';
 
 /** The state of the last command: running, done, or failed with a reason. */
 export interface BarReport {

@@ -10,7 +10,7 @@ import {
   THEMES,
   type Theme,
 } from '../../common/look/theme.ts';
-import * as text from '../texts/theme-switch.ts';
+import * as text from '../../texts/shell.ts';
 
 const LOOKS: Readonly<Record<Theme, { icon: IconName; name: string; title: string }>> = {
   system: { icon: 'theme-system', name: text.system, title: text.asSystem },

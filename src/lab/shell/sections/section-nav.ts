@@ -3,7 +3,7 @@ import { customElement, property } from 'lit/decorators.js';
 import { controls } from '../../common/look/controls.ts';
 import { GoToEvent } from '../../common/go-to.ts';
 import type { Section } from './section.ts';
-import * as text from '../texts/section-nav.ts';
+import * as text from '../../texts/shell.ts';
 
 /** Navigation between the sections of a view. */
 @customElement('tabraft-section-nav')

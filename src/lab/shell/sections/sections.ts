@@ -1,6 +1,6 @@
 import { html, nothing } from 'lit';
 import { offersCas } from '../../model/algorithms.ts';
-import * as text from '../../common/texts/views.ts';
+import * as text from '../../texts/views.ts';
 import { canStartAnew } from '../../model/view.ts';
 import type { FilterKeysEvent } from '../../use/states-table.ts';
 import type { Section } from './section.ts';

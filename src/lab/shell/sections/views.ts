@@ -1,4 +1,4 @@
-import * as text from '../../common/texts/views.ts';
+import * as text from '../../texts/views.ts';
 import { VIEW_IDS, type ClusterKind, type Section, type ViewId } from './section.ts';
 import { SECTIONS, type SectionId } from './sections.ts';
 

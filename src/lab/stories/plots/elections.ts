@@ -16,64 +16,66 @@ import {
   write,
 } from '../common/cues.ts';
 import type { Story } from '../common/story.ts';
-import * as earlyVote from '../texts/plots/vote-before-durable.ts';
-import * as lostVote from '../texts/plots/forgets-vote.ts';
-import * as leaderVote from '../texts/plots/leader-votes-again.ts';
-import * as doubleCount from '../texts/plots/counts-vote-twice.ts';
-import * as longLog from '../texts/plots/length-before-term.ts';
+import * as text from '../../texts/stories.ts';
 
 export const voteBeforeDurable: Story = [
   {
-    words: earlyVote.slowVote,
+    words: text.voteBeforeDurable.slowVote,
     from: { nodes: 3 },
     shows: { votes: true },
     cues: [network(cut('A', 'C')), disk('B', 'slow'), timeOut('A'), VOTES_MS],
   },
   {
-    words: earlyVote.forgotten,
+    words: text.voteBeforeDurable.forgotten,
     cues: [crash('B'), network(cut('A', 'BC')), GLANCE_MS, disk('B', 'normal'), restart('B'), GLANCE_MS],
   },
-  { words: earlyVote.secondVote, cues: [timeOut('C'), ELECTION_MS] },
-  { words: earlyVote.written, cues: [write('C', 'x', 1), CALL_MS] },
-  { words: earlyVote.asked, cues: [network(cut('AB', 'C')), GLANCE_MS, restart('B'), read('A'), REPAIR_MS] },
-  { words: earlyVote.healed, cues: [network(), REPAIR_MS] },
+  { words: text.voteBeforeDurable.secondVote, cues: [timeOut('C'), ELECTION_MS] },
+  { words: text.voteBeforeDurable.written, cues: [write('C', 'x', 1), CALL_MS] },
+  {
+    words: text.voteBeforeDurable.asked,
+    cues: [network(cut('AB', 'C')), GLANCE_MS, restart('B'), read('A'), REPAIR_MS],
+  },
+  { words: text.voteBeforeDurable.healed, cues: [network(), REPAIR_MS] },
 ];
 
 export const forgetsVote: Story = [
   {
-    words: lostVote.twoCandidates,
+    words: text.forgetsVote.twoCandidates,
     from: { nodes: 3 },
     shows: { votes: true, entries: [3, 4] },
     cues: [network(cut('A', 'C')), timeOut('A'), 50, timeOut('C'), ELECTION_MS],
   },
-  { words: lostVote.firstWrite, cues: [write('A', 'x', 1), CALL_MS] },
+  { words: text.forgetsVote.firstWrite, cues: [write('A', 'x', 1), CALL_MS] },
   {
-    words: lostVote.secondWrite,
+    words: text.forgetsVote.secondWrite,
     cues: [network(cut('A', 'BC')), GLANCE_MS, restart('B'), write('C', 'x', 2), 900],
   },
-  { words: lostVote.healed, cues: [network(), REPAIR_MS] },
-  { words: lostVote.asked, cues: [read('B'), CALL_MS, read('C'), CALL_MS] },
+  { words: text.forgetsVote.healed, cues: [network(), REPAIR_MS] },
+  { words: text.forgetsVote.asked, cues: [read('B'), CALL_MS, read('C'), CALL_MS] },
 ];
 
 export const leaderVotesAgain: Story = [
   {
-    words: leaderVote.elected,
+    words: text.leaderVotesAgain.elected,
     from: { nodes: 3 },
     shows: { votes: true },
     cues: [network(cut('AB', 'C')), timeOut('A'), ELECTION_MS],
   },
-  { words: leaderVote.written, cues: [write('A', 'x', 1), CALL_MS] },
+  { words: text.leaderVotesAgain.written, cues: [write('A', 'x', 1), CALL_MS] },
   {
-    words: leaderVote.secondVote,
+    words: text.leaderVotesAgain.secondVote,
     cues: [network(cut('B', 'C'), drop('A', 'C', 'heartbeat', 'appendRequest')), timeOut('C'), VOTES_MS],
   },
-  { words: leaderVote.asked, cues: [network(cut('A', 'BC')), GLANCE_MS, restart('B'), read('C'), REPAIR_MS] },
-  { words: leaderVote.healed, cues: [network(), REPAIR_MS] },
+  {
+    words: text.leaderVotesAgain.asked,
+    cues: [network(cut('A', 'BC')), GLANCE_MS, restart('B'), read('C'), REPAIR_MS],
+  },
+  { words: text.leaderVotesAgain.healed, cues: [network(), REPAIR_MS] },
 ];
 
 export const countsVoteTwice: Story = [
   {
-    words: doubleCount.repeated,
+    words: text.countsVoteTwice.repeated,
     from: { nodes: 5 },
     shows: { votes: true },
     cues: [
@@ -87,13 +89,13 @@ export const countsVoteTwice: Story = [
       ELECTION_MS,
     ],
   },
-  { words: doubleCount.majority, cues: [timeOut('E'), ELECTION_MS] },
-  { words: doubleCount.written, cues: [write('E', 'x', 1), CALL_MS] },
+  { words: text.countsVoteTwice.majority, cues: [timeOut('E'), ELECTION_MS] },
+  { words: text.countsVoteTwice.written, cues: [write('E', 'x', 1), CALL_MS] },
   {
-    words: doubleCount.asked,
+    words: text.countsVoteTwice.asked,
     cues: [network(cut('ABC', 'DE')), GLANCE_MS, restart('C'), read('A'), REPAIR_MS],
   },
-  { words: doubleCount.healed, cues: [network(), REPAIR_MS] },
+  { words: text.countsVoteTwice.healed, cues: [network(), REPAIR_MS] },
 ];
 
 /**
@@ -102,13 +104,13 @@ export const countsVoteTwice: Story = [
  */
 export const lengthBeforeTerm: Story = [
   {
-    words: longLog.elected,
+    words: text.lengthBeforeTerm.elected,
     from: { nodes: 3 },
     shows: { votes: true, noOps: true, entries: [4, 5] },
     cues: [timeOut('A'), ELECTION_MS],
   },
   {
-    words: longLog.longLog,
+    words: text.lengthBeforeTerm.longLog,
     cues: [
       network(cut('A', 'BC')),
       ...[1, 2, 3].flatMap((value) => [write('A', 'y', value, 300), 50]),
@@ -116,10 +118,10 @@ export const lengthBeforeTerm: Story = [
     ],
   },
   {
-    words: longLog.written,
+    words: text.lengthBeforeTerm.written,
     cues: [timeOut('B'), write('B', 'x', 1), VOTES_MS, 175],
   },
-  { words: longLog.returns, cues: [crash('B'), loseMessagesOf('B'), network(), 550] },
-  { words: longLog.candidate, cues: [timeOut('A'), REPAIR_MS] },
-  { words: longLog.asked, cues: [timeOut('C'), REPAIR_MS, read('C'), CALL_MS] },
+  { words: text.lengthBeforeTerm.returns, cues: [crash('B'), loseMessagesOf('B'), network(), 550] },
+  { words: text.lengthBeforeTerm.candidate, cues: [timeOut('A'), REPAIR_MS] },
+  { words: text.lengthBeforeTerm.asked, cues: [timeOut('C'), REPAIR_MS, read('C'), CALL_MS] },
 ];

@@ -14,33 +14,35 @@ import {
   write,
 } from '../common/cues.ts';
 import type { Story } from '../common/story.ts';
-import * as earlyRead from '../texts/plots/early-read-index.ts';
-import * as loneRead from '../texts/plots/read-without-quorum.ts';
+import * as text from '../../texts/stories.ts';
 
 export const earlyReadIndex: Story = [
   {
-    words: earlyRead.elected,
+    words: text.earlyReadIndex.elected,
     from: { nodes: 3 },
     shows: { indexes: true, heartbeats: true, noOps: true },
     cues: [timeOut('A'), ELECTION_MS],
   },
   {
-    words: earlyRead.written,
+    words: text.earlyReadIndex.written,
     cues: [write('A', 'x', 1), COMMIT_MS, crash('A'), loseMessagesOf('A'), GLANCE_MS],
   },
-  { words: earlyRead.newLeader, cues: [network(drop('B', 'C', 'appendRequest')), timeOut('B'), CALL_MS] },
-  { words: earlyRead.asked, cues: [read('B'), CALL_MS] },
-  { words: earlyRead.healed, cues: [network(), REPAIR_MS] },
+  {
+    words: text.earlyReadIndex.newLeader,
+    cues: [network(drop('B', 'C', 'appendRequest')), timeOut('B'), CALL_MS],
+  },
+  { words: text.earlyReadIndex.asked, cues: [read('B'), CALL_MS] },
+  { words: text.earlyReadIndex.healed, cues: [network(), REPAIR_MS] },
 ];
 
 export const readWithoutQuorum: Story = [
   {
-    words: loneRead.written,
+    words: text.readWithoutQuorum.written,
     from: { nodes: 3 },
     cues: [timeOut('A'), ELECTION_MS, write('A', 'x', 1), CALL_MS],
   },
-  { words: loneRead.deposed, cues: [network(cut('A', 'BC')), timeOut('B'), ELECTION_MS] },
-  { words: loneRead.overwritten, cues: [write('B', 'x', 2), CALL_MS] },
-  { words: loneRead.asked, cues: [read('A'), CALL_MS] },
-  { words: loneRead.healed, cues: [network(), REPAIR_MS] },
+  { words: text.readWithoutQuorum.deposed, cues: [network(cut('A', 'BC')), timeOut('B'), ELECTION_MS] },
+  { words: text.readWithoutQuorum.overwritten, cues: [write('B', 'x', 2), CALL_MS] },
+  { words: text.readWithoutQuorum.asked, cues: [read('A'), CALL_MS] },
+  { words: text.readWithoutQuorum.healed, cues: [network(), REPAIR_MS] },
 ];

@@ -1,7 +1,7 @@
 /** The read-only sections that describe the room. */
 
 import { html, nothing, type TemplateResult } from 'lit';
-import { roles } from '../../../lab/common/texts/roles.ts';
+import { roles } from '../../../lab/texts/model.ts';
 import type { PathKind } from '../../library/inspect.ts';
 import type { FailedCalls } from '../room/failed-calls.ts';
 import { guestsIn, membersIn, type GuestRow, type MemberRow } from '../room/peers.ts';

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
 import { copyClaimOf, writeClaimOf } from '../../../../src/lab/diagram/findings/claims.ts';
-import { partlySeenWrite } from '../../../../src/lab/diagram/texts/stage/logs.ts';
+import { partlySeenWrite } from '../../../../src/lab/texts/stage.ts';
 import { drawn, logOf, momentWith, written, type Member } from './support.ts';
 
 const entries = [written(2, 'x', 'old'), written(3, 'x', 'new')];

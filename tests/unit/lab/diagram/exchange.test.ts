@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { fateOf } from '../../../../src/lab/diagram/findings/exchange.ts';
-import { decision } from '../../../../src/lab/diagram/texts/ring/message-panel.ts';
+import { decision } from '../../../../src/lab/texts/narration.ts';
 import { WorldView } from '../../../../src/lab/simulated/world-view.ts';
 import type { Act, Setup } from '../../../../src/sim/steered/script.ts';
 import { SteeredRun } from '../../../../src/sim/steered/steered-run.ts';

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import type { Algorithm, FaultRule } from '../../../../src/lab/model/api.ts';
 import { faultOf } from '../../../../src/lab/diagram/findings/link-faults.ts';
 import { summaryOf } from '../../../../src/lab/diagram/findings/summary.ts';
-import { faultsOfLink } from '../../../../src/lab/diagram/texts/stage/link-faults.ts';
+import { faultsOfLink } from '../../../../src/lab/texts/stage.ts';
 import { Moments } from '../../../../src/lab/playback/moments.ts';
 import { isRecoveryNews, sentenceFor } from '../../../../src/lab/diagram/stage/top/sentence.ts';
 import { both, drawn, logOf, momentWith, type Member } from './support.ts';

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
-import { namedIn } from '../../../../src/lab/diagram/texts/ring/named.ts';
+import { namedIn } from '../../../../src/lab/texts/narration.ts';
 
 test('a label shows a key’s last change, and marks lesson keys', () => {
   const data = ['padding', '1'].map((val) => ({ op: 'SET', key: 'lesson:x', val }));
@@ -28,7 +28,7 @@ describe('a caption', () => {
   });
 
   test('in a lesson never starts with the article "A", which would highlight member A', () => {
-    const folder = 'src/lab/lessons/texts/lessons/scripts';
+    const folder = 'src/lab/texts/lessons';
     const texts = readdirSync(folder).map((file) => readFileSync(`${folder}/${file}`, 'utf8'));
     expect(texts.join('').match(/(?:['`]|[.?!] )A [a-z]+/g)).toBeNull();
   });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { placeAfter, screensOf } from '../../../../src/lab/lessons/screens.ts';
-import { sentencesOf } from '../../../../src/lab/lessons/texts/lessons/words.ts';
+import { sentencesOf } from '../../../../src/lab/texts/lessons.ts';
 import type { LessonMoment, LessonStepView, LessonView } from '../../../../src/lab/model/view.ts';
 
 describe('the sentences of a lesson', () => {

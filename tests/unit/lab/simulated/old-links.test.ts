@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { FIRST_SETUP } from '../../../../src/lab/simulated/player.ts';
-import { badLink } from '../../../../src/lab/simulated/texts/player.ts';
+import { badLink } from '../../../../src/lab/texts/simulated.ts';
 import { opened } from './support.ts';
 
 /** Releases up to 1.0.0 made these links, with protocol options that the simulator no longer has. */

@@ -5,8 +5,8 @@ import { openerOf } from '../common/choice.ts';
 import './message-panel.ts';
 import type { StageScene } from '../common/scene.ts';
 import { logLegend } from '../rows/logs.ts';
-import * as text from '../../texts/ring/below.ts';
-import { flights } from '../../texts/ring/ring.ts';
+import * as text from '../../../texts/stage.ts';
+import { flights } from '../../../texts/diagram.ts';
 
 /** The area below the logs: the legend, the tools and the message panel. */
 export function below(scene: StageScene): unknown {

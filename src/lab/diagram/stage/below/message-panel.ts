@@ -6,12 +6,12 @@ import { ActionEvent, type Action } from '../../../common/action.ts';
 import { controls } from '../../../common/look/controls.ts';
 import { label } from '../../../common/look/label.ts';
 import type { Moments } from '../../../playback/moments.ts';
-import * as actions from '../../../model/texts/actions.ts';
+import * as actions from '../../../texts/actions.ts';
 import type { Steer } from '../../../model/simulation.ts';
 import type { Picture } from '../../../model/view.ts';
 import { isSameMessage, type Flight } from '../../../playback/flights.ts';
 import { fateOf, type MessageFate } from '../../findings/exchange.ts';
-import * as text from '../../texts/ring/message-panel.ts';
+import * as text from '../../../texts/narration.ts';
 
 /** How far Deliver advances the simulation past a message's arrival, so that the receiver can respond. */
 const ANSWER_MS = 25;

@@ -2,7 +2,7 @@ import { html, nothing } from 'lit';
 import { ALGORITHMS, algorithmsIn } from '../../../model/algorithms.ts';
 import type { Algorithm } from '../../../model/api.ts';
 import type { StageScene } from '../common/scene.ts';
-import * as text from '../../texts/stage/algorithm-switch.ts';
+import * as text from '../../../texts/stage.ts';
 
 /** Chooses the algorithm of the stage and of the client. Within a lesson, it changes only the stage. */
 export function algorithmSwitch({ host, choice, picture, algorithm }: StageScene): unknown {
@@ -15,7 +15,7 @@ export function algorithmSwitch({ host, choice, picture, algorithm }: StageScene
   const button = (one: Algorithm): unknown =>
     html`<button
       aria-pressed=${one === algorithm ? 'true' : 'false'}
-      title=${text.about[one]}
+      title=${text.aboutAlgorithms[one]}
       @click=${() => choose(one)}
     >
       ${ALGORITHMS[one].name}

@@ -7,8 +7,8 @@ import type { ClientCall } from '../../../model/view.ts';
 import { edgeOf, positionOf } from '../../layout/places.ts';
 import type { StageScene } from '../common/scene.ts';
 import { CLIENT, pillLabel } from '../traffic/tokens.ts';
-import * as text from '../../texts/ring/client.ts';
-import { asksFor, slowMotion } from '../../texts/stage/messages.ts';
+import * as text from '../../../texts/stage.ts';
+import { asksFor, slowMotion } from '../../../texts/narration.ts';
 
 const PERSON = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d="M8 1.8a2.8 2.8 0 1 1 0 5.6 2.8 2.8 0 0 1 0-5.6zM2.6 14.2c0-3 2.2-4.6 5.4-4.6s5.4 1.6 5.4 4.6" /></svg>`;
 const SHOWN_CALLS = 4;

@@ -5,9 +5,9 @@ import { icon, type IconName } from '../../../common/look/icons.ts';
 import { hueOf } from '../../../common/names.ts';
 import type { Figure } from '../../layout/figures.ts';
 import { positionOf, type Place } from '../../layout/places.ts';
-import { preVote, roles } from '../../../common/texts/roles.ts';
-import * as text from '../../texts/ring/node.ts';
-import { thisTab } from '../../texts/member.ts';
+import { preVote, roles } from '../../../texts/model.ts';
+import { thisTab } from '../../../texts/diagram.ts';
+import * as text from '../../../texts/diagram.ts';
 
 /** The content below a card's role, supplied by the lazily loaded parts. */
 export interface CardFacts {
@@ -73,7 +73,7 @@ function iconFor({ role, state, live }: Figure, hasRoles: boolean): IconName | n
 export function wordFor({ role, state, live, isUnobserved }: Figure, hasRoles: boolean): string {
   if (isUnobserved === true) return text.unobserved;
   if (state === 'gone') return text.notHeard;
-  if (state === 'asleep') return text.asleep;
+  if (state === 'asleep') return text.asleepRole;
   if (state === 'paused') return !hasRoles || isInPreVote(live) ? text.isPaused : text.paused(role);
   if (!hasRoles && state === 'running') return role === 'learner' ? text.noReplica : text.replica;
   return isInPreVote(live) ? preVote : roles[role];

@@ -10,7 +10,7 @@ import { drawnLinks, type DrawnLink } from '../../layout/links.ts';
 import { placesOf, type Place } from '../../layout/places.ts';
 import type { Choice } from './choice.ts';
 import type { StageHost } from './host.ts';
-import { namedIn, type Named } from '../../texts/ring/named.ts';
+import { namedIn, type Named } from '../../../texts/narration.ts';
 
 const NO_DETAILS: Required<StageDetails> = {
   votes: false,

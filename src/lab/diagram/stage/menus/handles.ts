@@ -5,7 +5,7 @@ import type { FaultRule } from '../../../model/api.ts';
 import { linkState } from '../../../../instruments/proxy/rules.ts';
 import { isolationRules } from '../../../common/action.ts';
 import { effectsOfPreset, setLinkFault, type LinkEffects } from '../../../common/link-rules.ts';
-import * as actions from '../../../model/texts/actions.ts';
+import * as actions from '../../../texts/actions.ts';
 import { isHeldByLesson, isOfLesson } from '../../../model/rule-prefix.ts';
 import type { Picture } from '../../../model/view.ts';
 import type { DrawnLink } from '../../layout/links.ts';
@@ -16,10 +16,16 @@ import { remedyAreas } from './member-menu.ts';
 import { buttonOf, menuOf, type Offer } from './menu.ts';
 import { partitionOf, type Partition } from '../../layout/partition.ts';
 import type { StageScene } from '../common/scene.ts';
-import { linkText, paths, withPath } from '../../texts/ring/link.ts';
-import * as panelText from '../../texts/ring/link-panel.ts';
-import { cutOff, faultsOfLink, healPartition, spokenPartition } from '../../texts/stage/link-faults.ts';
-import * as text from '../../texts/stage/menu.ts';
+import {
+  linkText,
+  paths,
+  withPath,
+  cutOff,
+  faultsOfLink,
+  healPartition,
+  spokenPartition,
+} from '../../../texts/stage.ts';
+import * as text from '../../../texts/stage.ts';
 
 const SCISSORS = svg`<svg class="icon" viewBox="0 0 16 16" aria-hidden="true"><path d="M5.6 5.6 14 12.6M5.6 10.4 14 3.4M3.9 2a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2zM3.9 9.8a2.1 2.1 0 1 1 0 4.2 2.1 2.1 0 0 1 0-4.2z" /></svg>`;
 
@@ -196,15 +202,11 @@ function linkMenu(scene: StageScene, ends: Ends, at: Area, heal: Offer | null): 
   });
   return menuOf(scene, {
     about: { kind: 'link', ends },
-    name: panelText.actOn(one, other),
+    name: text.actOnLink(one, other),
     at,
-    first: [
-      offer(panelText.cut, FAULTS.cut),
-      offer(panelText.slow, FAULTS.slow),
-      offer(text.flaky, FAULTS.flaky),
-    ],
+    first: [offer(text.cut, FAULTS.cut), offer(text.slow, FAULTS.slow), offer(text.flaky, FAULTS.flaky)],
     more: [
-      offer(panelText.hold, FAULTS.hold),
+      offer(text.hold, FAULTS.hold),
       offer(text.duplicate, FAULTS.duplicate),
       offer(text.reorder, FAULTS.reorder),
       heal ?? { label: actions.heal, actions: [], isDisabled: true },

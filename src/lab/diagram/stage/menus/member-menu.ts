@@ -2,7 +2,7 @@ import { html, nothing } from 'lit';
 import type { NodeAction } from '../../../model/api.ts';
 import { isolationRules } from '../../../common/action.ts';
 import { NODE_ACTION_LABELS, isPossible } from '../../../common/node-faults.ts';
-import * as actions from '../../../model/texts/actions.ts';
+import * as actions from '../../../texts/actions.ts';
 import { isHeldByLesson } from '../../../model/rule-prefix.ts';
 import { stateOf, type Picture } from '../../../model/view.ts';
 import type { Figure } from '../../layout/figures.ts';
@@ -10,9 +10,9 @@ import { positionOf } from '../../layout/places.ts';
 import { aroundCard, freeSpot, type Area } from '../../layout/free-spot.ts';
 import { buttonOf, menuOf, type Offer } from './menu.ts';
 import type { StageScene } from '../common/scene.ts';
-import { actOn } from '../../texts/ring/member-panel.ts';
-import { openTab } from '../../texts/ring/ring.ts';
-import * as text from '../../texts/stage/menu.ts';
+import { actOnMember } from '../../../texts/stage.ts';
+import * as text from '../../../texts/stage.ts';
+import { openTab } from '../../../texts/diagram.ts';
 
 /** The recovery button's height, character width and padding, in em. */
 const REMEDY = { height: 2.1, character: 0.58, padding: 1.8 };
@@ -27,7 +27,7 @@ export function atMember(scene: StageScene, figure: Figure): unknown {
   const { name, place } = figure;
   const about = { kind: 'member', name } as const;
   if (scene.choice.isChosen(about))
-    return menuOf(scene, { about, name: actOn(name), at: place, ...offersOf(view, figure) });
+    return menuOf(scene, { about, name: actOnMember(name), at: place, ...offersOf(view, figure) });
   const remedy = remedyOf(scene, figure);
   const area = remedy && remedyAreas(scene).get(name);
   if (remedy === null || !area) return nothing;

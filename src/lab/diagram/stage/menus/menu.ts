@@ -5,7 +5,7 @@ import { positionOf } from '../../layout/places.ts';
 import type { Chosen } from '../common/choice.ts';
 import type { Area } from '../../layout/free-spot.ts';
 import type { StageScene } from '../common/scene.ts';
-import * as text from '../../texts/stage/menu.ts';
+import * as text from '../../../texts/stage.ts';
 
 /** A button that acts on a member or link. */
 export interface Offer {

@@ -12,9 +12,8 @@ import { boxAt } from '../../findings/columns.ts';
 import { spokenLog } from './logs.ts';
 import { STORES } from './stores.ts';
 import type { RowScene, StageScene } from '../common/scene.ts';
-import { vote } from '../../texts/ring/node.ts';
-import * as reports from '../../texts/ring/reports.ts';
-import * as text from '../../texts/stage/card.ts';
+import { vote } from '../../../texts/diagram.ts';
+import * as text from '../../../texts/stage.ts';
 
 /**
  * Election timers are hidden until this percentage has elapsed. Heartbeats normally reset them sooner, so a healthy
@@ -40,8 +39,8 @@ export function factsOf(scene: StageScene, figure: Figure): CardFacts {
   const isSpoken = place.card !== 'dot' || figure.isMarked;
   const sentences = [live && spoken(scene, figure, live, claim), source && `${source.said}.`];
   const isMistaken = figure.name === scene.picture.live.mistakeBy;
-  if (isMistaken) sentences.push(reports.makesMistake);
-  const label = isMistaken ? html`<b class="mistake">${reports.mistake}</b>` : nothing;
+  if (isMistaken) sentences.push(text.makesMistake);
+  const label = isMistaken ? html`<b class="mistake">${text.mistake}</b>` : nothing;
   return {
     body: html`${body}${label}${!hasLeader(scene.algorithm) || live === null || place.card === 'dot' ? nothing : timerOf(live)}`,
     spoken: isSpoken ? sentences.join(' ') : '',
@@ -114,9 +113,9 @@ function spoken(scene: StageScene, figure: Figure, live: LiveNode, { copy }: Cop
   const { votedFor, campaign, voters, log } = live.detail;
   return [
     `${vote(live.term, votedFor)}.`,
-    campaign === undefined ? '' : reports.spokenVotes(campaign),
-    votedFor !== null && live.term === scene.picture.live.marks?.term ? reports.voteIsMarked : '',
-    figure.isMarked ? reports.involved : '',
+    campaign === undefined ? '' : text.spokenVotes(campaign),
+    votedFor !== null && live.term === scene.picture.live.marks?.term ? text.voteIsMarked : '',
+    figure.isMarked ? text.involved : '',
     spokenLog(scene, figure, log),
     scene.shows.voters && voters !== undefined ? `${text.voters(voters)}.` : '',
     copy === undefined ? '' : text.spokenCopy(shortKey(copy.key), copy.value),

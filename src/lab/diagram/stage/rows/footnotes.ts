@@ -7,7 +7,7 @@ import { extensionIn } from '../../findings/extensions.ts';
 import { isLeaderHeard, summaryOf } from '../../findings/summary.ts';
 import { transportOf, type LinkTransport } from '../../findings/transport.ts';
 import type { Cells, StageScene } from '../common/scene.ts';
-import * as text from '../../texts/stage/footnotes.ts';
+import * as text from '../../../texts/stage.ts';
 
 type Remark = readonly [label: string, fact: string, reason: string];
 

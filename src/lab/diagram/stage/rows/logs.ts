@@ -2,7 +2,7 @@ import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { repeat } from '../../../common/look/repeat.ts';
 import { fitLabel, isAmong, type EntryLabel } from '../../../common/entry-label.ts';
-import { internal } from '../../../common/texts/entry-label.ts';
+import { internal } from '../../../texts/common.ts';
 import type { LogSummary, ProgressView } from '../../../node/contract.ts';
 import { committedUpTo } from '../../../model/seen-commits.ts';
 import type { Figure } from '../../layout/figures.ts';
@@ -21,11 +21,8 @@ import {
   type LogColumn,
 } from '../../findings/columns.ts';
 import type { Cells, RowScene } from '../common/scene.ts';
-import * as states from '../../texts/ring/below.ts';
-import * as reports from '../../texts/ring/reports.ts';
-import { term as termText } from '../../texts/stage/card.ts';
-import * as notes from '../../texts/stage/footnotes.ts';
-import * as text from '../../texts/stage/logs.ts';
+import { term as termText } from '../../../texts/stage.ts';
+import * as text from '../../../texts/stage.ts';
 
 /** The minimum width of a number next to a log, and the width per digit, in em. */
 const NUMBER = { least: 3.1, digit: 0.56 };
@@ -83,13 +80,13 @@ export function logCells(scene: RowScene, figures: readonly Figure[], room: numb
         ? ''
         : noteOf(scene, figures, room),
     signs: [
-      ...(columns.some(isSetup) ? [[text.setup, notes.aboutSetup] as const] : []),
-      ...(columns.some(hasFoldedSign) ? [[FOLDED, notes.folded] as const] : []),
-      [notes.term, notes.aboutTerm],
+      ...(columns.some(isSetup) ? [[text.setup, text.aboutSetup] as const] : []),
+      ...(columns.some(hasFoldedSign) ? [[FOLDED, text.folded] as const] : []),
+      [text.termHeading, text.aboutTerm],
     ],
     heading: html`<div class="track">${bands}</div>
       <div class="track indexes">
-        ${placed(columns, index)}${numbers(reports.commit, reports.match, reports.next)}
+        ${placed(columns, index)}${numbers(text.commit, text.match, text.next)}
       </div>`,
     of(figure) {
       const at = figures.indexOf(figure);
@@ -133,7 +130,7 @@ function progressOf({ leader }: RowScene, { name }: Figure): ProgressView | unde
 
 /** A note on where the log comes from. Null if the log is current, or the card already has such a note. */
 function sourceOf({ picture }: RowScene, figure: Figure): string | null {
-  if (knowledgeOf(figure, picture.live) === 'last-seen') return text.lastSeen;
+  if (knowledgeOf(figure, picture.live) === 'last-seen') return text.lastSeenMark;
   return figure.live?.detail.restored === undefined || isLarge(figure.place) ? null : text.fromDisk;
 }
 
@@ -245,7 +242,7 @@ export function entryText(
   const box = boxAt(log, index, labelOf);
   if (box.kind === 'stored' && !isCommitKnown(figure, picture.live, index))
     return text.unconfirmedEntry(index, box.label.text);
-  const said = reports.entry(index, box, index === picture.live.marks?.index);
+  const said = text.entry(index, box, index === picture.live.marks?.index);
   return box.kind === 'volatile' && index <= log.commitIndex ? `${said} ${text.committedAnyway}` : said;
 }
 
@@ -273,7 +270,7 @@ export function spokenLog(scene: RowScene, figure: Figure, log: LogSummary): str
 }
 
 export function indexesText(scene: RowScene, figure: Figure, log: LogSummary): string {
-  return reports.indexes(log, progressOf(scene, figure));
+  return text.indexes(log, progressOf(scene, figure));
 }
 
 /** Explains how an entry's box shows its state. */
@@ -284,10 +281,10 @@ export function logLegend(): unknown {
       >${meaning}</span
     >`;
   return [
-    sample('committed', states.committed),
-    sample('', states.pending),
-    sample('volatile', states.volatile),
-    sample('internal committed', states.ownEntry),
-    sample('void committed', states.changedNothing, SAMPLE_WRITE),
+    sample('committed', text.committed),
+    sample('', text.pending),
+    sample('volatile', text.volatile),
+    sample('internal committed', text.ownEntry),
+    sample('void committed', text.changedNothingLegend, SAMPLE_WRITE),
   ];
 }

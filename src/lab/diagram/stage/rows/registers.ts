@@ -1,12 +1,11 @@
 import { html, nothing } from 'lit';
 import { isAmong, shortKey, shortValue, writeLabel } from '../../../common/entry-label.ts';
 import type { NodeDetail, Phases, RegisterDetail } from '../../../node/contract.ts';
-import { abd } from '../../../model/texts/algorithms.ts';
+import { abd } from '../../../texts/model.ts';
 import type { LiveNode } from '../../../model/view.ts';
 import type { Cells, StageScene } from '../common/scene.ts';
-import { tag, wholeTag } from '../../texts/ring/below.ts';
-import * as text from '../../texts/ring/registers.ts';
-import * as notes from '../../texts/stage/footnotes.ts';
+import { tagLegend, wholeTag } from '../../../texts/stage.ts';
+import * as text from '../../../texts/stage.ts';
 
 /** The width of a register's column, in em. */
 const REGISTER_WIDTH = 10.5;
@@ -27,10 +26,10 @@ export function registerCells(scene: StageScene, room: number): Cells {
   const last = (content: unknown): unknown =>
     html`<span class="phases" style="--left: ${keys.length * REGISTER_WIDTH}">${content}</span>`;
   return {
-    note: scene.shows.wholeTags ? wholeTag : tag,
+    note: scene.shows.wholeTags ? wholeTag : tagLegend,
     signs: [
-      [abd, notes.aboutAbd],
-      [notes.phases, notes.aboutPhases],
+      [abd, text.aboutAbd],
+      [text.phasesHeading, text.aboutPhases],
     ],
     heading: html`<div class="track"></div>
       <div class="track">${keys.map((key, at) => place(shortKey(key), at))}${last(text.phases)}</div>`,

@@ -11,9 +11,8 @@ import { footnotes } from './footnotes.ts';
 import { logCells } from './logs.ts';
 import { STORES } from './stores.ts';
 import type { Cells, RowScene, StageScene } from '../common/scene.ts';
-import * as reports from '../../texts/ring/reports.ts';
-import { voters } from '../../texts/stage/card.ts';
-import * as text from '../../texts/stage/logs.ts';
+import { voters } from '../../../texts/stage.ts';
+import * as text from '../../../texts/stage.ts';
 
 /** The width of each kind of row header, in em. A header can show facts that do not fit on the member's card. */
 const HEAD_WIDTH = { letter: 2.3, term: 7, vote: 9.8, voters: 12.4 };
@@ -57,11 +56,11 @@ export function rows(scene: StageScene): unknown {
             aria-pressed=${choice.showsAllRows ? 'true' : 'false'}
             @click=${() => choice.toggleRows()}
           >
-            ${reports.allRows(figures.length)}
+            ${text.allRows(figures.length)}
           </button>`
         : nothing
     }
-    ${picture.observers && html`<p class="note">${icon('observer')} ${reports.observers(picture.observers.count)}</p>`}
+    ${picture.observers && html`<p class="note">${icon('observer')} ${text.observers(picture.observers.count)}</p>`}
     ${footnotes(scene, cells.signs)}`;
 }
 

@@ -5,9 +5,8 @@ import type { LiveNode } from '../../../model/view.ts';
 import type { CustomDetail, NodeDetail } from '../../../node/contract.ts';
 import type { Cells, StageScene } from '../common/scene.ts';
 import { newestRegister, registerCells, spokenRegisters, tagOnCard } from './registers.ts';
-import * as text from '../../texts/ring/registers.ts';
-import { registersRead } from '../../texts/stage/card.ts';
-import { registers } from '../../texts/stage/logs.ts';
+import { registersRead, registers } from '../../../texts/stage.ts';
+import * as text from '../../../texts/stage.ts';
 
 /** The minimum width of a column of a module's stored values, in em. */
 const STORED_WIDTH = 17;

@@ -2,7 +2,7 @@ import { NEWS_MS } from '../../../model/news.ts';
 import type { Moments } from '../../../playback/moments.ts';
 import type { Figure } from '../../layout/figures.ts';
 import type { Summary } from '../../findings/summary.ts';
-import * as text from '../../texts/stage/summary.ts';
+import * as text from '../../../texts/narration.ts';
 
 export interface Sentence {
   readonly head: string;

@@ -7,11 +7,11 @@ import { recentElection } from './recent-election.ts';
 import { isRecoveryNews, sentenceFor, type Sentence } from './sentence.ts';
 import type { StageScene } from '../common/scene.ts';
 import { summaryOf } from '../../findings/summary.ts';
-import { violated } from '../../../simulated/texts/player.ts';
-import { replay } from '../../texts/playback/bar.ts';
-import * as belowText from '../../texts/ring/below.ts';
-import { nobody } from '../../texts/ring/ring.ts';
-import * as text from '../../texts/stage/summary.ts';
+import { violated } from '../../../texts/simulated.ts';
+import { replay } from '../../../texts/narration.ts';
+import * as text from '../../../texts/narration.ts';
+import * as belowText from '../../../texts/stage.ts';
+import { nobody } from '../../../texts/diagram.ts';
 
 /** The summary sentence, with buttons to replay an election, and to return to the present or heal all faults. */
 export function top(scene: StageScene): unknown {

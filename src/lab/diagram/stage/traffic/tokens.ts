@@ -4,7 +4,7 @@ import { between, edgeOf, type Place, type Point, type Size } from '../../layout
 import { boxAt } from '../../findings/columns.ts';
 import type { FollowedWrite } from '../../findings/followed-write.ts';
 import type { StageScene } from '../common/scene.ts';
-import * as text from '../../texts/stage/messages.ts';
+import * as text from '../../../texts/narration.ts';
 import { fitLabel } from '../../../common/entry-label.ts';
 
 /**

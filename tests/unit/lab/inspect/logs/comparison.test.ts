@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { compareLogs } from '../../../../../src/lab/inspect/logs/comparison.ts';
-import { comparison } from '../../../../../src/lab/inspect/texts/logs/logs.ts';
+import { comparison } from '../../../../../src/lab/texts/inspect.ts';
 import { cellAt } from '../../../../../src/lab/model/cells.ts';
 import type { LogSummary } from '../../../../../src/lab/node/contract.ts';
 import { membersOf } from '../../../../../src/lab/playback/members.ts';

@@ -12,7 +12,7 @@ import {
 } from '../../../../../src/lab/inspect/timeline/groups.ts';
 import { timelineModel } from '../../../../../src/lab/inspect/timeline/model.ts';
 import { summaryOf } from '../../../../../src/lab/inspect/timeline/summary.ts';
-import { summary } from '../../../../../src/lab/inspect/texts/timeline/timeline.ts';
+import { summary } from '../../../../../src/lab/texts/timeline.ts';
 import { LANE_HEIGHT, Layout, stopBefore } from '../../../../../src/lab/inspect/timeline/paint.ts';
 import { centred, pan, spanOf, ticks, zoom } from '../../../../../src/lab/inspect/timeline/scale.ts';
 import { EVENT_KINDS } from '../../../../../src/instruments/trace/events/event.ts';

@@ -1,5 +1,0 @@
-export const term = 'Term';
-export const leader = 'Leader';
-export const noLeader = 'none';
-export const committed = 'Committed';
-export const applied = 'Applied';

@@ -1,3 +1,0 @@
-export function actOn(name: string): string {
-  return `Actions for ${name}`;
-}

@@ -1,2 +1,0 @@
-export const title = 'Merged trace';
-export const report = 'Monitor report';

@@ -1,3 +1,0 @@
-export const paused = 'paused';
-export const asleep = 'asleep';
-export const unobserved = 'not observed';

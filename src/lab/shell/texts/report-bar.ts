@@ -1,2 +1,0 @@
-export const lastCommand = 'Last command';
-export const dismiss = 'Dismiss';

@@ -1,1 +1,0 @@
-export const impossible = 'A split vote needs a leader and two other voters.';

@@ -1,2 +1,0 @@
-export { locks } from './locks.ts';
-export { transaction } from './transaction-form.ts';

@@ -1,2 +1,0 @@
-export const lastOperations = 'Recent operations';
-export const nothingYet = 'No operations in this tab yet.';

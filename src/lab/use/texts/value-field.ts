@@ -1,1 +1,0 @@
-export { absent } from '../../model/texts/format.ts';
