@@ -70,7 +70,7 @@ function noEmptyFiles(): Plugin {
   };
 }
 
-/** The folder of a translation, for the build to take in place of the lab's `texts` folders. */
+/** The folder of a translation, for the build to take in place of src/lab/texts. */
 const texts = process.env['TEXTS'];
 
 export default defineConfig({

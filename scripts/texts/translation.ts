@@ -3,38 +3,27 @@ import { dirname, join, posix, resolve } from 'node:path';
 import { normalizePath, parseSync, type Plugin } from 'vite';
 import { ROOT } from '../setup/setup.mjs';
 
-const LAB = normalizePath(join(ROOT, 'src/lab'));
+export const ENGLISH = normalizePath(join(ROOT, 'src/lab/texts'));
 const FALLBACK = normalizePath(join(ROOT, 'src/lab/translation/fallback.ts'));
 /** The ids of generated modules start with these. The path of a texts module follows `MERGED`. */
 const MERGED = '\0translated:';
 
-/** The English modules, by their path below `texts`. A translation has the same paths in one folder. */
-export function englishModules(): [path: string, file: string][] {
-  return readdirSync(LAB, { recursive: true, encoding: 'utf8' }).flatMap((file) => {
-    const [match, path] = /^[^/]+\/texts\/(.+\.ts)$/.exec(normalizePath(file)) ?? [];
-    return path === undefined ? [] : [[path, `${LAB}/${match ?? ''}`] satisfies [string, string]];
-  });
+/** The paths of the modules in a folder of texts. */
+export function modulesIn(folder: string): string[] {
+  const paths = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+  return paths.filter((path) => path.endsWith('.ts')).map(normalizePath);
 }
 
 /** Builds the page with the texts in `folder`. Each text that it lacks stays English (docs/decisions/lab.md). */
 export function translation(folder: string): Plugin {
   const root = normalizePath(resolve(folder));
   if (!existsSync(root)) throw new Error(`TEXTS: there is no folder ${folder}`);
-  const english = new Map(englishModules());
-  const paths = new Map([...english].map(([path, file]) => [file, path]));
-  const has = (path: string): boolean => existsSync(`${root}/${path}`);
-  const moduleAt = (path: string): string | undefined => {
-    if (!has(path)) return english.get(path);
-    return english.has(path) ? `${MERGED}${path}.js` : `${root}/${path}`;
-  };
-
-  /** Resolves an import of a translated module. The result does not depend on the feature that has the module today. */
-  const importOf = (path: string, source: string): string | undefined => {
-    const target = posix.join(posix.dirname(path), source);
-    if (!target.startsWith('../')) return moduleAt(target);
-    const [, ofOtherFeature] = target.split('/texts/');
-    return ofOtherFeature === undefined ? undefined : moduleAt(ofOtherFeature);
-  };
+  const translated = modulesIn(root);
+  const english = modulesIn(ENGLISH);
+  // The page would silently show English in their place.
+  const unknown = translated.filter((path) => !english.includes(path));
+  if (unknown.length > 0)
+    throw new Error(`TEXTS: ${folder} has files that src/lab/texts does not have: ${unknown.join(', ')}`);
 
   return {
     name: 'tabraft-translation',
@@ -43,20 +32,18 @@ export function translation(folder: string): Plugin {
       // On Windows, an id may have either separator.
       const importer = importerId === undefined ? undefined : normalizePath(importerId);
       // English texts import English helpers, so that no sentence mixes two languages.
-      if (importer === undefined || paths.has(importer)) return null;
-      if (importer.startsWith(`${root}/`))
-        return source.startsWith('.')
-          ? importOf(posix.relative(root, importer), source)
-          : this.resolve(source, FALLBACK);
-      if (!source.startsWith('.')) return null;
-      const file = posix.join(dirname(importer), source);
-      const path = paths.get(file);
-      return path === undefined ? null : moduleAt(path);
+      if (importer === undefined || importer.startsWith(`${ENGLISH}/`)) return null;
+      const isTranslated = importer.startsWith(`${root}/`);
+      // A translation outside the checkout cannot find packages by itself.
+      if (!source.startsWith('.')) return isTranslated ? this.resolve(source, FALLBACK) : null;
+      const path = posix.relative(isTranslated ? root : ENGLISH, posix.join(dirname(importer), source));
+      if (!english.includes(path)) return null;
+      return translated.includes(path) ? `${MERGED}${path}.js` : `${ENGLISH}/${path}`;
     },
     load(id) {
       if (!id.startsWith(MERGED)) return null;
       const path = id.slice(MERGED.length, -'.js'.length);
-      return merged(english.get(path) ?? '', `${root}/${path}`);
+      return merged(`${ENGLISH}/${path}`, `${root}/${path}`);
     },
   };
 }

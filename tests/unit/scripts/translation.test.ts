@@ -3,28 +3,28 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { build } from 'vite';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { ROOT } from '../../../scripts/setup/setup.mjs';
-import { englishModules, translation } from '../../../scripts/texts/translation.ts';
+import { translation } from '../../../scripts/texts/translation.ts';
 
 const TRANSLATION = {
   'actions.ts': `export const resume = 'Fortsetzen';`,
-  'roles.ts': `export const roles = { leader: 'Anführer' };`,
+  'model.ts': `export const roles = { leader: 'Anführer' };`,
   'format.ts': `export const plural = (count: number, one: string, many: string) => count === 1 ? one : many;`,
   // This one imports as its English original does.
-  'announcer.ts': `
-    import { plural } from '../../common/texts/format.ts';
+  'shell.ts': `
+    import { plural } from './format.ts';
     export const noRules = plural(0, 'Keine Regel', 'Keine Regeln');`,
 };
 
 const PAGE = `
-  export * as actions from './model/texts/actions.ts';
-  export * as announcer from './shell/texts/announcer.ts';
-  export * as views from './common/texts/views.ts';
-  export { roles } from './common/texts/roles.ts';`;
+  export * as actions from './texts/actions.ts';
+  export * as shell from './texts/shell.ts';
+  export * as views from './texts/views.ts';
+  export { roles } from './texts/model.ts';`;
 
 let folder: string;
-let page: Record<'actions' | 'announcer' | 'views' | 'roles', Record<string, unknown>>;
+let page: Record<'actions' | 'shell' | 'views' | 'roles', Record<string, unknown>>;
 
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'tabraft-texts-'));
@@ -61,7 +61,7 @@ afterAll(() => rm(folder, { recursive: true }));
 
 test('a translation replaces strings, and imports as the English modules do', () => {
   expect(page.actions['resume']).toBe('Fortsetzen');
-  expect(page.announcer['noRules']).toBe('Keine Regeln');
+  expect(page.shell['noRules']).toBe('Keine Regeln');
 });
 
 test('a missing module, string or table key falls back to English', () => {
@@ -71,12 +71,14 @@ test('a missing module, string or table key falls back to English', () => {
 });
 
 test('an English sentence does not use the grammar of the translation', () => {
-  expect((page.announcer['rules'] as (count: number) => string)(2)).toBe('2 fault rules active.');
+  expect((page.shell['rules'] as (count: number) => string)(2)).toBe('2 fault rules active.');
 });
 
-test('no two features have string files at the same path, because a translation is a single folder', () => {
-  const paths = englishModules().map(([path]) => path);
-  expect(paths.filter((path, at) => paths.indexOf(path) !== at)).toEqual([]);
+test('a file without an English original is an error, and is not ignored', async () => {
+  const old = await mkdtemp(join(tmpdir(), 'tabraft-texts-'));
+  onTestFinished(() => rm(old, { recursive: true }));
+  for (const name of ['actions.ts', 'announcer.ts']) await writeFile(join(old, name), '');
+  expect(() => translation(old)).toThrow(/has files that src\/lab\/texts does not have: announcer\.ts$/);
 });
 
 test('a missing translation folder is an error, and does not fall back to English', () => {

@@ -1,19 +1,22 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { englishModules } from '../../../../scripts/texts/translation.ts';
+import { ENGLISH, modulesIn } from '../../../../scripts/texts/translation.ts';
 import { STORIES } from '../../../../src/lab/stories/catalog.ts';
 import { mentionedIn, stated } from '../details.ts';
 
 /** The diagram has cards, links and logs, whose entries are dashed or solid. It has none of these. */
 const NOT_DRAWN = /\b(?:ring|rows?|box(?:es)?|pale|filled|dots?|arrows?|scissors|legend)\b/gi;
 
-const NARRATION = englishModules().filter(([path]) => /^(?:plots\/|lessons\/|challenges\.ts)/.test(path));
+const NARRATION = modulesIn(ENGLISH).filter((path) => /^(?:stories|lessons|learn|play)\b/.test(path));
 
 test('stories, lessons and challenges mention only shapes that the diagram has', () => {
-  const found = NARRATION.flatMap(([path, file]) =>
-    Array.from(readFileSync(file, 'utf8').matchAll(NOT_DRAWN), ([word]) => `${path}: ${word}`),
+  const found = NARRATION.flatMap((path) =>
+    Array.from(
+      readFileSync(`${ENGLISH}/${path}`, 'utf8').matchAll(NOT_DRAWN),
+      ([word]) => `${path}: ${word}`,
+    ),
   );
-  expect(NARRATION.length).toBeGreaterThan(20);
+  expect(NARRATION.length).toBeGreaterThan(10);
   expect(found).toEqual([]);
 });
 

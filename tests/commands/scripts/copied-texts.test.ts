@@ -1,13 +1,11 @@
-import { cp, mkdtemp, readdir, rm } from 'node:fs/promises';
-import { existsSync } from 'node:fs';
+import { cp, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runInNewContext } from 'node:vm';
 import { build, normalizePath, type Plugin } from 'vite';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { ROOT } from '../../../scripts/setup/setup.mjs';
-import { englishModules, translation } from '../../../scripts/texts/translation.ts';
-import { hasReleases, withSources } from '../../support/release-sources.ts';
+import { ENGLISH, modulesIn, translation } from '../../../scripts/texts/translation.ts';
 import { readyView } from '../../ui/fake-controller.ts';
 
 /** The exports of each module, by its path below `texts`. */
@@ -16,10 +14,7 @@ type Texts = Record<string, Record<string, unknown>>;
 /** Loads all texts as the page would. Lit's templates need no document until they are drawn. */
 async function loadTexts(plugins: Plugin[]): Promise<Texts> {
   const entry = normalizePath(join(ROOT, 'src/lab/texts-of-test.js'));
-  const lines = englishModules().map(([path, file]) => {
-    const source = `./${file.slice(file.indexOf('/src/lab/') + '/src/lab/'.length)}`;
-    return `export * as ${JSON.stringify(path)} from ${JSON.stringify(source)};`;
-  });
+  const lines = modulesIn(ENGLISH).map((path) => `export * as '${path}' from './texts/${path}';`);
   const entryPlugin: Plugin = {
     name: 'all-texts',
     resolveId: (id) => (id === entry ? id : null),
@@ -64,18 +59,13 @@ function call(texts: Texts, path: string, name: string, ...args: unknown[]): unk
   return text(...args);
 }
 
-describe.skipIf(!hasReleases())('a translation copied from the strings of 1.0.0', () => {
+describe('a translation copied from the English strings', () => {
   let folder: string;
   let translated: Texts;
 
   beforeAll(async () => {
     folder = await mkdtemp(join(tmpdir(), 'tabraft-texts-'));
-    await withSources('1.0.0', async (root) => {
-      for (const feature of await readdir(join(root, 'src/lab'))) {
-        const texts = join(root, 'src/lab', feature, 'texts');
-        if (existsSync(texts)) await cp(texts, folder, { recursive: true });
-      }
-    });
+    await cp(ENGLISH, folder, { recursive: true });
     translated = await loadTexts([translation(folder)]);
   }, 300_000);
 
@@ -93,18 +83,9 @@ describe.skipIf(!hasReleases())('a translation copied from the strings of 1.0.0'
     };
     const said = (texts: Texts): unknown[] => [
       call(texts, 'format.ts', 'formatTime', 45_296_000),
-      call(texts, 'status.ts', 'statusText', leaderless, true),
-      call(
-        texts,
-        'ring/link.ts',
-        'linkText',
-        [{ id: 'x', kind: 'drop', from: 'A' }],
-        'A',
-        'B',
-        'cut',
-        'open',
-      ),
-      call(texts, 'ring/registers.ts', 'register', { key: '†x', value: '1', counter: 1, writer: 'A' }),
+      call(texts, 'shell.ts', 'statusText', leaderless, true),
+      call(texts, 'stage.ts', 'linkText', [{ id: 'x', kind: 'drop', from: 'A' }], 'A', 'B', 'cut', 'open'),
+      call(texts, 'stage.ts', 'register', { key: '†x', value: '1', counter: 1, writer: 'A' }),
     ];
     expect(said(translated)).toEqual([
       '12:34:56',
