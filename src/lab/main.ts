@@ -13,7 +13,7 @@ import type { LabApp } from './shell/app.ts';
 import type { SimulateWish } from './model/simulation.ts';
 import { closeDialogs } from './shell/close-dialogs.ts';
 import { guardDoubleClicks } from './shell/double-click.ts';
-import { destinationOf, viewName } from './shell/sections/view-name.ts';
+import { destinationOf, viewName } from './shell/sections/views.ts';
 
 const NEEDS: Readonly<Record<MissingNeed['kind'], readonly [title: string, advice: string]>> = {
   page: ['This page requires a browser', 'Open it in a browser.'],

@@ -1,4 +1,4 @@
-import type { ChallengeName } from '../../src/lab/model/grade.ts';
+import type { ChallengeName } from '../../src/lab/model/simulation.ts';
 
 /**
  * A solution of each challenge. A step is a move and its node, `commit` for the button Next commit, or `wait` for the

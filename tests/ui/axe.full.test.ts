@@ -5,7 +5,7 @@ import { TraceInvariants } from '../../src/instruments/check/traces/trace-invari
 import { formatEvent, RUN_LENGTH } from '../../src/instruments/trace/events/event.ts';
 import './all-views.ts';
 import { LabApp } from '../../src/lab/shell/app.ts';
-import { CHALLENGES } from '../../src/lab/simulated/challenges/catalog.ts';
+import { CHALLENGES } from '../../src/lab/simulated/challenges.ts';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
 import '../../src/lab/shell/simulated-page.ts';
 import { FIRST_SETUP } from '../../src/lab/simulated/player.ts';

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import { CHALLENGES } from '../../src/lab/simulated/challenges/catalog.ts';
+import { CHALLENGES } from '../../src/lab/simulated/challenges.ts';
 import { moves } from '../../src/lab/texts/play.ts';
 import { LabApp } from '../../src/lab/shell/app.ts';
 import '../../src/lab/common/look/theme.css';

@@ -6,10 +6,9 @@ import { TraceInvariants } from '../../src/instruments/check/traces/trace-invari
 import { RUN_LENGTH, type TraceEvent } from '../../src/instruments/trace/events/event.ts';
 import indexHtml from '../../index.html?raw';
 import '../../src/lab/shell/app.ts';
-import './all-views.ts';
 import type { LabApp } from '../../src/lab/shell/app.ts';
-import type { Banner } from '../../src/lab/shell/banners/banner.ts';
-import { bannersOf, marksOf } from '../../src/lab/shell/banners/banners.ts';
+import './all-views.ts';
+import { bannersOf, marksOf, type Banner } from '../../src/lab/shell/banners/banners.ts';
 import { faultSentence } from '../../src/lab/texts/model.ts';
 import { GoToEvent } from '../../src/lab/common/go-to.ts';
 import { saveText } from '../../src/lab/common/save.ts';
@@ -18,7 +17,7 @@ import { documentTitle } from '../../src/lab/texts/shell.ts';
 import '../../src/lab/common/look/theme.css';
 import { applyTheme, chooseTheme, THEME_KEY, type Theme } from '../../src/lab/common/look/theme.ts';
 import { sectionsOf } from '../../src/lab/shell/sections/views.ts';
-import { whenVisible } from '../../src/lab/common/when-visible.ts';
+import { whenVisible } from '../../src/lab/common/visibility.ts';
 import type { ShownNodeState, PageView } from '../../src/lab/model/view.ts';
 import {
   failedTest,

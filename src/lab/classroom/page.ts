@@ -4,7 +4,7 @@ import './follow.ts';
 import { StartError } from '../site/start-error.ts';
 import * as text from '../texts/classroom.ts';
 import { Follower } from '../real/viewers/follower.ts';
-import { foundNext } from '../real/viewers/creation.ts';
+import { foundNext } from '../real/viewers/link.ts';
 
 /** Turns this page into a student's view of a class. It runs no node. */
 export async function followClass(

@@ -10,7 +10,7 @@ import * as text from '../texts/classroom.ts';
 import type { PageView } from '../model/view.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
-import { withoutAbsentLearners } from '../diagram/layout/figures.ts';
+import { withoutAbsentLearners } from '../diagram/layout/places.ts';
 import { momentOf, type Moments } from '../playback/moments.ts';
 import type { Playback } from '../playback/playback.ts';
 import { drawQrCode, pictureOf, type QrCode } from '../invite/qr-code.ts';

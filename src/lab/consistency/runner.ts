@@ -19,9 +19,46 @@ import {
 } from './common/test-run.ts';
 import type { TestName } from './common/catalog.ts';
 import { reviewModule, untilModuleRuns } from './common/module-watch.ts';
-import { RUNS } from './tests/runs.ts';
-import { sleep } from './common/time.ts';
+import { sleep } from './common/client.ts';
 import { WatchedPort } from './watched-port.ts';
+import {
+  duplicatedReplies,
+  competingCandidates,
+  staleCandidate,
+  deposedLeader,
+  newLeader,
+  conflictingTails,
+  figure8,
+} from './scenarios/scenarios.ts';
+import { concurrentWrites, partialWrite } from './scenarios/quorums.ts';
+import { scenario } from './scenarios/scenario.ts';
+import { durability } from './tests/durability.ts';
+import { eventualConsistency } from './tests/eventual-consistency.ts';
+import { faultTolerance } from './tests/fault-tolerance.ts';
+import { nemesis } from './tests/nemesis.ts';
+import { performanceFigures } from './tests/performance.ts';
+import { readAfterWrite } from './tests/read-after-write.ts';
+import { stateMachine } from './tests/state-machine.ts';
+
+/** The implementation of each test, which throws if one of its checks fails. */
+const RUNS: Readonly<Record<TestName, (run: TestRun) => Promise<void>>> = {
+  'read-after-write': readAfterWrite,
+  'competing-candidates': scenario(competingCandidates),
+  'stale-candidate': scenario(staleCandidate),
+  'conflicting-tails': scenario(conflictingTails),
+  'figure-8': scenario(figure8),
+  'deposed-leader': scenario(deposedLeader),
+  'new-leader': scenario(newLeader),
+  'duplicated-replies': duplicatedReplies,
+  'fault-tolerant-linearizability': faultTolerance,
+  'eventual-consistency': eventualConsistency,
+  'partial-write': partialWrite,
+  'concurrent-writes': concurrentWrites,
+  durability,
+  'state-machine': stateMachine,
+  performance: performanceFigures,
+  nemesis,
+};
 
 /** The report of a test, and the data behind it. */
 export interface TestResult {

@@ -3,7 +3,7 @@ import type { Failure, TracePage } from '../model/api.ts';
 import type { ClusterPort } from '../model/cluster-port.ts';
 import { TraceMonitor } from './common/trace-monitor.ts';
 import { runTest } from './runner.ts';
-import type { TestWorkerApi } from './test-contract.ts';
+import type { TestWorkerApi } from './page-tests.ts';
 
 // Tests run in a worker, because a hidden page's timers are throttled to once a second, and because the checker's
 // search would freeze the page.

@@ -2,8 +2,10 @@
  * A counterexample as plain data. The explorer writes it, and the lab draws it without running any of its rules. It
  * arrives in a link, so every string, list and number has a limit.
  */
+
 import * as v from 'valibot';
 import { MESSAGE_TYPES } from '../../core/message.ts';
+import * as text from '../texts/counterexample.ts';
 
 export const MAX_STEPS = 5000;
 const MAX_MEMBERS = 9;
@@ -159,4 +161,13 @@ export type RecordedCall = v.InferOutput<typeof CallSchema>;
 export function membersAfter({ members, steps }: Recording, step: number): RecordedMember[] {
   const past = steps.slice(0, step);
   return members.map((first) => past.findLast(({ member }) => member?.name === first.name)?.member ?? first);
+}
+
+/** Describes the call and both of its results, for the page and for the terminal. */
+export function describeMistake(mistake: RecordedMistake): [call: string, results: string] {
+  const { step, member, rule, edited, shipped } = mistake;
+  const call = `${rule}(${mistake.arguments.map(({ name, value }) => `${name} = ${value}`).join(', ')})`;
+  const results = mistake.throws ? text.ruleThrows(edited, shipped) : text.ruleReturns(edited, shipped);
+  if (member === null) return [text.mistakeAfterCrash(step, call), results];
+  return [step === 0 ? text.mistakeAtStart(member, call) : text.mistakeInStep(step, member, call), results];
 }

@@ -8,7 +8,7 @@ import type { Playback } from '../playback/playback.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import type { PageView, Said } from '../model/view.ts';
 import './stage/stage.ts';
-import { canHeal } from './stage/top/can-heal.ts';
+import { canHeal } from './stage/can-heal.ts';
 import * as text from '../texts/diagram.ts';
 
 const DETAILS_KEY = STORAGE_KEYS.labDetails.key();

@@ -1,4 +1,5 @@
 import { svg } from 'lit';
+import { parseUrl } from '../../shared/config/parse-url.ts';
 
 /** The empty border that readers need around a code, in modules. */
 const QUIET_MODULES = 4;
@@ -28,4 +29,9 @@ export function pictureOf({ size, path, quiet }: QrCode, label: string): unknown
     <rect width=${size} height=${size} fill="#fff" />
     <path transform="translate(${quiet} ${quiet})" d=${path} fill="#000" shape-rendering="crispEdges" />
   </svg>`;
+}
+
+/** Whether the link has a localhost address, and so works only on this machine. */
+export function opensHereOnly(link: string): boolean {
+  return /^(localhost|.*\.localhost|127(\.\d+){3}|0\.0\.0\.0|\[::1?\])$/.test(parseUrl(link)?.hostname ?? '');
 }

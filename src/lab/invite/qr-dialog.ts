@@ -4,8 +4,7 @@ import { messageOf } from '../../core/common/error-text.ts';
 import { controls } from '../common/look/controls.ts';
 import { largeDialog } from '../common/look/dialog-styles.ts';
 import { icon } from '../common/look/icons.ts';
-import { opensHereOnly } from './join-link.ts';
-import { drawQrCode, pictureOf, type QrCode } from './qr-code.ts';
+import { opensHereOnly, drawQrCode, pictureOf, type QrCode } from './qr-code.ts';
 import * as actions from '../texts/actions.ts';
 import * as text from '../texts/invite.ts';
 

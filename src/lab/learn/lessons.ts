@@ -1,9 +1,8 @@
-import * as text from '../texts/learn.ts';
-import * as views from '../texts/views.ts';
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import { LESSONS, type LessonDescription } from '../lessons/common/catalog.ts';
-import { whyCannotStart } from '../lessons/can-start.ts';
+import * as text from '../texts/learn.ts';
+import * as views from '../texts/views.ts';
+import { LESSONS, whyCannotStart, type LessonDescription } from '../lessons/common/catalog.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
@@ -280,3 +279,5 @@ declare global {
     'tabraft-lessons': Lessons;
   }
 }
+
+/** The Learn view, loaded after the first paint. */

@@ -9,7 +9,7 @@ import { staleRead } from './scripts/stale-read.ts';
 import { twoLeaders } from './scripts/two-leaders.ts';
 
 /** The code that plays lessons. A page loads it with the first lesson. */
-export { whyCannotStart } from './can-start.ts';
+export { whyCannotStart } from './common/catalog.ts';
 export { LessonRun } from './common/run.ts';
 
 const SCRIPTS: Readonly<Record<LessonName, LessonScript>> = {

@@ -1,6 +1,7 @@
 import type { Algorithm } from './api.ts';
 import * as names from '../texts/model.ts';
 import type { Picture } from './view.ts';
+import type { Setup } from '../../sim/steered/script.ts';
 
 interface Traits {
   readonly name: string;
@@ -58,4 +59,10 @@ export function algorithmsIn({ algorithmFile }: Pick<Picture, 'algorithmFile'>):
 export function offersCas(algorithm: Algorithm, { live }: Pick<Picture, 'live'>): boolean {
   if (isBuiltIn(algorithm)) return ALGORITHMS[algorithm].hasCas;
   return live.nodes.some(({ detail }) => detail.custom?.hasCas === true);
+}
+
+/** The algorithm of a simulation's background workload. Defaults to Raft. */
+export function busyAlgorithm(setup: Setup | undefined): Algorithm {
+  const busyWith = setup?.kind === 'free' ? setup.load : setup?.kind === 'seed' ? setup.algorithm : null;
+  return isAlgorithm(busyWith) ? busyWith : 'raft';
 }

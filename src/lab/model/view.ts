@@ -18,8 +18,7 @@ import type { TraceVerdict } from '../../instruments/check/traces/trace-invarian
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
 import type { SimulatedView } from './simulation.ts';
 import { pageTime } from './page-time.ts';
-import type { LiveRole } from '../node/live-role.ts';
-import type { NodeDetail } from '../node/contract.ts';
+import type { LiveRole, NodeDetail } from '../node/contract.ts';
 
 /**
  * The overall state of this tab's node, from most to least severe:

@@ -3,9 +3,8 @@ import type { RaftLog } from '../../core/raft/log.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import type { Raft } from '../../core/raft/state.ts';
 import type { BriefEntry, LogEntryView, LogPosition } from './contract.ts';
-import { withEffect } from './effect.ts';
+import { withEffect, describeEntry } from './log-view.ts';
 import { ignoredAmong, isTooLongToDecode } from './ignored-entries.ts';
-import { describeEntry } from './log-view.ts';
 import { foldedEntries, runUpTo } from './script-runs.ts';
 import { shortenEntry, SHOWN_ENTRIES } from './shorten.ts';
 

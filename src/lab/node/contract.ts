@@ -1,6 +1,6 @@
 import type { PageConfig } from '../../shared/config/schema.ts';
 import type { FaultCounters, FaultRule } from '../../shared/config/fault-rule.ts';
-import type { NodeApi, NodeStatus } from '../../node/contract/contract.ts';
+import type { NodeApi, NodeStatus, Role } from '../../node/contract/contract.ts';
 import type {
   Consistency,
   Failure,
@@ -11,7 +11,13 @@ import type {
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
 import type { TraceChunk } from '../../instruments/trace/log/store.ts';
 import type { ScriptRun } from '../../shared/base/script-keys.ts';
-import type { LiveRole } from './live-role.ts';
+
+/** The role that a node reports to pages. Observers report `learner`, because earlier releases lack their role. */
+export type LiveRole = Exclude<Role, 'observer'>;
+
+export function liveRole(role: Role): LiveRole {
+  return role === 'observer' ? 'learner' : role;
+}
 
 /** The interface between the lab's page and its worker, which extends the standard node API. */
 

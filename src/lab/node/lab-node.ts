@@ -36,16 +36,14 @@ import type {
   PingResult,
   RegisterStatus,
 } from './contract.ts';
-import { createHost } from './custom/create-host.ts';
-import type { CustomHost } from './custom/host.ts';
+import { createHost, type CustomHost } from './custom/host.ts';
 import { detailOf, registersOf } from './detail.ts';
 import { excerptOf } from './excerpt.ts';
 import { InstrumentPlug } from '../../instruments/plug.ts';
 import { registerRules } from '../../instruments/rules.ts';
-import { contentOf, type ContentAnswer } from './content.ts';
+import { contentOf, RestoredDisk, type ContentAnswer } from './restored.ts';
 import { entriesIn } from './log-view.ts';
 import { describeEvent } from './notices.ts';
-import { RestoredDisk } from './restored.ts';
 import { NodeTraffic } from './traffic.ts';
 
 export interface LabNodeParts extends Omit<HostedParts<PageConfig>, 'onNotice'> {

@@ -10,18 +10,18 @@ import { countRun, deleteRunCount } from '../../instruments/trace/log/run-counte
 import { sample } from '../../instruments/trace/events/sample.ts';
 import { MemoryTrace, type TraceStore } from '../../instruments/trace/log/store.ts';
 import { Tracer } from '../../instruments/trace/log/tracer.ts';
-import type {
-  KnownContent,
-  LabNodeApi,
-  LabStatus,
-  StoredChunks,
-  WatchedByPages,
-  WatchedEvents,
+import {
+  liveRole,
+  type KnownContent,
+  type LabNodeApi,
+  type LabStatus,
+  type StoredChunks,
+  type WatchedByPages,
+  type WatchedEvents,
 } from './contract.ts';
 import { deleteDisk } from './custom/disk.ts';
 import { activityOf } from './idle.ts';
 import { LabNode } from './lab-node.ts';
-import { liveRole } from './live-role.ts';
 import type { WorkerPlatform } from '../../node/platform/platform.ts';
 
 /** Starts lab nodes, and manages their traces and fault rules. */

@@ -10,9 +10,15 @@ import { newestEntries } from './brief-entries.ts';
 import type { Copy, LastWrite } from './contract.ts';
 import { ignoredAmong, isTooLongToDecode } from './ignored-entries.ts';
 import { describeEntry } from './log-view.ts';
-import { newerWrite } from './newer-write.ts';
 import { foldedEntries, runUpTo } from './script-runs.ts';
 import { MAX_KEY_LENGTH, shortenValue, SHOWN_ENTRIES } from './shorten.ts';
+
+/** Compares two writes as an election compares two logs (§5.4.1). Null stands for no write. */
+export function newerWrite(one: LastWrite | null, other: LastWrite | null): LastWrite | null {
+  if (one === null || other === null) return one ?? other;
+  const isOtherNewer = other.term === one.term ? other.index > one.index : other.term > one.term;
+  return isOtherNewer ? other : one;
+}
 
 /** The maximum number of revisions to search in the state machine's history. */
 const MAX_REVISIONS = 4096;

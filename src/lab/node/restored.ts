@@ -3,12 +3,29 @@ import { OPS } from '../../core/kv/ops.ts';
 import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import type { Raft } from '../../core/raft/state.ts';
-import { LOOKED_BACK } from './brief-entries.ts';
-import type { ContentAnswer } from './content.ts';
-import type { Restored } from './contract.ts';
+import { LOOKED_BACK, entriesAfter } from './brief-entries.ts';
+import type { Restored, Content, Copy, KnownContent } from './contract.ts';
 import { ignoredAmong } from './ignored-entries.ts';
 import { describeEntry } from './log-view.ts';
 import { shortenValue } from './shorten.ts';
+import { copyOf, lastWriteOf, newerWrite } from './last-write.ts';
+
+export interface ContentAnswer {
+  readonly content: Content;
+  readonly copy: Copy | undefined;
+}
+
+/**
+ * The log content that a node adds to its report. `copy` is the node's value for the key of the newest write that
+ * either the node or the page knows.
+ */
+export function contentOf(raft: Raft, values: KeyValueMachine, known: KnownContent): ContentAnswer {
+  const lastWrite = lastWriteOf(raft, values);
+  return {
+    content: { entries: entriesAfter(raft, values, known.logEnd), lastWrite },
+    copy: copyOf(values, newerWrite(lastWrite, known.lastWrite)),
+  };
+}
 
 type Values = Pick<KeyValueMachine, 'get'>;
 

@@ -4,14 +4,12 @@ import { keyed } from 'lit/directives/keyed.js';
 import { controls } from '../common/look/controls.ts';
 import { hueOf } from '../common/names.ts';
 import * as views from '../texts/views.ts';
-import type { Grade } from '../model/grade.ts';
-import type { SimulatedView } from '../model/simulation.ts';
-import './share-link.ts';
-import { steer, steerButton, valueOf } from './steer.ts';
+import type { Grade, SimulatedView } from '../model/simulation.ts';
+import './steer.ts';
+import { steer, steerButton, valueOf, KEY, movesAt, nextValue } from './steer.ts';
 import * as text from '../texts/play.ts';
 import type { ClientCall, PageView } from '../model/view.ts';
-import { challengeNamedBy, CHALLENGES } from '../simulated/challenges/catalog.ts';
-import { KEY, movesAt, nextValue } from './moves.ts';
+import { challengeNamedBy, CHALLENGES } from '../simulated/challenges.ts';
 
 const SHOWN_CALLS = 3;
 

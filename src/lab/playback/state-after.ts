@@ -1,6 +1,5 @@
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
-import type { Campaign, LogSummary } from '../node/contract.ts';
-import type { LiveRole } from '../node/live-role.ts';
+import type { Campaign, LogSummary, LiveRole } from '../node/contract.ts';
 import { stopped, type LiveNode } from '../model/view.ts';
 
 const ROLES: Readonly<Partial<Record<string, LiveRole>>> = {

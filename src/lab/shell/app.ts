@@ -1,6 +1,6 @@
-import { LitElement, html, nothing } from 'lit';
+import { LitElement, html, nothing, type ReactiveController, type ReactiveControllerHost } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
-import { hasLog } from '../model/algorithms.ts';
+import { hasLog, algorithmsIn, isAlgorithm, isBuiltIn, busyAlgorithm } from '../model/algorithms.ts';
 import type { ReadEntry } from '../inspect/logs/entry.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { clusterOf } from '../model/news.ts';
@@ -8,17 +8,16 @@ import type { PageController } from '../model/page-controller.ts';
 import type { OpenPairing } from '../model/pairing.ts';
 import type { Fatal } from '../site/start-error.ts';
 import './frame/announcer.ts';
+import { showInTabStrip } from './frame/announcer.ts';
 import { styles } from './app-styles.ts';
-import { ChosenAlgorithm } from './chosen-algorithm.ts';
 import '../diagram/cluster.ts';
 import type { ConfirmDialog } from './frame/confirm-dialog.ts';
-import { showInTabStrip } from './frame/document-face.ts';
 import './frame/fatal-error.ts';
 import './frame/footer.ts';
 import { ArrivedEvent } from '../common/go-to.ts';
 import './frame/header.ts';
 import '../common/look/library.ts';
-import type { TourRecorder } from '../start/tour-recorder.ts';
+import type { TourRecorder } from '../start/progress.ts';
 import type { TurnToEvent } from '../learn/lesson.ts';
 import { LocalStates } from '../use/local-states.ts';
 import { LockRequests } from '../use/lock-requests.ts';
@@ -35,12 +34,75 @@ import type { ExportRangeEvent } from '../inspect/timeline/timeline.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import type { PageParts } from './sections/section.ts';
 import type { SectionId } from './sections/sections.ts';
-import { ViewSubscription } from './view-subscription.ts';
 import { deviceTime, pageTime } from '../model/page-time.ts';
 import * as text from '../texts/shell.ts';
 import type { PageView, TimelineSpan } from '../model/view.ts';
 import { PRESENT, viewOf, sectionNamed, sectionsOf, type View } from './sections/views.ts';
-import { whenVisible } from '../common/when-visible.ts';
+import { whenVisible } from '../common/visibility.ts';
+import type { Algorithm } from '../model/api.ts';
+
+/** The algorithm selected with the stage's switch, which the stage, the forms and the tour's test all use. */
+class ChosenAlgorithm {
+  /** Null until the user chooses. */
+  #algorithm: Algorithm | null;
+  /** The current simulation's setup as JSON, used to detect a new run. Undefined for real tabs. */
+  #setup: string | undefined;
+
+  constructor(host: LitElement, name: string) {
+    const { before } = new TabMemory(host, name, () => ({ algorithm: this.#algorithm }));
+    this.#algorithm = isAlgorithm(before.algorithm) ? before.algorithm : null;
+    host.addEventListener('tabraft-algorithm', ({ detail }) => {
+      this.#algorithm = detail;
+      host.requestUpdate();
+    });
+  }
+
+  /**
+   * Returns the selected algorithm, by default the user's module if there is one. A new simulation resets it to the one
+   * that its background clients use.
+   */
+  of(view: PageView): Algorithm {
+    const setup = view.simulated?.setup;
+    if (setup !== undefined && JSON.stringify(setup) !== this.#setup) {
+      this.#setup = JSON.stringify(setup);
+      this.#algorithm = busyAlgorithm(setup);
+    }
+    const offered = algorithmsIn(view);
+    return offered.find((one) => one === this.#algorithm) ?? offered.find((one) => !isBuiltIn(one)) ?? 'raft';
+  }
+}
+
+/** Subscribes to the current page controller while the host is connected. */
+class ViewSubscription implements ReactiveController {
+  #followed: PageController | null = null;
+  #unsubscribe: (() => void) | null = null;
+
+  constructor(
+    private readonly host: ReactiveControllerHost,
+    private readonly current: () => PageController | null,
+  ) {
+    host.addController(this);
+  }
+
+  hostConnected(): void {
+    this.#follow(this.current());
+  }
+
+  hostUpdate(): void {
+    this.#follow(this.current());
+  }
+
+  hostDisconnected(): void {
+    this.#follow(null);
+  }
+
+  #follow(controller: PageController | null): void {
+    if (controller === this.#followed) return;
+    this.#unsubscribe?.();
+    this.#followed = controller;
+    this.#unsubscribe = controller?.subscribe(() => this.host.requestUpdate()) ?? null;
+  }
+}
 
 /** Selects the section elements and the stage. */
 const REDRAWN = '.columns [id]';

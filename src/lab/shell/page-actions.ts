@@ -9,7 +9,7 @@ import type { Confirmation } from '../texts/confirmation.ts';
 import type { LockRequests } from '../use/lock-requests.ts';
 import { OperationRecords } from '../use/operation-records.ts';
 import type * as Later from './later.ts';
-import { whenVisible } from '../common/when-visible.ts';
+import { whenVisible } from '../common/visibility.ts';
 import type { BarReport } from './frame/report-bar.ts';
 import type { Question } from '../common/reveal.ts';
 import * as text from '../texts/shell.ts';

@@ -2,7 +2,7 @@ import { isolationRules, type PageCommand } from '../common/action.ts';
 import { saveText } from '../common/save.ts';
 import * as text from '../texts/common.ts';
 import type { PageController } from '../model/page-controller.ts';
-import { isHeldByLesson, isOfLesson } from '../model/rule-prefix.ts';
+import { isHeldByLesson, isOfLesson } from '../model/script-rules.ts';
 import type { PageView, TestView } from '../model/view.ts';
 
 /** Carries a command out. Resolves with a message for the user, or null. Throws if it fails. */

@@ -1,5 +1,5 @@
 import type { PageController } from '../model/page-controller.ts';
-import { actionTag, TRANSIENT, transientIsolation } from '../model/transient-rules.ts';
+import { actionTag, TRANSIENT, transientIsolation } from '../model/script-rules.ts';
 import { isAway, stateOf } from '../model/view.ts';
 import * as text from '../texts/shell.ts';
 

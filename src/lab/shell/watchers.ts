@@ -1,5 +1,5 @@
 /** Code that watches a real cluster in every tab, including hidden ones. It loads after the first paint. */
 import './banners/banner-list.ts';
-import './banners/status-mark.ts';
+import './banners/banner-view.ts';
 
-export { TourRecorder } from '../start/tour-recorder.ts';
+export { TourRecorder } from '../start/progress.ts';

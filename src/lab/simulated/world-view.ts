@@ -18,10 +18,8 @@ import { factsAt, flightsOf, type Flight, type Transit } from '../playback/fligh
 import { newestEntries } from '../node/brief-entries.ts';
 import type { LastWrite, RegisterDetail } from '../node/contract.ts';
 import { detailOf, registersOf, votersOf } from '../node/detail.ts';
-import { withEffect } from '../node/effect.ts';
-import { copyOf, lastWriteOf } from '../node/last-write.ts';
-import { describeEntry } from '../node/log-view.ts';
-import { newerWrite } from '../node/newer-write.ts';
+import { withEffect, describeEntry } from '../node/log-view.ts';
+import { copyOf, lastWriteOf, newerWrite } from '../node/last-write.ts';
 import { runUpTo } from '../node/script-runs.ts';
 import { FaultNotices, type NewNotice } from '../model/fault-notices.ts';
 import type { ClientCall, LiveNode, Marks, Notice, ShownNodeState, Picture } from '../model/view.ts';

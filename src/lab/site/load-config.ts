@@ -1,9 +1,65 @@
 import { applyUrlOverrides, parseConfig, type Config, type PageConfig } from '../../shared/config/schema.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { decodeText } from '../../shared/text/decode.ts';
-import { freshOrLast } from './last-config.ts';
-import { isGatewayError } from './server.ts';
+import { isGatewayError, newestBuild, serverTimeoutMs, within } from './server.ts';
 import { StartError, UnreachableError } from './start-error.ts';
+import { pageCache } from './offline-contract.ts';
+import { IceServers } from '../../tab/index.ts';
+
+/**
+ * Returns the server's configuration, or the cached one if the server is slow or `fresh` rejects with an
+ * `UnreachableError`.
+ */
+async function freshOrLast(fresh: Promise<Config>): Promise<Config> {
+  // Cache even a late response, for the next reload.
+  const remembering = fresh.then((config) => {
+    void remember(config);
+    return config;
+  });
+  // Avoid an unhandled rejection while the cache is being read.
+  remembering.catch(() => undefined);
+  const last = await remembered();
+  if (last === null) return remembering;
+  const reached = remembering.catch(async (error: unknown) => {
+    // Also use the cache if this page is outdated, because it may have rejected an option meant for a newer build.
+    if (error instanceof UnreachableError || (await isOutdated())) return null;
+    throw error;
+  });
+  return (await within(serverTimeoutMs(location.hostname), reached)) ?? last;
+}
+
+async function isOutdated(): Promise<boolean> {
+  const newest = await newestBuild();
+  return newest !== null && newest !== document.documentElement.dataset['build'];
+}
+
+/** Each folder of an origin has its own configuration. */
+function folder(): string {
+  return new URL('.', location.href).href;
+}
+
+/** Uses the Cache API, because browsers delay writing `localStorage` to disk. */
+async function remember(config: Config): Promise<void> {
+  try {
+    const cache = await caches.open(pageCache(folder()));
+    const address = `${folder()}config.json`;
+    // Write only if the configuration changed, because a browser killed during the write may lose the entry entirely.
+    const isKept = (await (await cache.match(address))?.text()) === JSON.stringify(config);
+    if (!isKept) await cache.put(address, Response.json(config));
+  } catch {
+    // Without storage, the page cannot open offline anyway.
+  }
+}
+
+async function remembered(): Promise<Config | null> {
+  try {
+    const stored = await caches.match(`${folder()}config.json`, { cacheName: pageCache(folder()) });
+    const checked = parseConfig(await stored?.json());
+    return checked.ok ? checked.config : null;
+  } catch {
+    return null;
+  }
+}
 
 /** Returns the host's configuration (the cached one if offline) with URL overrides. Throws a `StartError`. */
 export async function loadConfig(): Promise<PageConfig> {
@@ -82,4 +138,14 @@ async function warnOfRepeatedKeys(text: string, json: unknown): Promise<void> {
   const parser = await import('../../shared/text/json.ts').catch(() => null);
   // oxlint-disable-next-line no-console -- it is for the host's operator, and the page has no log yet
   for (const key of parser?.repeatedKeys(text) ?? []) console.warn(`config.json: ${key}`);
+}
+
+/** Provides the ICE servers. If they have credentials, rereads config.json to pick up any that the host has renewed. */
+export function createIceServers(
+  { iceServers }: Pick<PageConfig, 'iceServers'>,
+  onFailure: (reason: string) => void,
+): IceServers {
+  const mayExpire = iceServers.some(({ credential }) => credential !== undefined);
+  const ask = async (): Promise<RTCIceServer[]> => (await loadConfig()).iceServers;
+  return new IceServers(iceServers.length === 0 ? null : iceServers, mayExpire ? ask : null, onFailure);
 }

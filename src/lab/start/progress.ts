@@ -1,5 +1,17 @@
+import type { ReactiveController, ReactiveControllerHost } from 'lit';
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
-import type { EvidenceVerdict } from './evidence.ts';
+import {
+  haltedByScript,
+  hasThreeRunning,
+  hasUserFault,
+  hasUserWrite,
+  isBackAfterReload,
+  verdictOf,
+  type EvidenceVerdict,
+} from './check.ts';
+import type { TestReport } from '../model/api.ts';
+import { TabMemory } from '../common/tab-memory.ts';
+import type { PageView } from '../model/view.ts';
 
 export const STEPS = ['tabs', 'write', 'fault', 'reload', 'check'] as const;
 export type TourStep = (typeof STEPS)[number];
@@ -19,18 +31,18 @@ function keyOf(clusterId: string, part: TourStep | 'verdict'): string {
 }
 
 /** Merges the progress stored by this browser's tabs into `known`. */
-export function withStored(known: TourProgress, clusterId: string): TourProgress {
+function withStored(known: TourProgress, clusterId: string): TourProgress {
   return {
     done: STEPS.filter((step) => known.done.includes(step) || read(keyOf(clusterId, step)) === true),
     verdict: parseVerdict(read(keyOf(clusterId, 'verdict'))) ?? known.verdict,
   };
 }
 
-export function storeStep(clusterId: string, step: TourStep): void {
+function storeStep(clusterId: string, step: TourStep): void {
   write(keyOf(clusterId, step), true);
 }
 
-export function storeVerdict(clusterId: string, verdict: EvidenceVerdict): void {
+function storeVerdict(clusterId: string, verdict: EvidenceVerdict): void {
   write(keyOf(clusterId, 'verdict'), verdict);
 }
 
@@ -63,4 +75,71 @@ function write(key: string, value: unknown): void {
   } catch {
     // Without storage, the progress lasts until the page is closed.
   }
+}
+
+/** Records completed tour steps regardless of the visible view, and shares them with this browser's other tabs. */
+export class TourRecorder implements ReactiveController {
+  progress: TourProgress = NO_PROGRESS;
+  #clusterId = '';
+  #haltedByScript: readonly string[] = [];
+  #recordedReport: TestReport | null = null;
+  /** This tab's member id before the reload, or null if the page was not reloaded. */
+  readonly #formerId: string | null;
+
+  constructor(
+    private readonly host: ReactiveControllerHost,
+    private readonly view: () => PageView | null,
+  ) {
+    const { before } = new TabMemory(host, 'tour', () => ({ memberId: view()?.status.memberId ?? null }));
+    const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
+    this.#formerId = navigation?.type === 'reload' ? (before.memberId ?? null) : null;
+    host.addController(this);
+    host.requestUpdate();
+  }
+
+  hostConnected(): void {
+    addEventListener('storage', this.#onStorage);
+  }
+
+  hostDisconnected(): void {
+    removeEventListener('storage', this.#onStorage);
+  }
+
+  hostUpdate(): void {
+    const view = this.view();
+    if (view === null) return;
+    if (view.status.clusterId !== this.#clusterId) {
+      this.#clusterId = view.status.clusterId;
+      this.progress = withStored(NO_PROGRESS, this.#clusterId);
+    }
+    this.#haltedByScript = haltedByScript(view, this.#haltedByScript);
+    this.#tickIf('tabs', () => hasThreeRunning(view));
+    this.#tickIf('write', () => hasUserWrite(view));
+    this.#tickIf('fault', () => hasUserFault(view, this.#haltedByScript));
+    this.#tickIf('reload', () => isBackAfterReload(view, this.#formerId));
+    // A restored result has been recorded before, and another tab may have recorded a newer one since.
+    if (view.test?.isRestored !== true) this.#recordTest(view.test?.report ?? null);
+  }
+
+  #tickIf(step: TourStep, isDone: () => boolean): void {
+    const { done } = this.progress;
+    if (done.includes(step) || !isDone()) return;
+    this.progress = { ...this.progress, done: [...done, step] };
+    storeStep(this.#clusterId, step);
+  }
+
+  #recordTest(report: TestReport | null): void {
+    if (report === null || report === this.#recordedReport) return;
+    this.#recordedReport = report;
+    const verdict = verdictOf(report);
+    if (verdict === null) return;
+    this.progress = { ...this.progress, verdict };
+    storeVerdict(this.#clusterId, verdict);
+    this.#tickIf('check', () => verdict.isJudged);
+  }
+
+  readonly #onStorage = (): void => {
+    this.progress = withStored(this.progress, this.#clusterId);
+    this.host.requestUpdate();
+  };
 }

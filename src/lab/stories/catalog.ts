@@ -1,21 +1,20 @@
-import { halfAJointQuorum } from './plots/membership.ts';
-import { opening } from './plots/opening.ts';
 import {
+  halfAJointQuorum,
+  opening,
   voteBeforeDurable,
   forgetsVote,
   leaderVotesAgain,
   countsVoteTwice,
   lengthBeforeTerm,
-} from './plots/elections.ts';
-import {
   keepsTail,
   ackBeforeDurable,
   ownWriteNotAwaited,
   commitIndexAssigned,
   commitOlderTerm,
-} from './plots/replication.ts';
-import { earlyReadIndex, readWithoutQuorum } from './plots/reads.ts';
-import type { Story } from './common/story.ts';
+  earlyReadIndex,
+  readWithoutQuorum,
+} from './plots.ts';
+import type { Story } from './story.ts';
 import { SAFETY_RULES, type SafetyRule } from '../simulated/safety-rules.ts';
 import { openingTitle } from '../texts/stories.ts';
 

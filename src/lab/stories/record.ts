@@ -3,8 +3,7 @@ import { flightsOf, type Transit } from '../playback/flights.ts';
 import type { Clip } from '../playback/show.ts';
 import { WorldView } from '../simulated/world-view.ts';
 import type { Picture } from '../model/view.ts';
-import { DISK_MS } from './common/cues.ts';
-import type { StoryCluster, StoryStep, Story } from './common/story.ts';
+import { DISK_MS, type StoryCluster, type StoryStep, type Story } from './story.ts';
 
 /** The virtual time between two frames. */
 const FRAME_MS = 25;

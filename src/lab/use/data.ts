@@ -1,20 +1,158 @@
-import { LitElement, css, html } from 'lit';
+import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
+import '@awesome.me/webawesome/dist/components/input/input.js';
 import { hasLog } from '../model/algorithms.ts';
 import type { Algorithm } from '../model/api.ts';
 import { controls } from '../common/look/controls.ts';
 import type { OperationRecord } from '../model/operation.ts';
 import type { PersistenceView } from '../model/view.ts';
-import './persistence.ts';
 import './key-value-form.ts';
 import type { StatesView } from './local-states.ts';
 import type { LocksView } from './lock-requests.ts';
 import './locks.ts';
-import './operation-history.ts';
 import './states-table.ts';
 import './transaction-form.ts';
+import { describeOperation } from '../texts/use.ts';
 import * as text from '../texts/use.ts';
 import * as views from '../texts/views.ts';
+import { repeat } from '../common/look/repeat.ts';
+import { timeOfDay } from '../common/time-labels.ts';
+import { outcomeView, whyView } from './outcome.ts';
+import { ActionEvent } from '../common/action.ts';
+import { icon } from '../common/look/icons.ts';
+
+/** The last operations of this tab's user, the newest first. */
+@customElement('tabraft-operation-history')
+export class OperationHistory extends LitElement {
+  @property({ attribute: false }) records: readonly OperationRecord[] = [];
+
+  static override readonly styles = [
+    controls,
+    css`
+      :host {
+        display: grid;
+        align-content: start;
+        gap: var(--gap-2);
+      }
+      .scroller {
+        max-block-size: 15rem;
+        padding: var(--gap-1) var(--gap-3);
+      }
+      li {
+        padding-block: var(--gap-1);
+        overflow-wrap: anywhere;
+      }
+      li + li {
+        border-block-start: 1px solid var(--line);
+      }
+      .what {
+        display: flex;
+        justify-content: space-between;
+        gap: var(--gap-3);
+      }
+      .what .number {
+        flex: none;
+      }
+      .outcome > * {
+        margin-inline-end: var(--gap-2);
+      }
+    `,
+  ];
+
+  override render(): unknown {
+    return html`
+      <h3 id="heading">${text.lastOperations}</h3>
+      <div class="scroller small" role="region" aria-labelledby="heading" tabindex="0">
+        ${this.records.length === 0 ? html`<p class="soft">${text.nothingYet}</p>` : null}
+        <ol>
+          ${repeat(this.records, ({ id }) => id, recordRow)}
+        </ol>
+      </div>
+    `;
+  }
+}
+
+function recordRow(record: OperationRecord): unknown {
+  return html`<li>
+    <div class="what">
+      <span class="mono">${describeOperation(record.operation)}</span>
+      <span class="soft number">${timeOfDay(record.startedAt)}</span>
+    </div>
+    <div class="outcome">${outcomeView(record)}</div>
+    ${whyView(record)}
+  </li>`;
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-operation-history': OperationHistory;
+  }
+}
+
+/** Shows whether the browser may evict this tab's replica, and lets the user request persistent storage. */
+@customElement('tabraft-keeping')
+export class PersistenceNotice extends LitElement {
+  @property({ attribute: false }) keeping: PersistenceView = { state: 'unknown', isDeletedUnused: false };
+
+  static override readonly styles = [
+    controls,
+    css`
+      :host {
+        display: grid;
+        gap: var(--gap-2);
+      }
+      .state {
+        display: flex;
+        flex-wrap: wrap;
+        align-items: center;
+        gap: var(--gap-2) var(--gap-4);
+      }
+      .state > p {
+        flex: 1 1 16rem;
+      }
+    `,
+  ];
+
+  override render(): unknown {
+    const { state, isDeletedUnused } = this.keeping;
+    return html`
+      ${state === 'unknown' ? nothing : this.#renderState(state)}
+      ${
+        isDeletedUnused
+          ? html`<p class="small"><span class="doubt">${icon('warning')}</span> ${text.safari}</p>`
+          : nothing
+      }
+    `;
+  }
+
+  #renderState(state: Exclude<PersistenceView['state'], 'unknown'>): unknown {
+    if (state === 'kept')
+      return html`<p class="small soft" role="status">
+        <span class="good">${icon('ok')}</span> ${text.kept}
+      </p>`;
+    return html`<div class="state">
+      <p class="small soft" role="status">
+        ${
+          state === 'refused'
+            ? html`<span class="doubt">${icon('failed')}</span> ${text.refused}`
+            : text.atRisk
+        }
+      </p>
+      <wa-button
+        appearance="outlined"
+        size="s"
+        @click=${() => this.dispatchEvent(new ActionEvent({ kind: 'keep-data' }))}
+        >${state === 'refused' ? text.askAgain : text.ask}</wa-button
+      >
+    </div>`;
+  }
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-keeping': PersistenceNotice;
+  }
+}
 
 /** The Data section: key-value operations, their outcomes, and this tab's replica. */
 @customElement('tabraft-data')
@@ -89,3 +227,5 @@ declare global {
     'tabraft-data': Data;
   }
 }
+
+/** The Use view, loaded on demand. */

@@ -3,7 +3,7 @@ import { ClusterError } from '../../tab/index.ts';
 import type { Algorithm, Tabraft } from '../model/api.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import type { PageOperation, PageOutcome } from '../model/operation.ts';
-import { transientIsolation } from '../model/transient-rules.ts';
+import { transientIsolation } from '../model/script-rules.ts';
 import { onlyMembers } from '../texts/shell.ts';
 
 export type { Algorithm };

@@ -2,16 +2,15 @@ import type { Instruction } from '../../../src/core/kv/instruction.ts';
 import { electorates } from '../../../src/core/raft/configuration.ts';
 import { labelsOf } from '../../../src/lab/common/entry-label.ts';
 import { momentOf } from '../../../src/lab/playback/moments.ts';
-import { figuresOf, type Figure } from '../../../src/lab/diagram/layout/figures.ts';
+import { figuresOf, placesOf, type Figure } from '../../../src/lab/diagram/layout/places.ts';
 import { drawnLinks } from '../../../src/lab/diagram/layout/links.ts';
 import {
   copyClaimOf,
   writeClaimOf,
   type CopyClaim,
   type WriteClaim,
-} from '../../../src/lab/diagram/findings/claims.ts';
+} from '../../../src/lab/diagram/findings/columns.ts';
 import { summaryOf, type Summary } from '../../../src/lab/diagram/findings/summary.ts';
-import { placesOf } from '../../../src/lab/diagram/layout/places.ts';
 import type { LabStatus } from '../../../src/lab/node/contract.ts';
 import { describeEntry } from '../../../src/lab/node/log-view.ts';
 import { isAway } from '../../../src/lab/model/view.ts';

@@ -1,7 +1,6 @@
 import { messageOf } from '../../../src/core/common/error-text.ts';
-import { LESSONS } from '../../../src/lab/lessons/common/catalog.ts';
-import { whyCannotStart } from '../../../src/lab/lessons/can-start.ts';
-import { canHeal } from '../../../src/lab/diagram/stage/top/can-heal.ts';
+import { LESSONS, whyCannotStart } from '../../../src/lab/lessons/common/catalog.ts';
+import { canHeal } from '../../../src/lab/diagram/stage/can-heal.ts';
 import { claimsOf, Judge, KEYS } from './judge.ts';
 import type { LabTab } from './lab-tab.ts';
 import type { Lab } from './lab.ts';

@@ -1,4 +1,4 @@
-import { describeMistake } from '../../../src/lab/counterexample/mistake.ts';
+import { describeMistake } from '../../../src/lab/counterexample/recording.ts';
 import { unknownMistake } from '../../../src/lab/texts/counterexample.ts';
 import { topologyOf, type Bounds } from '../explore.ts';
 import type { Difference, Edit } from '../mistake/edit.ts';

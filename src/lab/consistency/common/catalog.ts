@@ -55,7 +55,7 @@ export const SCENARIOS = [
 ] as const;
 
 /**
- * All tests, in the order that `tabraft client` runs them. Their implementations are kept separately in `runs.ts`, so
+ * All tests, in the order that `tabraft client` runs them. Their implementations are kept separately in `runner.ts`, so
  * that the page can list the tests without loading them.
  */
 export const TESTS = [

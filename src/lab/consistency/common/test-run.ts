@@ -13,7 +13,7 @@ import { FaultsInForce } from '../../../instruments/proxy/faults-in-force.ts';
 import type { Undo } from '../../../instruments/proxy/kinds.ts';
 import { presetRules } from '../../../instruments/proxy/presets.ts';
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
-import { TestClient, type RetryPolicy } from './client.ts';
+import { TestClient, sleep, type RetryPolicy } from './client.ts';
 import {
   unsettled,
   type ClusterCondition,
@@ -25,7 +25,6 @@ import type { OpenWrite } from '../../model/open-write.ts';
 import { Inconclusive, ScriptDriver, STEP_MS } from '../../model/script-driver.ts';
 import { systemClock } from '../../../shared/base/clock.ts';
 import { RULE_PREFIX } from './catalog.ts';
-import { sleep } from './time.ts';
 import type { TraceMonitor } from './trace-monitor.ts';
 
 /** The cluster has broken a guarantee. */

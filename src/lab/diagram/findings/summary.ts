@@ -4,7 +4,7 @@ import { isolationRules } from '../../common/action.ts';
 import { cellAt } from '../../model/cells.ts';
 import type { LiveNode } from '../../model/view.ts';
 import { leadersAmong } from '../../playback/members.ts';
-import type { Figure } from '../layout/figures.ts';
+import type { Figure } from '../layout/places.ts';
 import type { DrawnLink } from '../layout/links.ts';
 import { faultOf, passes, type LinkFault } from './link-faults.ts';
 

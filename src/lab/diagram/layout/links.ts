@@ -2,8 +2,7 @@ import type { FaultRule } from '../../model/api.ts';
 import { linkState } from '../../../instruments/proxy/rules.ts';
 import { isAway, type IndirectPath } from '../../model/view.ts';
 import type { Moment } from '../../playback/moments.ts';
-import type { Figure } from './figures.ts';
-import { edgeOf, type Point } from './places.ts';
+import { edgeOf, type Figure, type Point } from './places.ts';
 
 /** A line between two members. */
 export interface DrawnLink {

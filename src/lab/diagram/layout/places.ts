@@ -1,4 +1,7 @@
 import type { MemberStatus } from '../../model/api.ts';
+import { membersOf, type ShownMember } from '../../playback/members.ts';
+import type { Moment } from '../../playback/moments.ts';
+import { stateOf, type Marks } from '../../model/view.ts';
 
 /** All lengths of the stage are in em, so that one font size scales it for a phone or a projector. */
 export interface Point {
@@ -154,4 +157,25 @@ export function between(from: Point, to: Point, share: number): Point {
 /** The style that puts an element's centre at this point. */
 export function positionOf({ x, y }: Point): string {
   return `--x: ${x.toFixed(2)}; --y: ${y.toFixed(2)}`;
+}
+
+/** A member, and its place on the stage. */
+export interface Figure extends ShownMember {
+  readonly place: Place;
+}
+
+/** Omits the learners whose tabs are closed or asleep. They stay members for a long time, but affect no quorum. */
+export function withoutAbsentLearners(moment: Moment): Moment {
+  const members = moment.members.filter(({ name, kind }) => {
+    const state = stateOf(moment.states, name);
+    return kind === 'voter' || (state !== 'gone' && state !== 'asleep');
+  });
+  return { ...moment, members };
+}
+
+export function figuresOf(moment: Moment, places: readonly Place[], marks?: Marks): readonly Figure[] {
+  return membersOf(moment, marks).flatMap((member, at) => {
+    const place = places[at];
+    return place === undefined ? [] : { ...member, place };
+  });
 }

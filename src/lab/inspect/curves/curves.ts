@@ -2,7 +2,7 @@ import { LitElement, css, html, unsafeCSS } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { messageOf } from '../../../core/common/error-text.ts';
 import { controls } from '../../common/look/controls.ts';
-import { VisibilityObserver } from '../../common/visibility-observer.ts';
+import { VisibilityObserver } from '../../common/visibility.ts';
 import { Palette } from '../../common/look/palette.ts';
 import { timeOfDay } from '../../common/time-labels.ts';
 import { pageTime } from '../../model/page-time.ts';

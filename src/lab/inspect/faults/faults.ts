@@ -4,22 +4,112 @@ import { MESSAGE_TYPES } from '../../../core/message.ts';
 import { repeat } from '../../common/look/repeat.ts';
 import type { FaultRule } from '../../model/api.ts';
 import { PRESETS, type Preset } from '../../../instruments/proxy/presets.ts';
-import { ActionEvent } from '../../common/action.ts';
+import { ActionEvent, type PageCommand } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';
 import './active-faults.ts';
-import { amountOf } from './all-links.ts';
 import './fault-form.ts';
-import './fault-slider.ts';
+import { styles } from './fault-form.ts';
 import { faultSentence } from '../../texts/model.ts';
 import { label } from '../../common/look/label.ts';
 import './link-matrix.ts';
 import '../../common/node-faults.ts';
 import './presets.ts';
-import { styles } from './styles.ts';
 import type { PageView } from '../../model/view.ts';
 import * as actions from '../../texts/actions.ts';
 import * as text from '../../texts/faults.ts';
 import * as views from '../../texts/views.ts';
+
+/** Each slider owns one rule for all links. Its amount is in milliseconds for `delay`, and in percent for `drop`. */
+type SliderKind = 'delay' | 'drop';
+
+function idOf(kind: SliderKind): string {
+  return `all-links:${kind}`;
+}
+
+export function commandFor(kind: SliderKind, amount: number): PageCommand {
+  const id = idOf(kind);
+  if (amount === 0) return { kind: 'clear-rule', id };
+  const rule: FaultRule =
+    kind === 'delay' ? { id, kind, delayMs: [amount, amount] } : { id, kind, probability: amount / 100 };
+  return { kind: 'set-rule', rule };
+}
+
+/** The slider's value. Zero if its rule is absent, or was edited and no longer covers all messages. */
+export function amountOf(kind: SliderKind, rules: readonly FaultRule[]): number {
+  const rule = rules.find(({ id }) => id === idOf(kind));
+  if (rule?.kind !== kind || (rule.from ?? rule.to ?? rule.messages) !== undefined) return 0;
+  return kind === 'delay' ? (rule.delayMs?.[1] ?? 0) : Math.round(100 * (rule.probability ?? 1));
+}
+
+const SCALES = {
+  delay: { name: text.delay, max: 1000, step: 10, format: text.milliseconds },
+  drop: { name: text.drop, max: 100, step: 1, format: text.percent },
+};
+
+/** Delays or drops messages on all links. */
+@customElement('tabraft-fault-slider')
+export class FaultSlider extends LitElement {
+  @property() kind: SliderKind = 'delay';
+  /** The amount currently in effect. */
+  @property({ attribute: false }) amount = 0;
+  /** The amount that the user selected, kept until it takes effect. */
+  @state() private wanted: number | null = null;
+
+  static override readonly styles = [
+    controls,
+    css`
+      :host {
+        display: grid;
+        grid-template-columns: minmax(3rem, auto) minmax(0, 1fr) 4.25rem;
+        align-items: center;
+        gap: var(--gap-2);
+        font-size: 0.875rem;
+      }
+      input {
+        block-size: var(--control);
+        margin: 0;
+        accent-color: var(--accent);
+      }
+      span {
+        text-align: end;
+      }
+    `,
+  ];
+
+  override willUpdate(): void {
+    if (this.wanted === this.amount) this.wanted = null;
+  }
+
+  override render(): unknown {
+    const { name, max, step, format } = SCALES[this.kind];
+    const shown = this.wanted ?? this.amount;
+    return html`
+      <label for="amount">${name}</label>
+      <input
+        id="amount"
+        type="range"
+        max=${max}
+        step=${step}
+        aria-valuetext=${format(shown)}
+        .value=${String(shown)}
+        @input=${(event: Event) => (this.wanted = amountIn(event))}
+        @change=${(event: Event) => this.dispatchEvent(new ActionEvent(commandFor(this.kind, amountIn(event))))}
+        @blur=${() => (this.wanted = null)}
+      />
+      <span class="number" aria-hidden="true">${format(shown)}</span>
+    `;
+  }
+}
+
+function amountIn(event: Event): number {
+  return (event.currentTarget as HTMLInputElement).valueAsNumber;
+}
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'tabraft-fault-slider': FaultSlider;
+  }
+}
 
 const FOLDED_PRESETS = PRESETS.filter(({ name }) => name === 'majorities-ring' || name === 'swizzle');
 const MAIN_PRESETS = PRESETS.filter((preset) => !FOLDED_PRESETS.includes(preset));

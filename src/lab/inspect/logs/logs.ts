@@ -6,25 +6,45 @@ import { controls } from '../../common/look/controls.ts';
 import { label } from '../../common/look/label.ts';
 import { answerStyles, panelAnswer, panelHeading } from '../../common/panel-answer.ts';
 import { Resized } from '../../common/resized.ts';
-import type { Figure } from '../../diagram/layout/figures.ts';
-import { shortWordFor, wordFor } from '../../diagram/stage/common/card.ts';
+import type { Figure } from '../../diagram/layout/places.ts';
+import { shortWordFor, wordFor, cardStyles } from '../../diagram/stage/common/card.ts';
 import { factsOfRows, type RowScene } from '../../diagram/stage/common/scene.ts';
 import { note } from '../../diagram/stage/rows/footnotes.ts';
-import { entryText, indexesText, logCells, logLegend } from '../../diagram/stage/rows/logs.ts';
-import { NO_CARD, tableOf } from '../../diagram/stage/rows/rows.ts';
-import { cardStyles } from '../../diagram/stage/common/card-styles.ts';
-import { markStyles } from '../../diagram/stage/common/mark-styles.ts';
-import { tintStyles } from '../../diagram/stage/common/tint-styles.ts';
-import { boxStyles } from '../../diagram/stage/rows/box-styles.ts';
-import { rowStyles } from '../../diagram/stage/rows/rows-styles.ts';
+import { entryText, indexesText, logCells, logLegend, boxStyles } from '../../diagram/stage/rows/logs.ts';
+import { NO_CARD, tableOf, rowStyles } from '../../diagram/stage/rows/rows.ts';
+import { markStyles, tintStyles } from '../../diagram/stage/common/mark-styles.ts';
 import { cellAt } from '../../model/cells.ts';
 import type { ShownCluster } from '../../playback/cluster-at.ts';
 import { ClusterView } from '../common/cluster-view.ts';
-import './event-entry.ts';
-import { compareLogs } from './comparison.ts';
+import './entry.ts';
 import type { ReadEntry } from './entry.ts';
 import * as text from '../../texts/inspect.ts';
 import * as views from '../../texts/views.ts';
+import type { LogSummary } from '../../node/contract.ts';
+import type { ShownMember } from '../../playback/members.ts';
+import type { Comparison } from '../common/findings.ts';
+
+export function compareLogs(members: readonly ShownMember[]): Comparison {
+  const known = members.flatMap(({ name, live }) => (live === null ? [] : { name, log: live.detail.log }));
+  if (known.length === 0) return { kind: 'unknown' };
+  for (const { name, log } of known) {
+    const rival = known.find((other) => conflict(log, other.log));
+    if (rival !== undefined) return { kind: 'conflict', names: [name, rival.name] };
+  }
+  const ends = known.map(({ log }) => log.last);
+  const last = Math.max(...ends);
+  const behind = known.flatMap(({ name, log }) => (log.last < last ? name : []));
+  if (behind.length > 0) return { kind: 'behind', names: behind, entries: last - Math.min(...ends) };
+  return { kind: 'level', names: known.map(({ name }) => name), last };
+}
+
+/** Whether two logs conflict. Comparing their last common index is enough, because of Log Matching (§5.3). */
+function conflict(one: LogSummary, other: LogSummary): boolean {
+  const index = Math.min(one.last, other.last);
+  const { term } = cellAt(one, index);
+  const { term: otherTerm } = cellAt(other, index);
+  return term !== null && otherTerm !== null && term !== otherTerm;
+}
 
 /** The selected index, and the last index that gets a column. */
 interface Selection {

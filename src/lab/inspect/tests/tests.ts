@@ -4,22 +4,50 @@ import { customElement, property, state } from 'lit/decorators.js';
 import { algorithmsIn } from '../../model/algorithms.ts';
 import { pathTo } from '../../site/address-bar.ts';
 import type { TestRunOptions } from '../../model/api.ts';
-import { ActionEvent, type Action } from '../../common/action.ts';
+import { ActionEvent, type Action, type PageCommand } from '../../common/action.ts';
 import { controls } from '../../common/look/controls.ts';
 import { icon } from '../../common/look/icons.ts';
 import { TabMemory } from '../../common/tab-memory.ts';
 import * as actions from '../../texts/actions.ts';
-import { TESTS } from '../../consistency/common/catalog.ts';
+import { TESTS, RULE_PREFIX } from '../../consistency/common/catalog.ts';
 import { runsOf, type TestChoice } from '../../consistency/report.ts';
 import * as views from '../../texts/views.ts';
-import type { PageView, TestView } from '../../model/view.ts';
+import { stateOf, type PageView, type TestView } from '../../model/view.ts';
 import * as text from '../../texts/tests.ts';
-import './code-block.ts';
-import { healingOf, nextStepOf, type NextStep } from './healing.ts';
+import './scripts.ts';
 import { commandOf, playwrightTestOf } from './scripts.ts';
 import './test-result.ts';
 import { testTable, testTableStyles, TONES } from './test-table.ts';
 import { faultName, shownVerdict, titleOf } from './words.ts';
+
+/** The commands that heal faults obstructing the running test, except those that the test injected. */
+export function healingOf({ rules, test }: Pick<PageView, 'rules' | 'test'>): PageCommand[] {
+  const commands: PageCommand[] = [];
+  for (const { id } of rules) if (!id.startsWith(RULE_PREFIX)) commands.push({ kind: 'clear-rule', id });
+  for (const { kind, member } of test?.obstacles ?? []) {
+    if (member === null) continue;
+    if (kind === 'pause') commands.push({ kind: 'resume', name: member });
+    if (kind === 'crash') commands.push({ kind: 'restart', name: member });
+  }
+  return commands;
+}
+
+/** `heal`: heal all faults, and run the test. */
+type NextStep = 'run' | 'again' | 'heal' | 'open-tab' | 'cancel';
+
+/** Chooses the action of the panel's main button. */
+export function nextStepOf({ test, rules, nodes, status, isScripted }: PageView): NextStep {
+  if (test?.report === null) return 'cancel';
+  // Don't offer healing if the faults belong to a lesson or another tab's test, or the last test passed despite them.
+  const mayStay =
+    isScripted === true || (test?.report.passed === true && test.report.obstacles !== undefined);
+  const hasFault = rules.length > 0 || nodes.some(({ state }) => state === 'paused' || state === 'stopped');
+  if (hasFault && !mayStay) return 'heal';
+  const voters = status.members.filter(({ kind }) => kind === 'voter');
+  const needed = TESTS.find(({ name }) => name === test?.name)?.voters ?? 0;
+  if (voters.length < needed || voters.some(({ name }) => stateOf(nodes, name) === 'gone')) return 'open-tab';
+  return test === null ? 'run' : 'again';
+}
 
 const MARKS: Readonly<Record<string, 'ok' | 'unknown' | 'failed'>> = {
   passed: 'ok',

@@ -4,9 +4,9 @@ import { countOf, runOf, type TraceEvent } from '../../../instruments/trace/even
 import { storyOfResult } from '../../../instruments/trace/story/story.ts';
 import type { TraceStory } from '../../../instruments/trace/story/telling.ts';
 import { timeLabel } from '../../common/time-labels.ts';
-import '../logs/event-entry.ts';
+import '../logs/entry.ts';
 import type { ReadEntry } from '../logs/entry.ts';
-import { relationTo } from './groups.ts';
+import { relationTo } from './rows.ts';
 import * as text from '../../texts/timeline.ts';
 
 /** Describes the selected event, its log entry and its causal relation to other events. */

@@ -1,7 +1,6 @@
 import { html } from 'lit';
-import { MAIN_GROUPS } from './groups.ts';
+import { MAIN_GROUPS, type Filter } from './rows.ts';
 import type { Lane } from './model.ts';
-import type { Filter } from './rows.ts';
 import * as text from '../../texts/timeline.ts';
 
 /** The filter controls for the timeline and its event list. */

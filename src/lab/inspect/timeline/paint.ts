@@ -2,10 +2,9 @@ import type { Span } from '../../model/api.ts';
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { firstAt } from '../../../shared/base/first-at.ts';
 import type { ColourOf } from '../../common/look/palette.ts';
-import { groupOf, relationTo, type Group } from './groups.ts';
-import type { FaultSpan, LaneRole } from './lane-spans.ts';
+import { groupOf, relationTo, type Group } from './rows.ts';
+import type { FaultSpan, LaneRole, Arrow, Lane, TimelineModel } from './model.ts';
 import { markOf } from './marks.ts';
-import type { Arrow, Lane, TimelineModel } from './model.ts';
 import { ticks } from './scale.ts';
 
 export const AXIS_HEIGHT = 26;

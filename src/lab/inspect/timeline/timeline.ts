@@ -20,16 +20,28 @@ import { answerStyles, panelAnswer } from '../../common/panel-answer.ts';
 import './event-log.ts';
 import type { ChooseEvent } from './event-log.ts';
 import { filters } from './filters.ts';
-import { LANDMARKS, MAIN_GROUPS, groupOf, type Group } from './groups.ts';
+import {
+  LANDMARKS,
+  MAIN_GROUPS,
+  groupOf,
+  isEvent,
+  withNotices,
+  type Group,
+  type Filter,
+  type Row,
+} from './rows.ts';
 import { legend } from './marks.ts';
-import { timelineModel, type FirstRoles, type TimelineMembers, type TimelineModel } from './model.ts';
+import {
+  timelineModel,
+  summaryOf,
+  type FirstRoles,
+  type TimelineMembers,
+  type TimelineModel,
+} from './model.ts';
 import { Layout, paint, type Painted } from './paint.ts';
-import { Pointing } from './pointing.ts';
-import { isEvent, withNotices, type Filter, type Row } from './rows.ts';
+import { Pointing, neighbour, nextLandmark } from './pointing.ts';
 import { centred, pan, spanOf, spanText, zoom } from './scale.ts';
 import { styles } from './styles.ts';
-import { summaryOf } from './summary.ts';
-import { neighbour, nextLandmark } from './walk.ts';
 import * as text from '../../texts/timeline.ts';
 
 /** The width that is shown until the user chooses another. */

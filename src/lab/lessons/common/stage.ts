@@ -6,7 +6,7 @@ import { sleep, systemClock, type Clock } from '../../../shared/base/clock.ts';
 import { timeOf, type FollowCall, type PageView, type Picture } from '../../model/view.ts';
 import { LESSON_KEY } from '../../../shared/base/script-keys.ts';
 import { LESSON_VOTERS } from './catalog.ts';
-import { LESSON_RULE_PREFIX } from '../../model/rule-prefix.ts';
+import { LESSON_RULE_PREFIX } from '../../model/script-rules.ts';
 import { Inconclusive, ScriptDriver, STEP_MS } from '../../model/script-driver.ts';
 import {
   actorIn,

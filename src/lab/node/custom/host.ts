@@ -4,14 +4,16 @@ import type { CustomMessage } from '../../../core/message.ts';
 import { allMembers, electorates } from '../../../core/raft/configuration.ts';
 import type { Configuration } from '../../../core/raft/log-entry.ts';
 import type { Tracer } from '../../../instruments/trace/log/tracer.ts';
-import type { Clock } from '../../../shared/base/clock.ts';
+import { systemClock, type Clock } from '../../../shared/base/clock.ts';
 import type { Failure, ReadResult, WriteResult } from '../../../shared/base/results.ts';
 import type { CustomDetail, CustomStatus } from '../contract.ts';
-import type { Disk } from './disk.ts';
-import { shortened, type ModuleErrors } from './errors.ts';
+import { NO_DISK, openDisk, type Disk } from './disk.ts';
+import { shortened, ModuleErrors, Expected } from './errors.ts';
 import { Instance } from './instance.ts';
 import type { AlgorithmModule, AlgorithmOperations } from './module.ts';
 import { partsOf } from './path.ts';
+import type { HostedParts } from '../../../node/worker-main.ts';
+import type { PageConfig } from '../../../shared/config/schema.ts';
 
 const MAX_SHOWN = 16;
 const SHOWN_KEY_LENGTH = 64;
@@ -187,4 +189,90 @@ export class CustomHost {
     trace?.(result);
     return result;
   }
+}
+
+/** Imports a user's module into the worker, and catches the errors that escape from it. */
+class ModuleLoader {
+  #loads = 0;
+
+  constructor(
+    private readonly path: string,
+    private readonly errors: ModuleErrors,
+  ) {
+    // Without `preventDefault`, an error in one of the module's own timers would stop the whole node.
+    self.addEventListener('error', (event) => {
+      if (!errors.isOwn(event.error) && !event.filename.includes(path)) return;
+      event.preventDefault();
+      errors.report(event.error, `:${event.lineno}:${event.colno}`);
+    });
+    self.addEventListener('unhandledrejection', (event) => {
+      if (!errors.isOwn(event.reason)) return;
+      event.preventDefault();
+      errors.report(event.reason);
+    });
+  }
+
+  async load(): Promise<AlgorithmModule> {
+    this.#loads += 1;
+    // The worker's script is in `assets`. The query gives each instance its own copy of the top-level variables.
+    const url = new URL(`../${this.path}?${this.#loads}`, self.location.href).href;
+    const loaded: unknown = await import(/* @vite-ignore */ url).catch(async (error: unknown) => {
+      throw new Expected(await this.#explain(error, url));
+    });
+    const { default: start } = loaded as { default?: unknown };
+    if (typeof start !== 'function') throw new TypeError('expected `export default function start(node)`');
+    return start as AlgorithmModule;
+  }
+
+  async #explain(error: unknown, url: string): Promise<string> {
+    if (this.errors.isOwn(error)) return this.errors.report(error);
+    if (error instanceof SyntaxError) return this.errors.report(error, placeOf(error));
+    const response = await fetch(url).catch(() => null);
+    if (response === null) return this.errors.report(new Error('the server is not responding'));
+    const reason = response.ok ? 'it cannot be loaded; it must have no imports' : await response.text();
+    return this.errors.report(new Error(reason.trim(), { cause: error }));
+  }
+}
+
+/** A syntax error has no stack. The browser reveals its line and column only in an `error` event. */
+function placeOf(error: SyntaxError): string {
+  let place = '';
+  const listener = (event: ErrorEvent): void => {
+    event.preventDefault();
+    event.stopImmediatePropagation();
+    place = `:${event.lineno}:${event.colno}`;
+  };
+  self.addEventListener('error', listener, { capture: true, once: true });
+  reportError(error);
+  return place;
+}
+
+/** Connects a user's algorithm to the worker's module loader, console and IndexedDB. Null if there is none. */
+export function createHost(
+  parts: HostedParts<PageConfig> & { readonly tracer: Tracer | null },
+  send: (message: CustomMessage) => void,
+): CustomHost | null {
+  const { config, memberId, tracer, onChange } = parts;
+  const path = config.algorithm;
+  if (path === undefined) return null;
+  const onWarning = (text: string): void => parts.onNotice({ level: 'warning', text });
+  const errors = new ModuleErrors(path, (message, error) => {
+    // oxlint-disable-next-line no-console -- the console links the stack to the user's source
+    console.error(error);
+    tracer?.record({ kind: 'error', message });
+    onWarning(message);
+  });
+  const loader = new ModuleLoader(path, errors);
+  return new CustomHost({
+    path,
+    memberId,
+    tracer,
+    errors,
+    send,
+    onWarning,
+    onChange,
+    clock: systemClock,
+    load: () => loader.load(),
+    openDisk: async (instance) => (config.storage.kind === 'memory' ? NO_DISK : openDisk(parts, instance)),
+  });
 }

@@ -1,11 +1,70 @@
 import type { Clock } from '../../../shared/base/clock.ts';
-import type { CustomMessage } from '../../../core/message.ts';
+import { MAX_CUSTOM_BYTES, type CustomMessage } from '../../../core/message.ts';
 import type { Failure } from '../../../shared/base/results.ts';
 import type { Disk } from './disk.ts';
 import { Expected, Failed, type ModuleErrors } from './errors.ts';
-import { Gate } from './gate.ts';
-import { toJson } from './json.ts';
 import type { AlgorithmModule, AlgorithmNode, AlgorithmOperations } from './module.ts';
+import { messageOf } from '../../../core/common/error-text.ts';
+
+/** Runs steps at once while it is open, and keeps them in order while it is held. */
+class Gate {
+  #waiting: (() => void)[] | null = null;
+  #isClosed = false;
+
+  get isHeld(): boolean {
+    return this.#waiting !== null;
+  }
+
+  get waiting(): number {
+    return this.#waiting?.length ?? 0;
+  }
+
+  run(step: () => void): void {
+    if (this.#isClosed) return;
+    if (this.#waiting === null) step();
+    else this.#waiting.push(step);
+  }
+
+  /** Resolves when a step would run. */
+  pass(): Promise<void> {
+    return new Promise((resolve) => this.run(resolve));
+  }
+
+  setHeld(isHeld: boolean): void {
+    const waiting = this.#waiting ?? [];
+    this.#waiting = isHeld ? waiting : null;
+    if (!isHeld) for (const step of waiting) this.run(step);
+  }
+
+  /** Drops the waiting steps, and all later ones. */
+  close(): void {
+    this.#isClosed = true;
+    this.#waiting = null;
+  }
+}
+
+/** Encodes a message or a stored value. Throws instead of silently dropping data, as `JSON.stringify` would. */
+function toJson(what: string, value: unknown): string {
+  let json: string;
+  try {
+    json = JSON.stringify(value ?? null, rejectLossy);
+  } catch (error) {
+    throw new TypeError(`${what} is not JSON: ${messageOf(error).split('\n')[0]}`, { cause: error });
+  }
+  const bytes = new TextEncoder().encode(json).length;
+  if (bytes > MAX_CUSTOM_BYTES)
+    throw new RangeError(`${what} has ${bytes} bytes, but the limit is ${MAX_CUSTOM_BYTES}`);
+  return json;
+}
+
+function rejectLossy(this: Record<string, unknown>, key: string): unknown {
+  // Read the original, because the replacer's argument has already passed through `toJSON`.
+  const value = this[key];
+  if (typeof value === 'number' && !Number.isFinite(value)) throw new Error(`it contains ${value}`);
+  const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
+  if (['Object', 'Array', 'String', 'Number', 'Boolean', 'Null', 'Undefined'].includes(kind)) return value;
+  throw new Error(`it contains a value of type ${kind}`);
+}
 
 const CALL_TIMEOUT_MS = 500;
 /** How many messages wait for a module that is starting or paused. Further ones are dropped. */

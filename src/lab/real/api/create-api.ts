@@ -4,16 +4,180 @@ import { messageOf } from '../../../core/common/error-text.ts';
 import type { ClusterPort } from '../../model/cluster-port.ts';
 import type { Agent } from '../../consistency/library/agent.ts';
 import type { Tests } from '../../consistency/page-tests.ts';
-import type { LinkCounters, Status, Tabraft } from '../../model/api.ts';
+import type { LinkCounters, Status, Tabraft, TracePage, NodeAction } from '../../model/api.ts';
 import { NO_NODE, type LabHandle } from '../tabs/lab-handle.ts';
 import type { RemoteCallOutcome } from '../tabs/remote-nodes.ts';
 import { watchedCluster } from './check/cluster.ts';
 import { CallRecorder, type RecorderDeps } from './check/recorder.ts';
 import { createClusterPort } from './cluster-port.ts';
-import { createNodeActions, running } from './node-actions.ts';
 import { createOperations } from './operations.ts';
-import { DEFAULT_READY_TIMEOUT_MS, untilReady, type ReadyDeps } from './ready.ts';
-import { createTrace } from './trace.ts';
+import type { TraceDeps } from './trace-export.ts';
+import { strangerAmong } from '../../../instruments/proxy/rules.ts';
+import { promotedTogether } from '../../../core/raft/promotion.ts';
+import type { PageView } from '../../model/view.ts';
+
+const NO_TRACE =
+  'This node keeps no trace: trace.enabled is false in config.json, or the address says trace=off.';
+
+/** The part of `window.tabraft` that exports what the nodes did. */
+export function createTrace(deps: TraceDeps): Tabraft['trace'] {
+  const page = async (after: number): Promise<TracePage> => {
+    if (!Number.isSafeInteger(after) || after < 0)
+      throw new TypeError('after: expected 0, or the `next` of a page');
+    const found = deps.isEnabled ? await deps.page(after) : null;
+    if (found === null) throw new Error(NO_TRACE);
+    return found;
+  };
+  return {
+    page,
+    async export(...asked) {
+      if (!deps.isEnabled) throw new Error(NO_TRACE);
+      const { exportTraces } = await import('./trace-export.ts');
+      return exportTraces(deps, page, ...asked);
+    },
+    async recording() {
+      const recording = await deps.node().recording();
+      if (recording === null)
+        throw new Error('This node does not record its inputs: trace.inputBytes in config.json is 0.');
+      return recording;
+    },
+  };
+}
+
+export interface NodeActionDeps {
+  /** This tab's member, or null if none has been started yet. */
+  readonly member: () => LabHandle | null;
+  readonly restart: (wipe: boolean) => Promise<void>;
+}
+
+/** The node controls of `window.tabraft`. Actions on another node are forwarded to its page. */
+function createNodeActions(deps: NodeActionDeps): Tabraft['node'] {
+  const act = (action: NodeAction, name: string | undefined): Promise<void> => actOn(deps, action, name);
+  return {
+    pause: (name) => act('pause', name),
+    resume: (name) => act('resume', name),
+    restart: (name) => act('restart', name),
+    crash: (name) => act('crash', name),
+    campaign: (name) => act('campaign', name),
+    wipe: (name) => act('wipe', name),
+  };
+}
+
+/** Returns the member. Throws if there is none, or if its node has stopped. */
+export function running(member: LabHandle | null): LabHandle {
+  if (member?.stoppedReason !== null) throw new Error(NO_NODE);
+  return member;
+}
+
+async function actOn(deps: NodeActionDeps, action: NodeAction, name: string | undefined): Promise<void> {
+  const member = deps.member();
+  if (name === undefined || name === member?.ownName) {
+    await actHere(deps, action);
+    return;
+  }
+  const members = member?.members ?? [];
+  const stranger = strangerAmong(
+    [name],
+    members.map((each) => each.name),
+  );
+  if (stranger !== null) throw new TypeError(stranger);
+  for (const each of members) if (each.name === name) await member?.act(each, action);
+}
+
+async function actHere({ member, restart }: NodeActionDeps, action: NodeAction): Promise<void> {
+  switch (action) {
+    case 'pause':
+      await running(member()).node.pause();
+      return;
+    case 'resume':
+      await running(member()).node.resume();
+      return;
+    case 'crash': {
+      const crashing = running(member());
+      // Fetch the node's message counts before the crash, because a hidden page may not have the latest ones.
+      await crashing.refresh();
+      crashing.crash();
+      return;
+    }
+    case 'restart':
+      return restart(false);
+    case 'wipe':
+      return restart(true);
+    case 'campaign': {
+      const result = await running(member()).node.campaign();
+      if (result.outcome !== 'ok') throw new Error(result.reason);
+    }
+  }
+}
+
+const DEFAULT_READY_TIMEOUT_MS = 30_000;
+/** How long after the start `ready` waits for links that are still connecting. */
+const LINK_GRACE_MS = 3000;
+const CHECK_PERIOD_MS = 50;
+
+export interface ReadyDeps {
+  /** Returns an up-to-date view. The rendered view may still be from before the node restarted. */
+  view(): PageView;
+  status(): Promise<Status>;
+  /** When this tab's member was started (`performance.now`). */
+  startedAt(): number;
+  isCreating(): boolean;
+  /** Calls `listener` after each change. Returns an unsubscribe function. */
+  onChange(listener: () => void): () => void;
+}
+
+/**
+ * Resolves once the tab has joined, knows a leader and has no links that are still connecting. A learner that is about
+ * to be promoted also waits for its promotion.
+ */
+export async function untilReady(deps: ReadyDeps, timeoutMs: number): Promise<Status> {
+  const deadline = performance.now() + timeoutMs;
+  for (;;) {
+    await untilViewIsReady(deps, deadline, timeoutMs);
+    // The view may be seconds old on a busy page, so fetch the status, which also refreshes the view, and check again.
+    const status = await deps.status();
+    if (isReady(deps)) return status;
+  }
+}
+
+function untilViewIsReady(deps: ReadyDeps, deadline: number, timeoutMs: number): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const check = (): void => {
+      if (isReady(deps)) {
+        finish();
+        resolve();
+      } else if (performance.now() >= deadline) {
+        finish();
+        const view = deps.view();
+        const why = view.phaseDetail ?? `this node is ${view.phase}`;
+        reject(new Error(`Not ready within ${timeoutMs} ms: ${why}.`));
+      }
+    };
+    const timer = setInterval(check, CHECK_PERIOD_MS);
+    const unsubscribe = deps.onChange(check);
+    const finish = (): void => {
+      clearInterval(timer);
+      unsubscribe();
+    };
+    check();
+  });
+}
+
+/** Whether the reachable learners are about to be promoted. */
+function willVote(members: Status['members'], targetVoters: number): boolean {
+  const voters = members.filter(({ kind }) => kind === 'voter').length;
+  const learners = members.filter(({ kind, reachable }) => kind === 'learner' && reachable).length;
+  const wanted = promotedTogether(voters, targetVoters);
+  return wanted > 0 && learners >= wanted;
+}
+
+function isReady(deps: ReadyDeps): boolean {
+  const { phase, status, targetVoters } = deps.view();
+  if (deps.isCreating() || (phase !== 'ready' && phase !== 'alone')) return false;
+  if (status.role === 'learner' && willVote(status.members, targetVoters)) return false;
+  const isSettling = status.peers.some((peer) => peer.state === 'connecting');
+  return !isSettling || performance.now() - deps.startedAt() > LINK_GRACE_MS;
+}
 
 export interface ApiDeps extends RecorderDeps, Pick<ReadyDeps, 'view' | 'startedAt' | 'isCreating'> {
   readonly config: PageConfig;

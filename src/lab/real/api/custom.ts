@@ -1,10 +1,19 @@
+import type { Remote } from 'comlink';
 import { checkKey, checkValue } from '../../../shared/base/text-checks.ts';
 import type { PageConfig } from '../../../shared/config/schema.ts';
 import { SILENT, timeoutOf } from '../../../tab/index.ts';
 import type { Failure, LabInstruction, Tabraft } from '../../model/api.ts';
 import { aboutHang } from '../../node/custom/path.ts';
 import type { Call, CallResult, RecordCall } from './check/entries.ts';
-import type { RemoteNode, WithNode } from './with-node.ts';
+import type { LabNodeApi } from '../../node/contract.ts';
+
+type RemoteNode = Remote<LabNodeApi>;
+
+/** Makes a call to this tab's worker. Resolves with a failure if there is no node, or it does not answer in time. */
+export type WithNode = <T>(
+  timeoutMs: number,
+  call: (node: RemoteNode) => Promise<T | Failure>,
+) => Promise<T | Failure>;
 
 const MAX_STALL_MS = 3_600_000;
 const NO_MODULE = 'There is no algorithm of yours. Start the server with --algorithm FILE.';

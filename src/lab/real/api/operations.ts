@@ -31,11 +31,29 @@ import { checkKey, checkValue, checkWrite } from '../../../shared/base/text-chec
 import type { CallMethod } from '../tabs/messages.ts';
 import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';
 import { readAllStates } from './all-states.ts';
-import { createCustom } from './custom.ts';
-import type { WithNode } from './with-node.ts';
+import { createCustom, type WithNode } from './custom.ts';
 import type { RecordCall } from './check/entries.ts';
-import { pingMember } from './ping.ts';
 import type { LabHandle } from '../tabs/lab-handle.ts';
+
+export interface PingDeps {
+  /** Sends a ping from this tab's node. */
+  ping(name: string): Promise<PingResult>;
+  /** A voter through which this node can reach the named member. Null if they are expected to link directly. */
+  between(name: string): RemoteMember | null;
+  /** Asks the node of `member` to ping the member called `name`. */
+  pingFrom(member: RemoteMember, name: string): Promise<RemoteCallOutcome>;
+}
+
+/** In a large cluster, learners link only to voters, so a ping between two learners adds up two hops. */
+export async function pingMember(deps: PingDeps, name: string): Promise<PingResult> {
+  const voter = deps.between(name);
+  if (voter === null) return deps.ping(name);
+  const [near, far] = await Promise.all([deps.ping(voter.name), deps.pingFrom(voter, name)]);
+  if (!near.ok) return near;
+  if (far.kind !== 'answered') return { ok: false, reason: far.reason };
+  const response = far.answer as PingResult;
+  return response.ok ? { ok: true, rttMs: near.rttMs + response.rttMs } : response;
+}
 
 const LONGEST_SNAPSHOT_MS = 600_000;
 

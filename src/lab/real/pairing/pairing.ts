@@ -1,8 +1,15 @@
 import { hasWebRtc } from '../../../tab/index.ts';
 import { CONNECT_TIMEOUT_MS, type Connection } from '../../../tab/index.ts';
 import type { ShownCode, CodeProblem, Entered, CodeExchange } from '../../model/pairing.ts';
-import { parseDescription, toSdp, type Description } from './description.ts';
-import { offerIdOf, readCode, writeCode, type PairingMessage } from './pairing-code.ts';
+import {
+  parseDescription,
+  toSdp,
+  offerIdOf,
+  readCode,
+  writeCode,
+  type Description,
+  type PairingMessage,
+} from './pairing-code.ts';
 import { fragmentWithOffer, offerIn, parseFragment } from '../../../tab/index.ts';
 import type { ClusterKeys } from '../../../tab/index.ts';
 

@@ -7,7 +7,7 @@ import type {
   LogSummary,
 } from '../../node/contract.ts';
 import { termAt } from '../../model/seen-commits.ts';
-import { newerWrite } from '../../node/newer-write.ts';
+import { newerWrite } from '../../node/last-write.ts';
 import { SHOWN_ENTRIES } from '../../node/shorten.ts';
 
 /** How many entries are retained for rewinding, in addition to those at the end of each log. */

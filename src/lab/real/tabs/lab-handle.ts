@@ -15,19 +15,16 @@ import type { LinkCounters, LinkTraffic, MemberStatus, NodeAction, TracePage } f
 import type { LabNodeApi, LabStatus, StatesExcerpt, StoredChunks } from '../../node/contract.ts';
 import { aboutHang } from '../../node/custom/path.ts';
 import { activityOf } from '../../node/idle.ts';
-import { createIceServers } from '../../site/ice-servers.ts';
-import { describeDevice } from './device.ts';
+import { createIceServers } from '../../site/load-config.ts';
+import { describeDevice } from '../persistence.ts';
 import type { TabVisibility } from './visibility.ts';
-import { FaultGossip } from './fault-gossip.ts';
+import { FaultGossip, SavedFaults } from './fault-gossip.ts';
 import { watchForHangs } from './hang-watch.ts';
 import { LastSeen } from './last-seen.ts';
 import { concerns } from '../../../instruments/proxy/rules.ts';
-import type { NodeFaults } from './event-gap.ts';
-import { LiveFeed } from './live.ts';
-import type { ClusterVerdicts } from '../verdicts/cluster-verdicts.ts';
-import type { SharedViolation } from '../verdicts/shared-violation.ts';
+import { LiveFeed, type NodeFaults } from './live.ts';
+import type { ClusterVerdicts, SharedViolation } from '../verdicts/cluster-verdicts.ts';
 import type { OwnTrace } from './own-trace.ts';
-import { SavedFaults } from './saved-faults.ts';
 import { observedMembers } from './observed.ts';
 import {
   isLabMessage,

@@ -1,12 +1,10 @@
-import { gapBefore, type NodeFaults } from './event-gap.ts';
-import { AT_ONCE, WatchTurns } from './in-turn.ts';
+import { AT_ONCE, WatchTurns } from './remote-nodes.ts';
 import type { KnownEntries } from './known-entries.ts';
 import type { LastSeen } from './last-seen.ts';
 import { withSeenCommits } from '../../model/seen-commits.ts';
-import type { LabMessage } from './messages.ts';
+import { Pace, type LabMessage } from './messages.ts';
 import type { NodeTimes } from './node-times.ts';
 import { observedMembers } from './observed.ts';
-import { Pace } from './pace.ts';
 import type { ClusterVerdicts } from '../verdicts/cluster-verdicts.ts';
 import type { MemberId } from '../../../core/common/ids.ts';
 import { formatEvent, type TraceEvent } from '../../../instruments/trace/events/event.ts';
@@ -17,6 +15,29 @@ import { deviceTime, pageTime } from '../../model/page-time.ts';
 import { stopped, type EventGap, type LiveNode, type LiveNodesView } from '../../model/view.ts';
 import type { KnownContent, LabStatus, WatchedByPages } from '../../node/contract.ts';
 import { activityOf, isIdleEvent, missesHeartbeats } from '../../node/idle.ts';
+
+export type NodeFaults = Pick<EventGap, 'isPaused' | 'rules'>;
+
+/**
+ * Describes the gap before a report whose `events` do not continue those of the previous report. Returns null if the
+ * node only restarted while the page was polling. `faults` are the node's faults according to the page.
+ */
+export function gapBefore(
+  { memberId, at, seq, role }: LiveNode,
+  events: readonly TraceEvent[],
+  previous: LiveNode | undefined,
+  faults: NodeFaults,
+): EventGap | null {
+  const isFirst = previous === undefined || previous.isRemembered === true;
+  if (events[0]?.kind === 'start' && (isFirst || previous.isStale !== true)) return null;
+  let { isPaused, rules } = faults;
+  // Prefer the node's own events, which may include a fault change that this page has not learned of yet.
+  for (const event of events) {
+    if (event.kind === 'faults') rules = event.own;
+    if (event.kind === 'paused' || event.kind === 'resumed') isPaused = event.kind === 'paused';
+  }
+  return { memberId, from: isFirst ? at : previous.at, to: at, seq, role, isPaused, rules };
+}
 
 /** While idle, the page waits up to this long for the remaining responses of a round, so that it renders only once. */
 const GATHER_MS = 300;

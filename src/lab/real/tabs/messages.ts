@@ -1,16 +1,65 @@
 import * as v from 'valibot';
-import { Id } from '../../../tab/index.ts';
-import { fragmentOf, parseFragment } from '../../../tab/index.ts';
+import { Id, fragmentOf, parseFragment } from '../../../tab/index.ts';
 import { parseFaultRule } from '../../../shared/config/schema.ts';
 import type { FaultRule } from '../../../shared/config/fault-rule.ts';
 import type { Algorithm, LinkTraffic, NodeAction } from '../../model/api.ts';
-import type { BriefEntry, LogSummary, NodeDetail } from '../../node/contract.ts';
-import type { LiveRole } from '../../node/live-role.ts';
+import type { BriefEntry, LogSummary, NodeDetail, LiveRole } from '../../node/contract.ts';
 import { MAX_CHANGES, MAX_KEY_LENGTH, SHOWN_ENTRIES } from '../../node/shorten.ts';
 import { MAX_TIME_MS } from '../../../instruments/trace/events/fields.ts';
-import { ViolationsSchema } from '../verdicts/shared-violation.ts';
-import { IDLE_ROUNDS } from './pace.ts';
+import { ViolationsSchema } from '../verdicts/cluster-verdicts.ts';
 import { VISIBILITIES } from './visibility.ts';
+
+/** The polling interval while the cluster is active. */
+const QUICK_MS = 150;
+/** The idle polling interval, as a multiple of `QUICK_MS`. */
+const IDLE_ROUNDS = 5;
+/** Polling stays fast for this long after activity, because more usually follows. */
+const LINGER_MS = 2000;
+
+export interface PaceDeps {
+  /** Polls the nodes. `rounds` is the number of fast intervals that this poll covers. */
+  ask(rounds: number): void;
+  /** Return false to keep polling fast while the cluster is idle. */
+  maySlowDown(): boolean;
+}
+
+/** Schedules polling: fast while the cluster is active, and slow while it is idle. */
+export class Pace {
+  #state: 'off' | 'quick' | 'idle' = 'off';
+  #timer: ReturnType<typeof setTimeout> | undefined;
+  #newsAt = 0;
+
+  constructor(private readonly deps: PaceDeps) {}
+
+  get state(): 'off' | 'quick' | 'idle' {
+    return this.#state;
+  }
+
+  start(): void {
+    this.#newsAt = performance.now();
+    this.#round();
+  }
+
+  stop(): void {
+    clearTimeout(this.#timer);
+    this.#state = 'off';
+  }
+
+  /** Signals activity. If polling was slow, polls immediately. */
+  wake(): void {
+    this.#newsAt = performance.now();
+    if (this.#state === 'idle') this.#round();
+  }
+
+  #round(): void {
+    const rounds = this.#state === 'idle' ? IDLE_ROUNDS : 1;
+    const isIdle = performance.now() - this.#newsAt >= LINGER_MS && this.deps.maySlowDown();
+    this.#state = isIdle ? 'idle' : 'quick';
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#round(), isIdle ? IDLE_ROUNDS * QUICK_MS : QUICK_MS);
+    this.deps.ask(rounds);
+  }
+}
 
 /**
  * The lab's additional messages between pages: fault rules, node reports and remote calls to `window.tabraft`. An app's
@@ -334,4 +383,29 @@ export function isLabMessage(value: object): boolean {
 export function parseLabMessage(value: object): LabMessage | null {
   const result = v.safeParse(LabMessageSchema, value);
   return result.success ? result.output : null;
+}
+
+/** Waits until every listed page has responded. It has a timeout, because a frozen tab never responds. */
+export class RollCall {
+  /** Resolves at the end with the pages that have not answered. */
+  readonly missing: Promise<readonly string[]>;
+  readonly #left: Set<string>;
+  #end: () => void = () => undefined;
+
+  constructor(pages: readonly string[], timeoutMs: number) {
+    this.#left = new Set(pages);
+    this.missing = new Promise((resolve) => {
+      const timer = setTimeout(() => this.#end(), timeoutMs);
+      this.#end = (): void => {
+        clearTimeout(timer);
+        resolve([...this.#left]);
+      };
+    });
+    if (pages.length === 0) this.#end();
+  }
+
+  answered(page: string): void {
+    this.#left.delete(page);
+    if (this.#left.size === 0) this.#end();
+  }
 }

@@ -1,11 +1,104 @@
-import type { TraceViolation } from '../../../instruments/check/traces/trace-invariants.ts';
+import * as v from 'valibot';
+import type {
+  TraceViolation,
+  FoundViolation,
+  TraceInvariant,
+} from '../../../instruments/check/traces/trace-invariants.ts';
 import type { MemberStatus } from '../../model/api.ts';
 import { deviceTime, pageTimeOf } from '../../model/page-time.ts';
 import { timeOfViolation } from '../../model/verdicts.ts';
 import type { LiveNodesView, Marks } from '../../model/view.ts';
-import type { SharedViolation } from './shared-violation.ts';
 import type { Audit, AuditDeps, Batch } from './audit.ts';
-import type { FirstViolations } from './first-violations.ts';
+import { STORAGE_KEYS } from '../../../shared/base/storage-keys.ts';
+import type { MemberId } from '../../../core/common/ids.ts';
+import { MAX_TIME_MS } from '../../../instruments/trace/events/fields.ts';
+import { Id } from '../../../tab/index.ts';
+
+const Count = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+const Name = v.pipe(v.string(), v.maxLength(64));
+const Time = v.pipe(v.number(), v.minValue(0), v.maxValue(MAX_TIME_MS));
+
+const INVARIANTS = [
+  'electionSafety',
+  'oneVote',
+  'logMatching',
+  'leaderCompleteness',
+  'stateMachineSafety',
+  'commitMonotonic',
+] as const satisfies readonly TraceInvariant[];
+/** What a violation says about the cluster. */
+export const ViolationText = v.pipe(v.string(), v.maxLength(512));
+const NodeId = v.pipe(
+  Id,
+  v.transform((id) => id as MemberId),
+);
+
+/** A violation whose times are on the device's clock of the tab that found it. */
+export type SharedViolation = FoundViolation;
+
+export const ViolationsSchema = v.pipe(
+  v.array(
+    v.object({
+      invariant: v.picklist(INVARIANTS),
+      name: Name,
+      text: ViolationText,
+      events: v.pipe(
+        v.array(v.object({ node: NodeId, name: v.nullable(Name), seq: Count, time: Time })),
+        v.minLength(1),
+        v.maxLength(2),
+        v.readonly(),
+      ),
+      index: v.optional(Count),
+      term: v.optional(Count),
+    }),
+  ),
+  v.maxLength(INVARIANTS.length),
+  v.readonly(),
+) satisfies v.GenericSchema<unknown, readonly SharedViolation[]>;
+
+const KEY = STORAGE_KEYS.labViolations.key();
+
+const SavedSchema = v.pipe(
+  v.string(),
+  v.parseJson(),
+  v.object({ clusterId: v.string(), violations: ViolationsSchema }),
+);
+
+/**
+ * The earliest violation of each invariant that any tab has found. Merging is commutative and idempotent, so tabs that
+ * exchange their lists agree on the first violation, even after its events have left the traces.
+ */
+export class FirstViolations {
+  /** Earliest first. */
+  list: readonly SharedViolation[];
+
+  constructor(
+    private readonly storage: Pick<Storage, 'getItem' | 'setItem'>,
+    private readonly clusterId: string,
+  ) {
+    const parsed = v.safeParse(SavedSchema, storage.getItem(KEY));
+    this.list = parsed.success && parsed.output.clusterId === clusterId ? parsed.output.violations : [];
+  }
+
+  /** Returns true if the list has changed. */
+  merge(violations: readonly SharedViolation[]): boolean {
+    const sorted = [...this.list, ...violations].sort(compare);
+    const firsts = sorted.filter(
+      (one) => one === sorted.find(({ invariant }) => invariant === one.invariant),
+    );
+    if (firsts.every((one) => this.list.includes(one))) return false;
+    this.list = firsts;
+    this.storage.setItem(KEY, JSON.stringify({ clusterId: this.clusterId, violations: firsts }));
+    return true;
+  }
+}
+
+/** Orders by time. Ties are broken in a way that does not depend on the tab or its locale. */
+function compare(one: SharedViolation, other: SharedViolation): number {
+  const isAfter = (a: SharedViolation, b: SharedViolation): number =>
+    Number(a.invariant + a.text > b.invariant + b.text);
+  return timeOfViolation(one) - timeOfViolation(other) || isAfter(one, other) - isAfter(other, one);
+}
 
 export interface VerdictDeps extends Omit<AuditDeps, 'voters'> {
   /** The members whose events are needed before an invariant is said to hold. */

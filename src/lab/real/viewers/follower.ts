@@ -1,8 +1,7 @@
 import type { Mesh } from '../../../tab/index.ts';
 import type { ClassScene } from '../../model/classroom.ts';
-import { parseToFollower, type ToFollower } from './messages.ts';
+import { parseToFollower, enterRoom, type ToFollower, type ClassNetwork } from './messages.ts';
 import { parseSigned, TeacherVerifier, type Signed } from './signature.ts';
-import { enterRoom, type ClassNetwork } from './room.ts';
 
 /** `full`: the server accepts no more pages for this class. */
 export type Trouble = 'full' | 'unreachable';

@@ -1,10 +1,14 @@
 import * as v from 'valibot';
 import { ALGORITHM_IDS } from '../../model/algorithms.ts';
-import { Id } from '../../../tab/index.ts';
+import { Id, browserMeshWeb, Mesh, deriveKeys, WITHOUT_NODE, type MeshHandlers } from '../../../tab/index.ts';
 import { MAX_MEMBERS } from '../../../core/raft/log-entry.ts';
 import type { ClassScene } from '../../model/classroom.ts';
 import { BriefEntrySchema, Key, NODE_STATES, LiveNodeSchema, Name, Rule, Time } from '../tabs/messages.ts';
-import { ViolationText } from '../verdicts/shared-violation.ts';
+import { ViolationText } from '../verdicts/cluster-verdicts.ts';
+import type { PageConfig } from '../../../shared/config/schema.ts';
+import { createId } from '../../../shared/base/base64url.ts';
+import { createIceServers } from '../../site/load-config.ts';
+import { CLASS } from './link.ts';
 
 /**
  * The messages between a teacher's page and its followers. Anybody with the link of the class can send them, so both
@@ -102,4 +106,40 @@ export function parseToFollower(message: object): ToFollower | null {
 export function parseAnswer(message: object): ViewerAnswer | null {
   const parsed = v.safeParse(AnswerSchema, message);
   return parsed.success ? parsed.output : null;
+}
+
+/** The prefix of a teacher's page id. A random id has it with a probability of one in sixteen million. */
+const TEACHER = '-tr-';
+
+/** How the pages of a class reach each other. */
+export interface ClassNetwork {
+  readonly config: Pick<PageConfig, 'iceServers' | 'signaling'>;
+  readonly signalingUrl: string;
+}
+
+/** Connects a page to its class, without joining a cluster. Followers connect only to the teacher. */
+export async function enterRoom(
+  secret: string,
+  role: 'teacher' | 'follower',
+  { config, signalingUrl }: ClassNetwork,
+  handlers: Pick<MeshHandlers, 'onChange' | 'onConnected' | 'onMessage'> & Partial<MeshHandlers>,
+): Promise<Mesh> {
+  const id = createId();
+  // If refreshing the ICE servers fails, the previous ones stay in use.
+  const servers = createIceServers(config, () => undefined);
+  return new Mesh(
+    browserMeshWeb(),
+    {
+      keys: await deriveKeys(secret, CLASS),
+      page: role === 'teacher' ? `${TEACHER}${id.slice(TEACHER.length)}` : id,
+      isWanted: (page) => page.startsWith(TEACHER) !== (role === 'teacher'),
+      memberId: id,
+      iceServers: servers.list,
+      renewer: servers,
+      signalingUrl,
+      reconnectMs: config.signaling.reconnectMs,
+    },
+    WITHOUT_NODE,
+    { onSignaling: () => handlers.onChange(), onRejected: () => undefined, ...handlers },
+  );
 }

@@ -1,9 +1,8 @@
 import { type Mesh, createSecret } from '../../../tab/index.ts';
 import type { ClassScene, ClassView, Classroom } from '../../model/classroom.ts';
-import { parseAnswer, type ViewerAnswer } from './messages.ts';
+import { parseAnswer, enterRoom, type ViewerAnswer, type ClassNetwork } from './messages.ts';
 import { classFragment } from './link.ts';
 import { TeacherKey, type Signed } from './signature.ts';
-import { enterRoom, type ClassNetwork } from './room.ts';
 
 /** The minimum interval between scenes. The view changes ten times a second, which followers' phones do not need. */
 const PAUSE_MS = 300;

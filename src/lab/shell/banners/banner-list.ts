@@ -4,9 +4,8 @@ import { repeat } from '../../common/look/repeat.ts';
 import { controls } from '../../common/look/controls.ts';
 import { icon } from '../../common/look/icons.ts';
 import type { PageView } from '../../model/view.ts';
-import type { Banner } from './banner.ts';
+import { bannersOf, type Banner } from './banners.ts';
 import { bannerStyles, bannerView } from './banner-view.ts';
-import { bannersOf } from './banners.ts';
 import * as words from '../../texts/banners.ts';
 
 const VARIANTS = { info: 'brand', warning: 'warning', error: 'danger' } as const;

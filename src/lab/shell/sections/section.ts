@@ -7,7 +7,7 @@ import type { OpenPairing } from '../../model/pairing.ts';
 import type { PageView } from '../../model/view.ts';
 import type { Moments } from '../../playback/moments.ts';
 import type { Playback } from '../../playback/playback.ts';
-import type { TourRecorder } from '../../start/tour-recorder.ts';
+import type { TourRecorder } from '../../start/progress.ts';
 import type { LocalStates } from '../../use/local-states.ts';
 import type { LockRequests } from '../../use/lock-requests.ts';
 

@@ -30,7 +30,7 @@ export const SECTIONS = [
     id: 'lessons',
     label: text.lessons,
     inView: 'learn',
-    load: () => import('../../learn/learn.ts'),
+    load: () => import('../../learn/lessons.ts'),
     render: ({ id, isHidden, view }, { classroom }) =>
       html`<tabraft-lessons
         id=${id}
@@ -43,7 +43,7 @@ export const SECTIONS = [
     id: 'data',
     label: text.data,
     inView: 'use',
-    load: () => import('../../use/use.ts'),
+    load: () => import('../../use/data.ts'),
     render: ({ id, isHidden }, { current, records, states, algorithm, locks }) =>
       html`<tabraft-data
         id=${id}
@@ -147,7 +147,7 @@ export const SECTIONS = [
     label: text.join,
     inView: 'invite',
     only: 'real',
-    load: () => import('../../invite/invite.ts'),
+    load: () => import('../../invite/join.ts'),
     render: ({ id, isHidden, view }, { pairing, carriedLink, classroom }) =>
       html`<tabraft-join
         id=${id}

@@ -1,6 +1,7 @@
 import * as text from '../../texts/views.ts';
 import { VIEW_IDS, type ClusterKind, type Section, type ViewId } from './section.ts';
 import { SECTIONS, type SectionId } from './sections.ts';
+import type { Destination } from '../../common/go-to.ts';
 
 /** A group of sections with one button in the header. One section is visible at a time. */
 export interface View {
@@ -42,7 +43,7 @@ export function sectionsOf(isSimulated: boolean): Section[] {
   return viewsOf(isSimulated).flatMap(({ sections }) => sections);
 }
 
-export function firstPlace(isSimulated: boolean): SectionId {
+function firstPlace(isSimulated: boolean): SectionId {
   return isSimulated ? 'lessons' : 'start';
 }
 
@@ -55,4 +56,23 @@ export function sectionNamed(name: string | undefined, isSimulated: boolean): Se
 /** The view that contains the section, or undefined if this kind of cluster has no such section. */
 export function viewOf(section: string, isSimulated: boolean): View | undefined {
   return viewsOf(isSimulated).find(({ sections }) => sections.some(({ id }) => id === section));
+}
+
+const SIMULATED = 'simulated-';
+
+/** The value of `?view=`, or null for the default section, whose URL omits it. */
+export function viewName({ isSimulated, place }: Destination): string | null {
+  if (isSimulated) return SIMULATED + place;
+  return place === firstPlace(false) ? null : place;
+}
+
+/** Falls back to the default section for an unknown name, which may come from another release. */
+export function destinationOf(name: string | null): Destination {
+  const isSimulated = name?.startsWith(SIMULATED) === true;
+  const ids = sectionsOf(isSimulated).map(({ id }) => id);
+  if (!isSimulated) ids.push(PRESENT);
+  // The timeline has the content of the former Events section.
+  const wanted = name?.replace(/events$/, 'timeline') ?? null;
+  const named = ids.find((place) => viewName({ isSimulated, place }) === wanted);
+  return { isSimulated, place: named ?? firstPlace(isSimulated) };
 }

@@ -6,7 +6,7 @@ import type { Message } from '../../../../src/core/message.ts';
 import { RULE_PREFIX } from '../../../../src/lab/consistency/common/catalog.ts';
 import { parseFaultRule } from '../../../../src/shared/config/schema.ts';
 import { createRandom } from '../../../../src/core/common/random.ts';
-import { LESSON_RULE_PREFIX } from '../../../../src/lab/model/rule-prefix.ts';
+import { LESSON_RULE_PREFIX } from '../../../../src/lab/model/script-rules.ts';
 import { MessageProxy } from '../../../../src/instruments/proxy/proxy.ts';
 import { PRESETS, presetRules } from '../../../../src/instruments/proxy/presets.ts';
 import { concerns, judge, linkState, type FaultRoute } from '../../../../src/instruments/proxy/rules.ts';

@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
-import { Tests, type TestsDeps } from '../../../../src/lab/consistency/page-tests.ts';
+import { Tests, SavedTests, type TestsDeps } from '../../../../src/lab/consistency/page-tests.ts';
 import { runsOf } from '../../../../src/lab/consistency/report.ts';
-import { SavedTests } from '../../../../src/lab/consistency/saved-tests.ts';
 import { failedTest, measuredTest, testView } from '../../../ui/fake-controller.ts';
 
 const RUNNING = testView({ algorithm: 'abd', faults: ['crash'] });

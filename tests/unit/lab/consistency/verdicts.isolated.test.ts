@@ -10,7 +10,7 @@ import { TraceMonitor } from '../../../../src/lab/consistency/common/trace-monit
 import { Inconclusive } from '../../../../src/lab/model/script-driver.ts';
 import { PropertyViolated, type TestProgress } from '../../../../src/lab/consistency/common/test-run.ts';
 import { SCENARIOS, TESTS, type TestName } from '../../../../src/lab/consistency/common/catalog.ts';
-import { sleep } from '../../../../src/lab/consistency/common/time.ts';
+import { sleep } from '../../../../src/lab/consistency/common/client.ts';
 import { failed, FakeCluster, MEMBERS, staleReads, type Bug } from '../../../support/map-cluster.ts';
 
 beforeEach(() => void vi.useFakeTimers());

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
-import { copyClaimOf, writeClaimOf } from '../../../../src/lab/diagram/findings/claims.ts';
+import { copyClaimOf, writeClaimOf } from '../../../../src/lab/diagram/findings/columns.ts';
 import { partlySeenWrite } from '../../../../src/lab/texts/stage.ts';
 import { drawn, logOf, momentWith, written, type Member } from './support.ts';
 

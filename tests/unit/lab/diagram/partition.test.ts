@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { FaultRule } from '../../../../src/lab/model/api.ts';
-import { partitionOf } from '../../../../src/lab/diagram/layout/partition.ts';
+import { partitionOf } from '../../../../src/lab/diagram/layout/free-spot.ts';
 import { both, drawn, momentWith, type Member } from './support.ts';
 
 function fiveWith(rules: FaultRule[], first: Member = {}) {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { TraceEvent } from '../../../../src/instruments/trace/events/event.ts';
 import type { StageScene } from '../../../../src/lab/diagram/stage/common/scene.ts';
-import { recentElection } from '../../../../src/lab/diagram/stage/top/recent-election.ts';
+import { recentElection } from '../../../../src/lab/diagram/stage/top.ts';
 import { pageTime } from '../../../../src/lab/model/page-time.ts';
 import { momentOf, Moments } from '../../../../src/lab/playback/moments.ts';
 import { clusterOf } from '../../../ui/cluster-of.ts';

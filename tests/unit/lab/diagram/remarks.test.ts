@@ -1,9 +1,7 @@
 import { expect, it } from 'vitest';
-import { extensionIn } from '../../../../src/lab/diagram/findings/extensions.ts';
-import { transportOf } from '../../../../src/lab/diagram/findings/transport.ts';
-import { figuresOf } from '../../../../src/lab/diagram/layout/figures.ts';
+import { extensionIn, transportOf } from '../../../../src/lab/diagram/findings/footnotes.ts';
+import { figuresOf, placesOf } from '../../../../src/lab/diagram/layout/places.ts';
 import { drawnLinks } from '../../../../src/lab/diagram/layout/links.ts';
-import { placesOf } from '../../../../src/lab/diagram/layout/places.ts';
 import type { ClientCall, PageView } from '../../../../src/lab/model/view.ts';
 import { momentOf } from '../../../../src/lab/playback/moments.ts';
 import { clusterOf, withLog, withReport, withStates, type Reports } from '../../../ui/cluster-of.ts';

@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import type { Choice } from '../../../../src/lab/diagram/stage/common/choice.ts';
-import type { StageHost } from '../../../../src/lab/diagram/stage/common/host.ts';
+import type { Choice, StageHost } from '../../../../src/lab/diagram/stage/common/choice.ts';
 import { sceneOf } from '../../../../src/lab/diagram/stage/common/scene.ts';
 import type { Marks } from '../../../../src/lab/model/view.ts';
 import { momentOf } from '../../../../src/lab/playback/moments.ts';

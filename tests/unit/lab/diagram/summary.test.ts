@@ -4,7 +4,7 @@ import { faultOf } from '../../../../src/lab/diagram/findings/link-faults.ts';
 import { summaryOf } from '../../../../src/lab/diagram/findings/summary.ts';
 import { faultsOfLink } from '../../../../src/lab/texts/stage.ts';
 import { Moments } from '../../../../src/lab/playback/moments.ts';
-import { isRecoveryNews, sentenceFor } from '../../../../src/lab/diagram/stage/top/sentence.ts';
+import { isRecoveryNews, sentenceFor } from '../../../../src/lab/diagram/stage/top.ts';
 import { both, drawn, logOf, momentWith, type Member } from './support.ts';
 
 function sentence(

@@ -1,8 +1,7 @@
 import type { FaultRule, LogEntryView, MemberStatus } from '../../../../src/lab/model/api.ts';
 import type { Moment } from '../../../../src/lab/playback/moments.ts';
-import { figuresOf } from '../../../../src/lab/diagram/layout/figures.ts';
+import { figuresOf, placesOf } from '../../../../src/lab/diagram/layout/places.ts';
 import { drawnLinks } from '../../../../src/lab/diagram/layout/links.ts';
-import { placesOf } from '../../../../src/lab/diagram/layout/places.ts';
 import type { LogSummary, NodeDetail } from '../../../../src/lab/node/contract.ts';
 import type { LiveNode, ShownNodeState } from '../../../../src/lab/model/view.ts';
 

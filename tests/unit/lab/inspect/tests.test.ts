@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { runChartOf, SLICES } from '../../../../src/lab/model/run-chart.ts';
-import { healingOf, nextStepOf } from '../../../../src/lab/inspect/tests/healing.ts';
-import { marksOf, placeLabels } from '../../../../src/lab/inspect/tests/run-layout.ts';
+import { healingOf, nextStepOf } from '../../../../src/lab/inspect/tests/tests.ts';
+import { marksOf, placeLabels } from '../../../../src/lab/inspect/tests/run-picture.ts';
 import { commandOf, playwrightTestOf } from '../../../../src/lab/inspect/tests/scripts.ts';
 import { shownVerdict } from '../../../../src/lab/inspect/tests/words.ts';
 import { measuredTest, readyView, testReport, testView } from '../../../ui/fake-controller.ts';

@@ -2,8 +2,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { FaultRule, Status } from '../../../../src/lab/model/api.ts';
 import type { ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
 import { unreached } from '../../../../src/lab/model/endpoint.ts';
-import { LESSONS, type LessonName } from '../../../../src/lab/lessons/common/catalog.ts';
-import { whyCannotStart } from '../../../../src/lab/lessons/can-start.ts';
+import { LESSONS, whyCannotStart, type LessonName } from '../../../../src/lab/lessons/common/catalog.ts';
 import { LessonRun, type LessonScript } from '../../../../src/lab/lessons/common/run.ts';
 import {
   describeScene,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RESERVED } from '../../../../src/core/kv/reserved.ts';
-import { contentOf, type ContentAnswer } from '../../../../src/lab/node/content.ts';
+import { contentOf, type ContentAnswer } from '../../../../src/lab/node/restored.ts';
 import type { KnownContent, LogPosition } from '../../../../src/lab/node/contract.ts';
 import type { Act } from '../../../../src/sim/steered/script.ts';
 import { SteeredRun } from '../../../../src/sim/steered/steered-run.ts';

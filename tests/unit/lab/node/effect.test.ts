@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Instruction } from '../../../../src/core/kv/instruction.ts';
 import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
-import { contentOf } from '../../../../src/lab/node/content.ts';
+import { contentOf } from '../../../../src/lab/node/restored.ts';
 import { detailOf } from '../../../../src/lab/node/detail.ts';
 import { entriesIn } from '../../../../src/lab/node/log-view.ts';
 import { KnownEntries } from '../../../../src/lab/real/tabs/known-entries.ts';

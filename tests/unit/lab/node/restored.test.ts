@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { createRaft } from '../../../../src/core/raft/state.ts';
-import { contentOf } from '../../../../src/lab/node/content.ts';
-import { RestoredDisk } from '../../../../src/lab/node/restored.ts';
+import { contentOf, RestoredDisk } from '../../../../src/lab/node/restored.ts';
 import { Played, SETTLE_MS, write } from './played.ts';
 
 it('a restarted node reports the last write that is on its disk but not yet applied', async () => {

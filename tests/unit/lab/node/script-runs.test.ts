@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { labelsOf, type EntryLabel } from '../../../../src/lab/common/entry-label.ts';
 import { columnsOf } from '../../../../src/lab/diagram/findings/columns.ts';
-import { contentOf } from '../../../../src/lab/node/content.ts';
+import { contentOf } from '../../../../src/lab/node/restored.ts';
 import { detailOf } from '../../../../src/lab/node/detail.ts';
 import { KnownEntries } from '../../../../src/lab/real/tabs/known-entries.ts';
 import { Played, SETTLE_MS, write } from './played.ts';

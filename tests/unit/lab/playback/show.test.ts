@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from 'vitest';
-import { opening } from '../../../../src/lab/stories/plots/opening.ts';
+import { opening } from '../../../../src/lab/stories/plots.ts';
 import { clipsOf, record, type Take } from '../../../../src/lab/stories/record.ts';
 import { Show, type ShowOptions } from '../../../../src/lab/playback/show.ts';
 

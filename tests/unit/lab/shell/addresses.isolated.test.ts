@@ -1,6 +1,6 @@
 import { afterEach, expect, test, vi } from 'vitest';
 import { pathTo } from '../../../../src/lab/site/address-bar.ts';
-import { destinationOf, viewName } from '../../../../src/lab/shell/sections/view-name.ts';
+import { destinationOf, viewName } from '../../../../src/lab/shell/sections/views.ts';
 
 afterEach(() => vi.unstubAllGlobals());
 

@@ -1,6 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Banner } from '../../../../src/lab/shell/banners/banner.ts';
-import { bannersOf, marksOf } from '../../../../src/lab/shell/banners/banners.ts';
+import { bannersOf, marksOf, type Banner } from '../../../../src/lab/shell/banners/banners.ts';
 import { statusText } from '../../../../src/lab/texts/shell.ts';
 import type { ShownNodeState, PageView } from '../../../../src/lab/model/view.ts';
 import { member, readyView } from '../../../ui/fake-controller.ts';

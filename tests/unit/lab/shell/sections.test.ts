@@ -1,7 +1,12 @@
 import { expect, test } from 'vitest';
 import { SECTIONS } from '../../../../src/lab/shell/sections/sections.ts';
-import { destinationOf } from '../../../../src/lab/shell/sections/view-name.ts';
-import { PRESENT, sectionNamed, viewOf, viewsOf } from '../../../../src/lab/shell/sections/views.ts';
+import {
+  destinationOf,
+  PRESENT,
+  sectionNamed,
+  viewOf,
+  viewsOf,
+} from '../../../../src/lab/shell/sections/views.ts';
 
 test('section ids are unique, and differ from the stage and presentation ids', () => {
   const ids = [...SECTIONS.map(({ id }) => id), 'cluster', PRESENT];

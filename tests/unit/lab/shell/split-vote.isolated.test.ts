@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { splitVote } from '../../../../src/lab/shell/split-vote.ts';
-import { TRANSIENT } from '../../../../src/lab/model/transient-rules.ts';
+import { TRANSIENT } from '../../../../src/lab/model/script-rules.ts';
 import { FakeController, readyView } from '../../../ui/fake-controller.ts';
 
 describe('a user-triggered split vote', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { SLOW_DISK_MS } from '../../../../src/lab/play/moves.ts';
+import { SLOW_DISK_MS } from '../../../../src/lab/play/steer.ts';
 import { SimulatedController } from '../../../../src/lab/simulated/controller.ts';
 import { FIRST_SETUP } from '../../../../src/lab/simulated/player.ts';
 import { SAFETY_RULES, type SafetyRule } from '../../../../src/lab/simulated/safety-rules.ts';

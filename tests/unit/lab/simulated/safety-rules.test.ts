@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import type { RaftMessage } from '../../../../src/core/raft/message.ts';
 import { RULES, type Rules } from '../../../../src/core/raft/rules.ts';
 import type { Raft } from '../../../../src/core/raft/state.ts';
-import { CHALLENGES } from '../../../../src/lab/simulated/challenges/catalog.ts';
+import { CHALLENGES } from '../../../../src/lab/simulated/challenges.ts';
 import { challenges } from '../../../../src/lab/texts/play.ts';
 import { SAFETY_RULES, type SafetyRule } from '../../../../src/lab/simulated/safety-rules.ts';
 import { STORIES } from '../../../../src/lab/stories/catalog.ts';

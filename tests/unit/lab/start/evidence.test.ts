@@ -8,7 +8,7 @@ import {
   isBackAfterReload,
   openTabsIn,
   verdictOf,
-} from '../../../../src/lab/start/evidence.ts';
+} from '../../../../src/lab/start/check.ts';
 import type {
   ClientCall,
   LiveNode,

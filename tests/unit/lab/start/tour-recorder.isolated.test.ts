@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { TourRecorder } from '../../../../src/lab/start/tour-recorder.ts';
+import { TourRecorder } from '../../../../src/lab/start/progress.ts';
 import type { PageView } from '../../../../src/lab/model/view.ts';
 import { readyView, testReport, testView } from '../../../ui/fake-controller.ts';
 

@@ -1,7 +1,7 @@
 import type { ReactiveControllerHost } from 'lit';
 import { expect, test } from 'vitest';
 import type { PageOperation } from '../../../../src/lab/model/operation.ts';
-import { LabCallLog } from '../../../../src/lab/real/call-log.ts';
+import { LabCallLog } from '../../../../src/lab/real/logs.ts';
 import { OperationRecords } from '../../../../src/lab/use/operation-records.ts';
 import { FakeController, readyView } from '../../../ui/fake-controller.ts';
 

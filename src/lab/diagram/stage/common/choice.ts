@@ -1,11 +1,29 @@
-import type { ReactiveController } from 'lit';
+import type { ReactiveController, LitElement } from 'lit';
 import type { Algorithm } from '../../../model/api.ts';
 import { ActionEvent, type Action } from '../../../common/action.ts';
-import type { Moment } from '../../../playback/moments.ts';
-import type { Picture } from '../../../model/view.ts';
+import type { Moment, Moments } from '../../../playback/moments.ts';
+import type { Picture, StageDetails } from '../../../model/view.ts';
 import type { Flight } from '../../../playback/flights.ts';
-import { isCrowd } from '../../layout/places.ts';
-import type { StageHost } from './host.ts';
+import { isCrowd, type Size } from '../../layout/places.ts';
+import type { Playback } from '../../../playback/playback.ts';
+
+/** The interface that the stage exposes to its parts. See `Stage` for a description of each property. */
+export interface StageHost extends LitElement {
+  readonly view: Picture | null;
+  readonly isFixed: boolean;
+  readonly showsDetails: boolean;
+  readonly algorithm: Algorithm | null;
+  readonly self: string | null;
+  readonly seats: number;
+  readonly playback: Playback | null;
+  readonly moments: Moments | null;
+  readonly flights: readonly Flight[];
+  readonly headline: string | null;
+  readonly sentence: string;
+  readonly shows: StageDetails | undefined;
+  readonly saidIn: Picture | null;
+  readonly room: Size;
+}
 
 /**
  * The largest number of members for which every link gets a handle (its menu button). The limit is lower in the `crowd`

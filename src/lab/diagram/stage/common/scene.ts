@@ -1,15 +1,12 @@
-import { isBuiltIn } from '../../../model/algorithms.ts';
+import { isBuiltIn, busyAlgorithm } from '../../../model/algorithms.ts';
 import type { Algorithm } from '../../../model/api.ts';
-import { busyAlgorithm } from '../../../common/busy-algorithm.ts';
 import { labelsOf, type LabelOf } from '../../../common/entry-label.ts';
 import { leadersAmong } from '../../../playback/members.ts';
 import type { Moment } from '../../../playback/moments.ts';
 import type { ClientCall, Picture, StageDetails } from '../../../model/view.ts';
-import { figuresOf, type Figure } from '../../layout/figures.ts';
+import { figuresOf, placesOf, type Figure, type Place } from '../../layout/places.ts';
 import { drawnLinks, type DrawnLink } from '../../layout/links.ts';
-import { placesOf, type Place } from '../../layout/places.ts';
-import type { Choice } from './choice.ts';
-import type { StageHost } from './host.ts';
+import type { Choice, StageHost } from './choice.ts';
 import { namedIn, type Named } from '../../../texts/narration.ts';
 
 const NO_DETAILS: Required<StageDetails> = {

@@ -3,9 +3,8 @@ import { keyed } from 'lit/directives/keyed.js';
 import { hasLog } from '../../../model/algorithms.ts';
 import { LESSON_MARK } from '../../../common/entry-label.ts';
 import { scriptOf } from '../../../../shared/base/script-keys.ts';
-import { extensionIn } from '../../findings/extensions.ts';
+import { extensionIn, transportOf, type LinkTransport } from '../../findings/footnotes.ts';
 import { isLeaderHeard, summaryOf } from '../../findings/summary.ts';
-import { transportOf, type LinkTransport } from '../../findings/transport.ts';
 import type { Cells, StageScene } from '../common/scene.ts';
 import * as text from '../../../texts/stage.ts';
 

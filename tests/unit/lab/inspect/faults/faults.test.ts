@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest';
 import { isolation, PRESETS, presetRules } from '../../../../../src/instruments/proxy/presets.ts';
 import type { FaultRule } from '../../../../../src/lab/model/api.ts';
-import { amountOf, commandFor } from '../../../../../src/lab/inspect/faults/all-links.ts';
-import { faultRows } from '../../../../../src/lab/inspect/faults/fault-rows.ts';
-import { offerOf } from '../../../../../src/lab/inspect/faults/preset-offer.ts';
-import { transientIsolation } from '../../../../../src/lab/model/transient-rules.ts';
+import { amountOf, commandFor } from '../../../../../src/lab/inspect/faults/faults.ts';
+import { faultRows } from '../../../../../src/lab/inspect/faults/active-faults.ts';
+import { offerOf } from '../../../../../src/lab/inspect/faults/presets.ts';
+import { transientIsolation } from '../../../../../src/lab/model/script-rules.ts';
 import type { PageView, ShownNodeState } from '../../../../../src/lab/model/view.ts';
 
 const nodesIn = (...states: ShownNodeState[]): PageView['nodes'] =>

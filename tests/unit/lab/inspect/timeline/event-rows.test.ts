@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { TraceDetail, TraceEvent } from '../../../../../src/instruments/trace/events/event.ts';
-import { GROUPS } from '../../../../../src/lab/inspect/timeline/groups.ts';
-import { timelineModel } from '../../../../../src/lab/inspect/timeline/model.ts';
 import {
+  GROUPS,
   countNewer,
   placeAt,
   placeOf,
   rowsOf,
   type Filter,
 } from '../../../../../src/lab/inspect/timeline/rows.ts';
-import { neighbour, nextLandmark } from '../../../../../src/lab/inspect/timeline/walk.ts';
+import { timelineModel } from '../../../../../src/lab/inspect/timeline/model.ts';
+import { neighbour, nextLandmark } from '../../../../../src/lab/inspect/timeline/pointing.ts';
 import { id } from '../../../../support/core-cluster.ts';
 import { A, B, eventOf } from '../../../../support/trace-events.ts';
 

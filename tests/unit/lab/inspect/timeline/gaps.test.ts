@@ -3,7 +3,7 @@ import { timelineModel } from '../../../../../src/lab/inspect/timeline/model.ts'
 import type { LiveNode } from '../../../../../src/lab/model/view.ts';
 import { momentAt } from '../../../../../src/lab/playback/moment-at.ts';
 import { momentOf, Moments } from '../../../../../src/lab/playback/moments.ts';
-import { gapBefore, type NodeFaults } from '../../../../../src/lab/real/tabs/event-gap.ts';
+import { gapBefore, type NodeFaults } from '../../../../../src/lab/real/tabs/live.ts';
 import type { TraceEvent } from '../../../../../src/instruments/trace/events/event.ts';
 import { A, eventOf } from '../../../../support/trace-events.ts';
 import { clusterOf, withStates } from '../../../../ui/cluster-of.ts';

@@ -9,9 +9,8 @@ import {
   LANDMARKS,
   MAIN_GROUPS,
   relationTo,
-} from '../../../../../src/lab/inspect/timeline/groups.ts';
-import { timelineModel } from '../../../../../src/lab/inspect/timeline/model.ts';
-import { summaryOf } from '../../../../../src/lab/inspect/timeline/summary.ts';
+} from '../../../../../src/lab/inspect/timeline/rows.ts';
+import { timelineModel, summaryOf } from '../../../../../src/lab/inspect/timeline/model.ts';
 import { summary } from '../../../../../src/lab/texts/timeline.ts';
 import { LANE_HEIGHT, Layout, stopBefore } from '../../../../../src/lab/inspect/timeline/paint.ts';
 import { centred, pan, spanOf, ticks, zoom } from '../../../../../src/lab/inspect/timeline/scale.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { pingMember, type PingDeps } from '../../../../../src/lab/real/api/ping.ts';
+import { pingMember, type PingDeps } from '../../../../../src/lab/real/api/operations.ts';
 
 const deps: PingDeps = {
   ping: async (name) =>

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Status } from '../../../../../src/lab/model/api.ts';
-import { untilReady, type ReadyDeps } from '../../../../../src/lab/real/api/ready.ts';
+import { untilReady, type ReadyDeps } from '../../../../../src/lab/real/api/create-api.ts';
 import type { PageView } from '../../../../../src/lab/model/view.ts';
 
 /** The page still shows an observer. Its node has lost the parent, which only a new report tells. */

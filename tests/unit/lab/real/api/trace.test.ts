@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { createTrace } from '../../../../../src/lab/real/api/trace.ts';
+import { createTrace } from '../../../../../src/lab/real/api/create-api.ts';
 import type { TraceDeps } from '../../../../../src/lab/real/api/trace-export.ts';
 import { formatEvent, RUN_LENGTH } from '../../../../../src/instruments/trace/events/event.ts';
 import { parseTrace } from '../../../../../src/instruments/trace/events/lines.ts';

@@ -2,12 +2,10 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import {
   parseDescription,
   toSdp,
-  type Description,
-} from '../../../../../src/lab/real/pairing/description.ts';
-import {
   offerIdOf,
   readCode,
   writeCode,
+  type Description,
   type PairingMessage,
 } from '../../../../../src/lab/real/pairing/pairing-code.ts';
 import { createSecret, deriveKeys, type ClusterKeys } from '../../../../../src/tab/net/secret.ts';

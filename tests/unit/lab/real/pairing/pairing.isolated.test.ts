@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Connection } from '../../../../../src/tab/webrtc/connection.ts';
 import type { Entered, ShownCode } from '../../../../../src/lab/model/pairing.ts';
-import { toSdp } from '../../../../../src/lab/real/pairing/description.ts';
+import { toSdp } from '../../../../../src/lab/real/pairing/pairing-code.ts';
 import { fragmentWithOffer } from '../../../../../src/tab/net/fragment.ts';
 import { Pairing } from '../../../../../src/lab/real/pairing/pairing.ts';
 import { createSecret, deriveKeys, type ClusterKeys } from '../../../../../src/tab/net/secret.ts';

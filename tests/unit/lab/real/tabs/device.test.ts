@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { parseLabMessage } from '../../../../../src/lab/real/tabs/messages.ts';
-import { describeDevice } from '../../../../../src/lab/real/tabs/device.ts';
+import { describeDevice } from '../../../../../src/lab/real/persistence.ts';
 
 const MOZILLA = 'Mozilla/5.0';
 const CHROMIUM = 'AppleWebKit/537.36 (KHTML, like Gecko) Chrome/140.0.0.0';

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { WatchTurns } from '../../../../../src/lab/real/tabs/in-turn.ts';
+import { WatchTurns } from '../../../../../src/lab/real/tabs/remote-nodes.ts';
 import type { LastSeen } from '../../../../../src/lab/real/tabs/last-seen.ts';
 import { LiveFeed, newest } from '../../../../../src/lab/real/tabs/live.ts';
 import type { ClusterVerdicts } from '../../../../../src/lab/real/verdicts/cluster-verdicts.ts';

@@ -1,8 +1,7 @@
 import { expect, it } from 'vitest';
 import { RULE_PREFIX } from '../../../../../src/lab/consistency/common/catalog.ts';
 import type { FaultRule } from '../../../../../src/lab/model/api.ts';
-import { FaultGossip } from '../../../../../src/lab/real/tabs/fault-gossip.ts';
-import { SavedFaults } from '../../../../../src/lab/real/tabs/saved-faults.ts';
+import { FaultGossip, SavedFaults } from '../../../../../src/lab/real/tabs/fault-gossip.ts';
 
 const PAGE = 'p'.repeat(16);
 const drop = (id: string): FaultRule => ({ id, kind: 'drop' });

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { labelsOf } from '../../../../../src/lab/common/entry-label.ts';
-import { contentOf } from '../../../../../src/lab/node/content.ts';
+import { contentOf } from '../../../../../src/lab/node/restored.ts';
 import type { KnownContent, LabStatus, WatchedByPages } from '../../../../../src/lab/node/contract.ts';
 import { detailOf } from '../../../../../src/lab/node/detail.ts';
 import { LiveFeed, type LiveDeps } from '../../../../../src/lab/real/tabs/live.ts';

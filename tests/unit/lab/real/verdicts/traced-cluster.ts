@@ -9,9 +9,11 @@ import type { LiveNodesView } from '../../../../../src/lab/model/view.ts';
 import type { LabStatus } from '../../../../../src/lab/node/contract.ts';
 import { LiveFeed, type LiveDeps } from '../../../../../src/lab/real/tabs/live.ts';
 import { parseLabMessage } from '../../../../../src/lab/real/tabs/messages.ts';
-import { ClusterVerdicts } from '../../../../../src/lab/real/verdicts/cluster-verdicts.ts';
-import { FirstViolations } from '../../../../../src/lab/real/verdicts/first-violations.ts';
-import type { SharedViolation } from '../../../../../src/lab/real/verdicts/shared-violation.ts';
+import {
+  ClusterVerdicts,
+  FirstViolations,
+  type SharedViolation,
+} from '../../../../../src/lab/real/verdicts/cluster-verdicts.ts';
 import { liveNode } from '../../../../ui/fake-controller.ts';
 
 export const NAMES = ['A', 'B', 'C'] as const;

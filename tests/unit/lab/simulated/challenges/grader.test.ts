@@ -1,8 +1,7 @@
 import { describe, expect, test } from 'vitest';
-import type { ChallengeName, ChallengeCondition } from '../../../../../src/lab/model/grade.ts';
-import { CHALLENGES } from '../../../../../src/lab/simulated/challenges/catalog.ts';
-import { Grader } from '../../../../../src/lab/simulated/challenges/grader.ts';
-import { movesAt } from '../../../../../src/lab/play/moves.ts';
+import type { ChallengeName, ChallengeCondition } from '../../../../../src/lab/model/simulation.ts';
+import { CHALLENGES, Grader } from '../../../../../src/lab/simulated/challenges.ts';
+import { movesAt } from '../../../../../src/lab/play/steer.ts';
 import { SimulatedController } from '../../../../../src/lab/simulated/controller.ts';
 import { linkOf, scriptIn } from '../../../../../src/sim/steered/link.ts';
 import type { Act, Script, Setup } from '../../../../../src/sim/steered/script.ts';

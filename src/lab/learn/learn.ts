@@ -1,2 +1,0 @@
-/** The Learn view, loaded after the first paint. */
-import './lessons.ts';
