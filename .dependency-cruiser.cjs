@@ -106,7 +106,7 @@ const BUNDLES = [
   never(
     'only-workers-open-replicas',
     { path: ['^src/tab/', LIBRARY], pathNot: `${LIBRARY}worker/` },
-    { path: '^src/node/storage/', pathNot: '^src/node/storage/(opfs|common/databases)\\.ts$' },
+    { path: '^src/node/storage/', pathNot: '^src/node/storage/(opfs|databases)\\.ts$' },
     'A page only lists databases, and finds and deletes the OPFS files of a room.',
   ),
   never(

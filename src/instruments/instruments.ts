@@ -9,7 +9,7 @@ import type { FaultRule } from '../shared/config/fault-rule.ts';
 import type { NodeHooks } from '../node/replica/replica.ts';
 import type { Clock } from '../shared/base/clock.ts';
 import type { DriverEvent } from '../node/driver/driver.ts';
-import type { Storage } from '../node/storage/common/storage.ts';
+import type { Storage } from '../node/storage/storage.ts';
 import { Recording } from './trace/recording/recording.ts';
 import type { Stamp, Tracer } from './trace/log/tracer.ts';
 import { NodeTrace, timed } from './node-trace.ts';

@@ -9,7 +9,7 @@ import { configurationInForce, snapshotIndex, type Raft } from '../core/raft/sta
 import type { FaultCount } from './proxy/proxy.ts';
 import { concerns } from './proxy/rules.ts';
 import type { DriverEvent } from '../node/driver/driver.ts';
-import type { Storage, WriteBatch } from '../node/storage/common/storage.ts';
+import type { Storage, WriteBatch } from '../node/storage/storage.ts';
 import { payloadDigest } from './trace/events/digest.ts';
 import { millis } from './trace/events/fields.ts';
 import type { OperationTrace } from './trace/events/operations.ts';

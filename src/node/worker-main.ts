@@ -3,7 +3,7 @@ import { assert } from '../core/common/assert.ts';
 import type { MemberId } from '../core/common/ids.ts';
 import type { Payload } from '../core/raft/log-entry.ts';
 import { stopCodeOf } from './driver/stop-code.ts';
-import { StorageError, type Storage } from './storage/common/storage.ts';
+import { StorageError, type Storage } from './storage/storage.ts';
 import { claimMember, memberLock, type MemberClaim, type OtherMember } from './platform/claim.ts';
 import type {
   Backup,

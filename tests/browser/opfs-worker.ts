@@ -2,7 +2,7 @@ import * as Comlink from 'comlink';
 import type { StoredRegisters } from '../../src/core/abd/register.ts';
 import { openOpfsStorage } from '../../src/node/storage/opfs-storage.ts';
 import { deleteOpfsCluster, deleteOpfsMember, listOpfsMembers } from '../../src/node/storage/opfs.ts';
-import { privateDirectory } from '../../src/node/storage/common/private-files.ts';
+import { privateDirectory } from '../../src/node/storage/private-files.ts';
 import {
   StorageError,
   type Storage,
@@ -10,7 +10,7 @@ import {
   type StoredState,
   type StoreIdentity,
   type WriteBatch,
-} from '../../src/node/storage/common/storage.ts';
+} from '../../src/node/storage/storage.ts';
 import type { StorageKind } from '../../src/node/contract/contract.ts';
 import {
   deleteMember,

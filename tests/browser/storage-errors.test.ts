@@ -1,8 +1,8 @@
 import { openDB } from 'idb';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { listMembers } from '../../src/node/platform/stores.ts';
-import { listDatabases } from '../../src/node/storage/common/databases.ts';
-import type { Storage, StoreIdentity } from '../../src/node/storage/common/storage.ts';
+import { listDatabases } from '../../src/node/storage/databases.ts';
+import type { Storage, StoreIdentity } from '../../src/node/storage/storage.ts';
 import { openIndexedDbStorage } from '../../src/node/storage/indexeddb/indexeddb.ts';
 import { databaseName } from '../../src/node/storage/indexeddb/member-database.ts';
 import type { RunRecord } from '../../src/node/storage/indexeddb/records.ts';

@@ -9,21 +9,16 @@ import {
   openIndexedDbStorage,
 } from '../../src/node/storage/indexeddb/indexeddb.ts';
 import { DATABASE_VERSION, databaseName } from '../../src/node/storage/indexeddb/member-database.ts';
-import { CHUNK_BYTES } from '../../src/node/storage/common/chunks.ts';
+import { CHUNK_BYTES } from '../../src/node/storage/chunks.ts';
 import { MemoryStorage } from '../../src/node/storage/memory.ts';
-import {
-  fillReserve,
-  isReserveSpent,
-  releaseReserve,
-  reserveBytes,
-} from '../../src/node/storage/common/reserve.ts';
+import { fillReserve, isReserveSpent, releaseReserve, reserveBytes } from '../../src/node/storage/reserve.ts';
 import type {
   Storage,
   StorageError,
   StoredState,
   StoreIdentity,
   WriteBatch,
-} from '../../src/node/storage/common/storage.ts';
+} from '../../src/node/storage/storage.ts';
 import firstDatabase from '../fixtures/0.0.1/indexeddb.json';
 import { FIXTURE_MEMBERS, restoreDatabase, stateOf, WRITTEN } from '../support/stored-fixtures.ts';
 import { batch, command, entries, snapshotAt, storageContract } from '../contracts/storage-suite.ts';

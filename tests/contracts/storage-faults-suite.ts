@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { StorageError, type Storage } from '../../src/node/storage/common/storage.ts';
+import { StorageError, type Storage } from '../../src/node/storage/storage.ts';
 import {
   batchFor,
   changes,

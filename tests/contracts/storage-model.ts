@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { NO_REGISTERS, type Register, type ReplicaState } from '../../src/core/abd/register.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import type { HardState, LogEntry, RaftSnapshot } from '../../src/core/raft/log-entry.ts';
-import type { Storage, WriteBatch } from '../../src/node/storage/common/storage.ts';
+import type { Storage, WriteBatch } from '../../src/node/storage/storage.ts';
 import { entries, snapshotAt } from './storage-suite.ts';
 
 /** What a store must hold. It may also keep entries that the snapshot covers. */

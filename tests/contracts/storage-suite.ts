@@ -4,7 +4,7 @@ import { NO_REGISTERS, type Register } from '../../src/core/abd/register.ts';
 import { crc32 } from '../../src/core/raft/checksum.ts';
 import type { LogEntry, HardState, RaftSnapshot } from '../../src/core/raft/log-entry.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
-import type { Storage, StoredState, WriteBatch } from '../../src/node/storage/common/storage.ts';
+import type { Storage, StoredState, WriteBatch } from '../../src/node/storage/storage.ts';
 
 /** A store to test, and how to open it again where what it stores outlives it. */
 export interface StoreUnderTest {

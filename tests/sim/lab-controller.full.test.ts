@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { createRandom, nextInteger } from '../../src/core/common/random.ts';
 import { CHALLENGES } from '../../src/lab/simulated/challenges.ts';
 import { perform } from '../../src/lab/shell/perform.ts';
-import { LESSONS } from '../../src/lab/lessons/common/catalog.ts';
+import { LESSONS } from '../../src/lab/lessons/catalog.ts';
 import { screensOf } from '../../src/lab/lessons/screens.ts';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
 import { keep, restore } from '../../src/lab/shell/simulated-page.ts';

@@ -1,5 +1,5 @@
 import type { StoredRegisters } from '../../src/core/abd/register.ts';
-import type { Storage, StoredState, WriteBatch } from '../../src/node/storage/common/storage.ts';
+import type { Storage, StoredState, WriteBatch } from '../../src/node/storage/storage.ts';
 
 /** Completes writes when the test says so. */
 export class HeldStorage implements Storage {

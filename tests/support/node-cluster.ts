@@ -14,7 +14,7 @@ import { pageTime } from '../../src/lab/model/page-time.ts';
 import { linkCounters } from '../../src/lab/real/tabs/remote-nodes.ts';
 import type { ShownNodeState, PageView } from '../../src/lab/model/view.ts';
 import { MemoryStorage } from '../../src/node/storage/memory.ts';
-import type { Storage } from '../../src/node/storage/common/storage.ts';
+import type { Storage } from '../../src/node/storage/storage.ts';
 import { liveRole, type LabStatus } from '../../src/lab/node/contract.ts';
 import { LabNode } from '../../src/lab/node/lab-node.ts';
 import type { ItemsResult } from '../../src/node/contract/contract.ts';

@@ -7,7 +7,7 @@ import { MOVING_VOTES, PROFILES, type Profile } from '../../src/core/raft/profil
 import { createRandom } from '../../src/core/common/random.ts';
 import { createReplica, type Replica } from '../../src/node/replica/replica.ts';
 import { MemoryStorage } from '../../src/node/storage/memory.ts';
-import type { Storage, StoredState } from '../../src/node/storage/common/storage.ts';
+import type { Storage, StoredState } from '../../src/node/storage/storage.ts';
 import { createMemoryLink } from './memory-carrier.ts';
 import type { Carrier } from '../../src/node/transport/link.ts';
 import { MemberLink } from '../../src/node/transport/member-link.ts';

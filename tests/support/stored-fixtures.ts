@@ -1,8 +1,8 @@
 import { KeyValueMachine } from '../../src/core/kv/machine.ts';
 import { SessionMachine } from '../../src/core/session/machine.ts';
 import { applyEntry } from '../../src/node/driver/state-machine.ts';
-import { wholeSnapshot } from '../../src/node/storage/common/extent.ts';
-import type { Storage, StoreIdentity } from '../../src/node/storage/common/storage.ts';
+import { wholeSnapshot } from '../../src/node/storage/extent.ts';
+import type { Storage, StoreIdentity } from '../../src/node/storage/storage.ts';
 import type firstDatabase from '../fixtures/0.0.1/indexeddb.json';
 
 const memberOf = (commit: string): StoreIdentity => ({

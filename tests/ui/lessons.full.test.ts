@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import { LESSONS } from '../../src/lab/lessons/common/catalog.ts';
+import { LESSONS } from '../../src/lab/lessons/catalog.ts';
 import '../../src/lab/shell/app.ts';
 import type { LabApp } from '../../src/lab/shell/app.ts';
 import './all-views.ts';

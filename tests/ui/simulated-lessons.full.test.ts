@@ -2,12 +2,12 @@ import { afterEach, describe, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import './all-views.ts';
 import { namedIn } from '../../src/lab/texts/narration.ts';
-import { LESSONS } from '../../src/lab/lessons/common/catalog.ts';
+import { LESSONS } from '../../src/lab/lessons/catalog.ts';
 import { LabApp } from '../../src/lab/shell/app.ts';
 import '../../src/lab/common/look/theme.css';
 import { SimulatedController } from '../../src/lab/simulated/controller.ts';
 import '../../src/lab/shell/simulated-page.ts';
-import { nextTask } from '../../src/node/storage/common/tasks.ts';
+import { nextTask } from '../../src/node/storage/tasks.ts';
 import { expectInSight } from './reachable.ts';
 
 let app: LabApp;

@@ -127,7 +127,7 @@ test('each public call has a doc comment and one entry in the reference', () => 
     ...declarationsIn('src/rooms/library/api/guest-link.ts').filter(({ name }) => name === 'isGuestLink'),
     ...declarationsIn('src/rooms/library/api/taken-link.ts').filter(({ name }) => name === 'takeLink'),
     ...declarationsIn('src/rooms/library/api/link-text.ts').filter(({ name }) => name === 'redactLinks'),
-    ...declarationsIn('src/rooms/library/actions/common/types.ts', ['Actions']),
+    ...declarationsIn('src/rooms/library/actions/types.ts', ['Actions']),
     ...declarationsIn('src/tab/api/types.ts', ['Shared']).filter(({ name }) => name !== 'locks'),
     ...declarationsIn('src/rooms/library/api/types.ts', ['Cluster']),
     ...declarationsIn('src/tab/api/types.ts', ['LockManager']).map((call) => ({

@@ -50,7 +50,7 @@ export const AREAS: Readonly<Record<string, Area>> = {
     'src/node/driver/snapshot-decoder.ts',
     'src/node/driver/snapshot-receiver.ts',
     ['src/node/driver/driver.ts', /^(#sendChunk|snapshotDeps)$/],
-    'src/node/storage/common/chunks.ts',
+    'src/node/storage/chunks.ts',
     ['src/node/storage/wal/log.ts', /^(stage|discard|read|#readChunk|snapshotOf)$/],
     'src/node/replica/load-state.ts',
   ],

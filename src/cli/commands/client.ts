@@ -7,7 +7,7 @@ import { formatHistory } from '../../instruments/check/history/history.ts';
 import { endpointOf, type Algorithm } from '../../lab/model/endpoint.ts';
 import { countOf, endOf } from '../../lab/consistency/report.ts';
 import { runTest } from '../../lab/consistency/runner.ts';
-import { findTest, SCENARIOS, TESTS } from '../../lab/consistency/common/catalog.ts';
+import { findTest, SCENARIOS, TESTS } from '../../lab/consistency/catalog.ts';
 import { FAULT_KINDS } from '../../lab/consistency/tests/faults.ts';
 import { shellOption } from '../../shared/text/shell.mjs';
 import { DRIVEN_ACTIONS, DrivenCluster } from '../drive/driven-cluster.ts';

@@ -1,4 +1,4 @@
-import { LESSONS } from '../lessons/common/catalog.ts';
+import { LESSONS } from '../lessons/catalog.ts';
 import { screensOf } from '../lessons/screens.ts';
 import type { LessonScene, ClassScene } from '../model/classroom.ts';
 import type { BriefEntry } from '../node/contract.ts';

@@ -1,6 +1,6 @@
 import type { TestObstacle } from '../model/api.ts';
 import type { ClusterCondition, MemberAction } from '../model/cluster-port.ts';
-import { RULE_PREFIX } from './common/catalog.ts';
+import { RULE_PREFIX } from './catalog.ts';
 
 type Halt = Exclude<ClusterCondition['nodes'][number]['state'], 'running'>;
 

@@ -4,8 +4,8 @@ import type { TestReport, TestRunOptions, Tabraft, TestObstacle } from '../model
 import type { ClusterCondition, ClusterPort, MemberAction } from '../model/cluster-port.ts';
 import { runsOf } from './report.ts';
 import type { TestResult } from './runner.ts';
-import type { TestOptions, TestProgress } from './common/test-run.ts';
-import { findTest, TESTS, type TestName } from './common/catalog.ts';
+import type { TestOptions, TestProgress } from './test-run.ts';
+import { findTest, TESTS, type TestName } from './catalog.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { pageTimeOf } from '../model/page-time.ts';
 import type { TestView } from '../model/view.ts';

@@ -16,10 +16,10 @@ import {
   TestRun,
   type TestOptions,
   type TestRunDeps,
-} from './common/test-run.ts';
-import type { TestName } from './common/catalog.ts';
-import { reviewModule, untilModuleRuns } from './common/module-watch.ts';
-import { sleep } from './common/client.ts';
+} from './test-run.ts';
+import type { TestName } from './catalog.ts';
+import { reviewModule, untilModuleRuns } from './module-watch.ts';
+import { sleep } from './client.ts';
 import { WatchedPort } from './watched-port.ts';
 import {
   duplicatedReplies,

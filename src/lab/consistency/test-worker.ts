@@ -1,7 +1,7 @@
 import * as Comlink from 'comlink';
 import type { Failure, TracePage } from '../model/api.ts';
 import type { ClusterPort } from '../model/cluster-port.ts';
-import { TraceMonitor } from './common/trace-monitor.ts';
+import { TraceMonitor } from './trace-monitor.ts';
 import { runTest } from './runner.ts';
 import type { TestWorkerApi } from './page-tests.ts';
 

@@ -3,7 +3,7 @@ import type { ClusterCondition, ClusterPort, MemberAction } from '../model/clust
 import { runChartOf, type RunChart, type FaultPeriod, type TimedRequest } from '../model/run-chart.ts';
 import type { Method } from '../model/endpoint.ts';
 import { ObstacleFinder } from './obstacles.ts';
-import { RULE_PREFIX } from './common/catalog.ts';
+import { RULE_PREFIX } from './catalog.ts';
 
 /** A test gives up if it gets no response for this long while an obstacle is present. */
 const STALL_MS = 10_000;

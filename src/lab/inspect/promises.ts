@@ -13,7 +13,7 @@ import { RevealEvent } from '../common/reveal.ts';
 import { timeOfDay } from '../common/time-labels.ts';
 import type { LiveNodesView } from '../model/view.ts';
 import type { ShownCluster } from '../playback/cluster-at.ts';
-import { ClusterView } from './common/cluster-view.ts';
+import { ClusterView } from './cluster-view.ts';
 import { titleOf } from './tests/words.ts';
 import * as text from '../texts/inspect.ts';
 import * as views from '../texts/views.ts';

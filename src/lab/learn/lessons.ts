@@ -2,7 +2,7 @@ import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import * as text from '../texts/learn.ts';
 import * as views from '../texts/views.ts';
-import { LESSONS, whyCannotStart, type LessonDescription } from '../lessons/common/catalog.ts';
+import { LESSONS, whyCannotStart, type LessonDescription } from '../lessons/catalog.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';

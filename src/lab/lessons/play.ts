@@ -1,5 +1,5 @@
-import { LESSONS, type LessonName } from './common/catalog.ts';
-import type { LessonScript } from './common/run.ts';
+import { LESSONS, type LessonName } from './catalog.ts';
+import type { LessonScript } from './run.ts';
 import { figure8 } from './scripts/figure-8.ts';
 import { leaderDies } from './scripts/leader-dies.ts';
 import { lostWrite } from './scripts/lost-write.ts';
@@ -9,8 +9,8 @@ import { staleRead } from './scripts/stale-read.ts';
 import { twoLeaders } from './scripts/two-leaders.ts';
 
 /** The code that plays lessons. A page loads it with the first lesson. */
-export { whyCannotStart } from './common/catalog.ts';
-export { LessonRun } from './common/run.ts';
+export { whyCannotStart } from './catalog.ts';
+export { LessonRun } from './run.ts';
 
 const SCRIPTS: Readonly<Record<LessonName, LessonScript>> = {
   'one-value': oneValue,

@@ -1,7 +1,7 @@
 import { messageOf } from '../../core/common/error-text.ts';
 import { scriptOf } from '../../shared/base/script-keys.ts';
-import type { LessonRun } from './common/run.ts';
-import type { StageDeps } from './common/stage.ts';
+import type { LessonRun } from './run.ts';
+import type { StageDeps } from './stage.ts';
 import type { ClientCall, LessonAct, LessonView, PageView } from '../model/view.ts';
 import * as text from '../texts/shell.ts';
 

@@ -1,5 +1,5 @@
 import type { KeyValueMachine } from '../../core/kv/machine.ts';
-import { nextTask } from '../../node/storage/common/tasks.ts';
+import { nextTask } from '../../node/storage/tasks.ts';
 import { firstAt } from '../../shared/base/first-at.ts';
 import type { StatesExcerpt, StatesRow } from './contract.ts';
 

@@ -22,7 +22,7 @@ import type { QuotaState } from '../../node/space/space.ts';
 import { systemClock, wallClock } from '../../shared/base/clock.ts';
 import type { DriverEvent } from '../../node/driver/driver.ts';
 import type { Consistency, Failure, SessionResult, WriteResult } from '../../shared/base/results.ts';
-import type { StorageError } from '../../node/storage/common/storage.ts';
+import type { StorageError } from '../../node/storage/storage.ts';
 import type { Stamp, Tracer } from '../../instruments/trace/log/tracer.ts';
 import { CapturedStates } from './captured-states.ts';
 import type {

@@ -4,7 +4,7 @@ import type { FaultRule } from '../../shared/config/fault-rule.ts';
 import { statusKeyOf, WorkerMain, type HostedParts, type NodeKind } from '../../node/worker-main.ts';
 import type { StoredIdentity } from '../../node/platform/stores.ts';
 import { after, wallClock } from '../../shared/base/clock.ts';
-import { whyNoPrivateFiles } from '../../node/storage/common/private-files.ts';
+import { whyNoPrivateFiles } from '../../node/storage/private-files.ts';
 import { deleteStoredTrace, openOpfsTrace } from '../../instruments/trace/log/opfs-store.ts';
 import { countRun, deleteRunCount } from '../../instruments/trace/log/run-counter.ts';
 import { sample } from '../../instruments/trace/events/sample.ts';

@@ -25,7 +25,7 @@ import { LabCallLog, NoticeLog } from './logs.ts';
 import { foundNext, takeCreation } from './viewers/link.ts';
 import type { ClusterPort } from '../model/cluster-port.ts';
 import { isOfLesson } from '../model/script-rules.ts';
-import { RULE_PREFIX } from '../consistency/common/catalog.ts';
+import { RULE_PREFIX } from '../consistency/catalog.ts';
 import { SavedTests, Tests } from '../consistency/page-tests.ts';
 import { StoragePersistence } from './persistence.ts';
 import { LabHandle, NO_NODE } from './tabs/lab-handle.ts';

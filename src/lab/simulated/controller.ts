@@ -13,7 +13,7 @@ import type { Moments } from '../playback/moments.ts';
 import { Playback } from '../playback/playback.ts';
 import type { ClusterPort } from '../model/cluster-port.ts';
 import { afterLesson, LessonPlayer } from '../lessons/player.ts';
-import { disorderIn, sceneOf } from '../lessons/common/scene.ts';
+import { disorderIn, sceneOf } from '../lessons/scene.ts';
 import type { StatesExcerpt } from '../node/contract.ts';
 import { excerptOf } from '../node/excerpt.ts';
 import { pageTime } from '../model/page-time.ts';

@@ -6,7 +6,7 @@ import { scriptIn } from '../../sim/steered/link.ts';
 import { MAX_ACTS, type Act, type Script, type Setup, type Step } from '../../sim/steered/script.ts';
 import type { Goal, Milestone, SteeredRun } from '../../sim/steered/steered-run.ts';
 import { SteeredTimeline } from '../../sim/steered/timeline.ts';
-import { nextTask } from '../../node/storage/common/tasks.ts';
+import { nextTask } from '../../node/storage/tasks.ts';
 import type { SimulatedView } from '../model/simulation.ts';
 import type { World } from '../../sim/world/world.ts';
 

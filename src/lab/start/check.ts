@@ -13,7 +13,7 @@ import * as text from '../texts/start.ts';
 import { changesOneKey, isKnownOp } from '../../core/kv/ops.ts';
 import { scriptOf } from '../../shared/base/script-keys.ts';
 import { countOf } from '../consistency/report.ts';
-import { RULE_PREFIX } from '../consistency/common/catalog.ts';
+import { RULE_PREFIX } from '../consistency/catalog.ts';
 import { cellAt } from '../model/cells.ts';
 import { isOfLesson } from '../model/script-rules.ts';
 

@@ -1,6 +1,6 @@
 import type { Register } from '../../core/abd/register.ts';
 import { totalBytes } from '../../core/raft/log.ts';
-import type { Storage, WriteBatch } from '../storage/common/storage.ts';
+import type { Storage, WriteBatch } from '../storage/storage.ts';
 
 interface Waiting {
   readonly batch: WriteBatch;

@@ -8,7 +8,7 @@ import { uneventfulTicks } from '../../core/raft/idle.ts';
 import { isSpaceScarce } from '../../core/raft/size-limit.ts';
 import { isSameSnapshot, type Raft } from '../../core/raft/state.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import { StorageError, type Storage } from '../storage/common/storage.ts';
+import { StorageError, type Storage } from '../storage/storage.ts';
 import type { Clock, InShortTasks } from '../../shared/base/clock.ts';
 import { CommitIndexWriter } from './commit-index-writer.ts';
 import { Disk } from './disk.ts';

@@ -10,7 +10,7 @@ import type { RegisterMessage } from '../../core/abd/message.ts';
 import type { Registers } from '../../core/abd/registers.ts';
 import type { MemberId, RequestId } from '../../core/common/ids.ts';
 import { encodeEnvelope } from '../../core/session/envelope.ts';
-import { NO_CHANGES } from '../storage/common/storage.ts';
+import { NO_CHANGES } from '../storage/storage.ts';
 import type { Clock } from '../../shared/base/clock.ts';
 import type { Disk } from './disk.ts';
 import { Outbox } from './outbox.ts';

@@ -1,7 +1,7 @@
 import { concatenate } from '../../core/common/bytes.ts';
 import type { Input } from '../../core/raft/interface.ts';
 import type { SnapshotMetadata } from '../../core/raft/log-entry.ts';
-import type { StagingStorage } from '../storage/common/storage.ts';
+import type { StagingStorage } from '../storage/storage.ts';
 import type { InShortTasks } from '../../shared/base/clock.ts';
 import { SnapshotDecoder } from './snapshot-decoder.ts';
 import type { StateMachine } from './state-machine.ts';

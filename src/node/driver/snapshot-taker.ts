@@ -1,7 +1,7 @@
 import { concatenate } from '../../core/common/bytes.ts';
 import { joinedChecksum } from '../../core/raft/checksum.ts';
 import type { Input } from '../../core/raft/interface.ts';
-import type { StagingStorage } from '../storage/common/storage.ts';
+import type { StagingStorage } from '../storage/storage.ts';
 import type { StateMachine } from './state-machine.ts';
 
 /**

@@ -1,5 +1,5 @@
 import { NewerVersionError } from '../../core/common/cluster-version.ts';
-import { StorageError } from '../storage/common/storage.ts';
+import { StorageError } from '../storage/storage.ts';
 
 /**
  * Identifies a stop reason, so that no caller depends on the wording of its message.

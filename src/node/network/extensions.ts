@@ -7,7 +7,7 @@ import type { Pinger } from '../round-trips/pinger.ts';
 import type { LinkStamps } from '../transport/stamps.ts';
 import type { SeenWrite } from '../contract/contract.ts';
 import type { NewerData } from '../operations/local-reads.ts';
-import type { StoredState } from '../storage/common/storage.ts';
+import type { StoredState } from '../storage/storage.ts';
 import type { Follow } from '../operations/page-write.ts';
 import type { CreateMachine, NodeHooks, NodeParts, Replica } from '../replica/replica.ts';
 import type { LinkGuard, LinkTable } from './links.ts';

@@ -14,7 +14,7 @@ import { Comeback } from '../driver/comeback.ts';
 import { FullDisks } from '../driver/full-disks.ts';
 import { Pinger } from '../round-trips/pinger.ts';
 import { slowestRoundTripMs, writeRoundTripMs } from '../round-trips/round-trips.ts';
-import type { Storage, StorageError } from '../storage/common/storage.ts';
+import type { Storage, StorageError } from '../storage/storage.ts';
 import { WITHOUT_STAMPS, type LinkStamps } from '../transport/stamps.ts';
 import type { NodeNotice, NodeStatus, Role } from '../contract/contract.ts';
 import { createReplica, createState, type Replica, type NodeHooks } from '../replica/replica.ts';

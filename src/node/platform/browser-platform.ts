@@ -1,6 +1,6 @@
 import { createId } from '../../shared/base/base64url.ts';
 import { deviceClock } from '../../shared/base/clock.ts';
-import { inShortTasks } from '../storage/common/tasks.ts';
+import { inShortTasks } from '../storage/tasks.ts';
 import { BroadcastNetwork } from '../transport/broadcast.ts';
 import type { WorkerPlatform } from './platform.ts';
 import { SharedSpace } from '../space/shared-space.ts';

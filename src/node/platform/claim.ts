@@ -1,5 +1,5 @@
 import type { MemberId } from '../../core/common/ids.ts';
-import { deleted, ranElsewhere } from '../storage/common/errors.ts';
+import { deleted, ranElsewhere } from '../storage/errors.ts';
 import type { ClaimOptions } from '../contract/contract.ts';
 import type { WorkerPlatform } from './platform.ts';
 

@@ -1,7 +1,7 @@
 import { messageOf } from '../../core/common/error-text.ts';
 import { adviceForLinkedFile } from '../../shared/base/vite-advice.ts';
 import type * as Opfs from '../storage/opfs-storage.ts';
-import { StorageError } from '../storage/common/storage.ts';
+import { StorageError } from '../storage/storage.ts';
 
 const GENERAL =
   'tabraft’s worker-opfs.js must be next to worker.js. ' +

@@ -9,8 +9,8 @@ import { MemoryStorage } from '../storage/memory.ts';
 import { deleteOpfsMember, listOpfsMembers } from '../storage/opfs.ts';
 import { explained } from '../storage/opfs-layout.ts';
 import { recordOpfsUse } from '../storage/opfs-use.ts';
-import { whyNoPrivateFiles } from '../storage/common/private-files.ts';
-import type { FreeSpace, Storage, StorageError } from '../storage/common/storage.ts';
+import { whyNoPrivateFiles } from '../storage/private-files.ts';
+import type { FreeSpace, Storage, StorageError } from '../storage/storage.ts';
 import type { StorageKind } from '../contract/contract.ts';
 import { loadOpfs } from './load-opfs.ts';
 

@@ -5,7 +5,7 @@ import { crc32 } from '../../core/raft/checksum.ts';
 import { firstConfiguration } from '../../core/raft/configuration.ts';
 import { SessionMachine } from '../../core/session/machine.ts';
 import { applyEntry } from '../driver/state-machine.ts';
-import type { WriteBatch } from '../storage/common/storage.ts';
+import type { WriteBatch } from '../storage/storage.ts';
 import type { Replica } from './replica.ts';
 
 /**

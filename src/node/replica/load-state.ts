@@ -7,10 +7,10 @@ import {
 import { storedVersion } from '../../core/raft/cluster-versions.ts';
 import type { SnapshotMetadata } from '../../core/raft/log-entry.ts';
 import { applyEntry } from '../driver/state-machine.ts';
-import { corrupt, newerVersion } from '../storage/common/errors.ts';
-import { CHUNK_BYTES } from '../storage/common/chunks.ts';
-import type { StagingStorage, Storage } from '../storage/common/storage.ts';
-import { inShortTasks } from '../storage/common/tasks.ts';
+import { corrupt, newerVersion } from '../storage/errors.ts';
+import { CHUNK_BYTES } from '../storage/chunks.ts';
+import type { StagingStorage, Storage } from '../storage/storage.ts';
+import { inShortTasks } from '../storage/tasks.ts';
 import { createState, type NodeParts, type NodeState } from './replica.ts';
 
 /** Read many chunks at once, because starting a database read takes longer than reading one chunk. */

@@ -7,8 +7,8 @@ import type { RaftOptions } from '../../core/raft/interface.ts';
 import { MAX_STATE_BYTES, type Payload } from '../../core/raft/log-entry.ts';
 import { PROFILES, type Profile } from '../../core/raft/profiles.ts';
 import { mixSeed } from '../../core/common/random.ts';
-import { CHUNK_BYTES } from '../storage/common/chunks.ts';
-import type { Storage } from '../storage/common/storage.ts';
+import { CHUNK_BYTES } from '../storage/chunks.ts';
+import type { Storage } from '../storage/storage.ts';
 import { firstWrite, type BootstrapState } from './bootstrap-state.ts';
 
 /** How often a node repeats its join request until it is added to the cluster. */

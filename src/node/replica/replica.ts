@@ -23,7 +23,7 @@ import {
   type SessionLimits,
 } from '../session/session.ts';
 import type { StateMachine } from '../driver/state-machine.ts';
-import type { Storage, StoredState } from '../storage/common/storage.ts';
+import type { Storage, StoredState } from '../storage/storage.ts';
 import { createOwnCalls, type OwnCalls } from './own-calls.ts';
 
 /** How long to wait for a new leader to open this node's session. */

@@ -1,6 +1,6 @@
 import { systemClock } from '../../shared/base/clock.ts';
 import { estimateStorage } from '../../shared/base/estimate-storage.ts';
-import { fillReserve, isReserveSpent, releaseReserve, reserveBytes } from '../storage/common/reserve.ts';
+import { fillReserve, isReserveSpent, releaseReserve, reserveBytes } from '../storage/reserve.ts';
 import { Space, type QuotaState, type SpaceDeps } from './space.ts';
 
 /**

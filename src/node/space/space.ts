@@ -6,7 +6,7 @@ import type { Clock } from '../../shared/base/clock.ts';
  */
 export type QuotaState = 'ample' | 'low' | 'short';
 
-/** Filler data that the site stores in advance, and deletes when it needs space (`storage/common/reserve.ts`). */
+/** Filler data that the site stores in advance, and deletes when it needs space (`storage/reserve.ts`). */
 export interface Reserve {
   /** Whether the reserve was released, and has not been refilled since. */
   isSpent(): Promise<boolean>;

@@ -5,8 +5,8 @@ import {
   type StoredRegisters,
 } from '../../core/abd/register.ts';
 import type { LogEntry, HardState, RaftSnapshot } from '../../core/raft/log-entry.ts';
-import { checkBatch, wholeSnapshot, type LogExtent } from './common/extent.ts';
-import { StorageError, type Storage, type StoredState, type WriteBatch } from './common/storage.ts';
+import { checkBatch, wholeSnapshot, type LogExtent } from './extent.ts';
+import { StorageError, type Storage, type StoredState, type WriteBatch } from './storage.ts';
 
 /** The content of a store, as plain values. */
 export class StoredImage {

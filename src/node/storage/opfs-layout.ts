@@ -1,6 +1,6 @@
-import { storageError } from './common/errors.ts';
-import { isHeld, removePrivateEntry } from './common/private-files.ts';
-import { StorageError, type StoreIdentity } from './common/storage.ts';
+import { storageError } from './errors.ts';
+import { isHeld, removePrivateEntry } from './private-files.ts';
+import { StorageError, type StoreIdentity } from './storage.ts';
 
 /** Where members are stored in OPFS. Each has a directory in that of its cluster, with the files of its log. */
 

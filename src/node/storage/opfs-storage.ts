@@ -1,4 +1,4 @@
-import { deleted, storageError } from './common/errors.ts';
+import { deleted, storageError } from './errors.ts';
 import { creationMark, explained, FILES, removeMemberEntries, ROOT } from './opfs-layout.ts';
 import {
   existingDirectory,
@@ -6,8 +6,8 @@ import {
   openPrivateFiles,
   privateDirectory,
   removePrivateEntry,
-} from './common/private-files.ts';
-import { StorageError, type FreeSpace, type Storage, type StoreIdentity } from './common/storage.ts';
+} from './private-files.ts';
+import { StorageError, type FreeSpace, type Storage, type StoreIdentity } from './storage.ts';
 import { openLogStorage } from './wal/storage.ts';
 
 const MAX_DEAD_BYTES = 4_194_304;

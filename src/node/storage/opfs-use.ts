@@ -1,6 +1,6 @@
 import { openDB } from 'idb';
-import { listDatabases } from './common/databases.ts';
-import { privateRoot } from './common/private-files.ts';
+import { listDatabases } from './databases.ts';
+import { privateRoot } from './private-files.ts';
 
 /**
  * Tells a browser without OPFS from one whose OPFS has failed. Both reject `getDirectory()`, with the same errors, so an

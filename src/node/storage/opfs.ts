@@ -1,5 +1,5 @@
-import { isPrivateFileEmpty, privateEntries, removePrivateEntry } from './common/private-files.ts';
-import type { StoreIdentity } from './common/storage.ts';
+import { isPrivateFileEmpty, privateEntries, removePrivateEntry } from './private-files.ts';
+import type { StoreIdentity } from './storage.ts';
 import { creationMark, explained, FILES, removeMemberEntries, ROOT } from './opfs-layout.ts';
 import { mayHaveOpfsMembers } from './opfs-use.ts';
 

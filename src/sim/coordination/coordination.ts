@@ -2,7 +2,7 @@ import type { HistoryEvent } from '../../instruments/check/history/history.ts';
 import { Recorder } from '../../instruments/check/history/recorder.ts';
 import type { Lock } from '../../tab/index.ts';
 import type { StoredChange } from '../../core/kv/history.ts';
-import { nextTask } from '../../node/storage/common/tasks.ts';
+import { nextTask } from '../../node/storage/tasks.ts';
 import type { AssembledParts } from '../common/assembled-parts.ts';
 import type { SimNode } from '../nodes/node.ts';
 import type { Process, Scheduler } from '../common/scheduler.ts';

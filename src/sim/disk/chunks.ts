@@ -1,8 +1,8 @@
 import { concatenate } from '../../core/common/bytes.ts';
 import { crc32 } from '../../core/raft/checksum.ts';
 import type { RaftSnapshot } from '../../core/raft/log-entry.ts';
-import { StoredChunks, type StoredChunk } from '../../node/storage/common/chunks.ts';
-import type { WriteBatch } from '../../node/storage/common/storage.ts';
+import { StoredChunks, type StoredChunk } from '../../node/storage/chunks.ts';
+import type { WriteBatch } from '../../node/storage/storage.ts';
 import { TraceHash } from '../../instruments/trace/events/hash.ts';
 
 /** The chunks of large snapshots on a simulated disk, as a browser's database holds them. */

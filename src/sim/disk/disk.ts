@@ -10,8 +10,8 @@ import {
   type Storage,
   type StoredState,
   type WriteBatch,
-} from '../../node/storage/common/storage.ts';
-import type { StoredChunks } from '../../node/storage/common/chunks.ts';
+} from '../../node/storage/storage.ts';
+import type { StoredChunks } from '../../node/storage/chunks.ts';
 import { SimLog, type SimLogOptions, type StagedChunk } from './log.ts';
 import { SimChunks } from './chunks.ts';
 import type { Process, Scheduler } from '../common/scheduler.ts';

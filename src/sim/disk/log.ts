@@ -1,7 +1,7 @@
 import type { HeldSnapshot } from '../../core/raft/log-entry.ts';
 import { createRandom, nextInteger, type Random } from '../../core/common/random.ts';
 import type { StoredImage } from '../../node/storage/memory.ts';
-import { StorageError, type WriteBatch } from '../../node/storage/common/storage.ts';
+import { StorageError, type WriteBatch } from '../../node/storage/storage.ts';
 import { FileReader } from '../../node/storage/wal/file.ts';
 import { FRAME_BYTES, readHead } from '../../node/storage/wal/format.ts';
 import { WriteAheadLog, type LogFiles } from '../../node/storage/wal/log.ts';

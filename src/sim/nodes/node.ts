@@ -17,7 +17,7 @@ import type { RegisterRouter } from '../../node/driver/register-router.ts';
 import type { Lease } from '../../node/session/lease.ts';
 import type { NodeSession } from '../../node/session/session.ts';
 import type { StateMachine } from '../../node/driver/state-machine.ts';
-import type { Storage } from '../../node/storage/common/storage.ts';
+import type { Storage } from '../../node/storage/storage.ts';
 import type { Stamp, Tracer } from '../../instruments/trace/log/tracer.ts';
 import type { AssembledParts } from '../common/assembled-parts.ts';
 import type { CrashOutcome, SimDisk } from '../disk/disk.ts';

@@ -1,5 +1,5 @@
 import type { Page } from '@playwright/test';
-import { LESSONS } from '../../../src/lab/lessons/common/catalog.ts';
+import { LESSONS } from '../../../src/lab/lessons/catalog.ts';
 import { agreedLeader, expect, goTo, openCluster, openTabs, test, type Tab } from '../support/fixtures.ts';
 import { answers, goOn, lesson, next, sentence } from '../support/lesson-reader.ts';
 import { shareCluster } from '../support/shared-cluster.ts';

@@ -1,5 +1,5 @@
 import { messageOf } from '../../../src/core/common/error-text.ts';
-import { LESSONS, whyCannotStart } from '../../../src/lab/lessons/common/catalog.ts';
+import { LESSONS, whyCannotStart } from '../../../src/lab/lessons/catalog.ts';
 import { canHeal } from '../../../src/lab/diagram/stage/can-heal.ts';
 import { claimsOf, Judge, KEYS } from './judge.ts';
 import type { LabTab } from './lab-tab.ts';

@@ -1,5 +1,5 @@
 import type { Cluster, ClusterError } from '../../../src/rooms/library/index.ts';
-import { corrupt } from '../../../src/node/storage/common/errors.ts';
+import { corrupt } from '../../../src/node/storage/errors.ts';
 import { memberLock } from '../../../src/node/platform/claim.ts';
 import type { SimBrowser } from '../../../src/rooms/simulated-browser/device/browser.ts';
 import type { SimTab } from '../../../src/rooms/simulated-browser/tab.ts';

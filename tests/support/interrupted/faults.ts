@@ -1,5 +1,5 @@
-import { corrupt, unreadable } from '../../../src/node/storage/common/errors.ts';
-import type { StorageError } from '../../../src/node/storage/common/storage.ts';
+import { corrupt, unreadable } from '../../../src/node/storage/errors.ts';
+import type { StorageError } from '../../../src/node/storage/storage.ts';
 import type { Operation } from './operations.ts';
 import type { Scene } from './scene.ts';
 import { deleteEachRoom, signOut } from './sign-out.ts';

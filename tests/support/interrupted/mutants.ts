@@ -10,7 +10,7 @@ import { AppliedWrites } from '../../../src/node/calls/applied-writes.ts';
 import { Disk } from '../../../src/node/driver/disk.ts';
 import { SiteStorage } from '../../../src/rooms/simulated-browser/device/site-storage.ts';
 import { both, patch, type TabMutant } from '../../sim/scenarios/tabs/patch.ts';
-import type { WriteBatch } from '../../../src/node/storage/common/storage.ts';
+import type { WriteBatch } from '../../../src/node/storage/storage.ts';
 import type { Sweep } from './sweep.ts';
 
 /** `breaks` is a part of the error with which the sweep fails. */

@@ -1,7 +1,7 @@
 import type { Catalog } from '../../../src/rooms/library/platform.ts';
 import type { SimBrowser, SimProfile } from '../../../src/rooms/simulated-browser/device/browser.ts';
 import type { Thread } from '../../../src/sim/threads/thread.ts';
-import type { Storage, StorageError } from '../../../src/node/storage/common/storage.ts';
+import type { Storage, StorageError } from '../../../src/node/storage/storage.ts';
 
 export interface StorageStep {
   readonly name: string;

@@ -11,7 +11,7 @@ import {
   type HostedReplica,
 } from '../../../src/node/worker-main.ts';
 import { MemoryStorage } from '../../../src/node/storage/memory.ts';
-import { StorageError } from '../../../src/node/storage/common/storage.ts';
+import { StorageError } from '../../../src/node/storage/storage.ts';
 import { id } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { nodeStatus } from '../../support/node-status.ts';

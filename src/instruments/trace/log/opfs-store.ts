@@ -6,7 +6,7 @@ import {
   removePrivateEntry,
   whyNoPrivateFiles,
   writeAll,
-} from '../../../node/storage/common/private-files.ts';
+} from '../../../node/storage/private-files.ts';
 import { findNext, type TraceChunk, type TraceStore } from './store.ts';
 
 /** The position of a chunk's bytes. */

@@ -2,7 +2,7 @@ import type { HistoryEvent } from '../../../instruments/check/history/history.ts
 import { Recorder, type RecordedRequest } from '../../../instruments/check/history/recorder.ts';
 import type { StoreTransaction } from '../../../instruments/check/history/store-request.ts';
 import type { TransactionResult } from '../../../tab/index.ts';
-import type { TestRun } from '../common/test-run.ts';
+import type { TestRun } from '../test-run.ts';
 import type { LibraryAgentCalls } from './agent.ts';
 
 type Arguments<N extends keyof LibraryAgentCalls> =

@@ -1,5 +1,5 @@
 import type { WatchBatch, Entry, KeyChange } from '../../../tab/index.ts';
-import { TestFailure } from '../common/test-run.ts';
+import { TestFailure } from '../test-run.ts';
 import type { Caller } from './caller.ts';
 import { nextInteger } from '../../../core/common/random.ts';
 

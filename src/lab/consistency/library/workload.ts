@@ -1,6 +1,6 @@
 import type { HistoryEvent } from '../../../instruments/check/history/history.ts';
 import { nextFraction, nextInteger } from '../../../core/common/random.ts';
-import type { TestRun } from '../common/test-run.ts';
+import type { TestRun } from '../test-run.ts';
 import { plural } from '../../../shared/text/plural.ts';
 import { Bank, describeChanges, TestMirror } from './mirror.ts';
 import { Caller } from './caller.ts';

@@ -1,6 +1,6 @@
 import type { FaultRule, WriteResult } from '../../model/api.ts';
-import type { TestRun } from '../common/test-run.ts';
-import { shown } from '../common/words.ts';
+import type { TestRun } from '../test-run.ts';
+import { shown } from '../words.ts';
 
 // Scenarios for a user's algorithm. They know nothing about its protocol, so they drop each of its message types in
 // turn. One of them is the message that spreads a write, and without it, the write reaches only its own member. The

@@ -1,9 +1,9 @@
 import type { MessageType } from '../../../core/message.ts';
 import type { FaultRule, WriteResult } from '../../model/api.ts';
 import { STEP_MS } from '../../model/script-driver.ts';
-import type { TestClient } from '../common/client.ts';
-import type { TestRun } from '../common/test-run.ts';
-import { reasonOf, shown } from '../common/words.ts';
+import type { TestClient } from '../client.ts';
+import type { TestRun } from '../test-run.ts';
+import { reasonOf, shown } from '../words.ts';
 import { plural } from '../../../shared/text/plural.ts';
 import type { EventKind, TraceEvent } from '../../../instruments/trace/events/event.ts';
 

@@ -1,7 +1,7 @@
 import { MAX_CAMPAIGNS, scenario, type Roles, type Scenario } from './scenario.ts';
 import { toBase64Url } from '../../../shared/base/base64url.ts';
 import { TRACE_INVARIANTS } from '../../../instruments/check/traces/trace-invariants.ts';
-import { PropertyViolated, type TestRun } from '../common/test-run.ts';
+import { PropertyViolated, type TestRun } from '../test-run.ts';
 
 /** §5.2: a second candidate, whose log is up to date, requests votes in a term that already has a winner. */
 export async function competingCandidates(stage: Scenario, { leader, rival, others }: Roles): Promise<void> {

@@ -1,5 +1,5 @@
-import type { TestRun } from '../common/test-run.ts';
-import { reasonOf, shown } from '../common/words.ts';
+import type { TestRun } from '../test-run.ts';
+import { reasonOf, shown } from '../words.ts';
 import { cutOff } from '../scenarios/quorums.ts';
 
 const VALUE = 'kept';

@@ -1,5 +1,5 @@
-import type { TestRun } from '../common/test-run.ts';
-import { reasonOf } from '../common/words.ts';
+import type { TestRun } from '../test-run.ts';
+import { reasonOf } from '../words.ts';
 
 const WRITES = 10;
 const BOUND_MS = 30_000;

@@ -1,6 +1,6 @@
 import { hasLeader } from '../../model/algorithms.ts';
-import type { TestRun } from '../common/test-run.ts';
-import { reasonOf, shown } from '../common/words.ts';
+import type { TestRun } from '../test-run.ts';
+import { reasonOf, shown } from '../words.ts';
 
 /**
  * Isolates each voter in turn. The other voters must remain available, and the isolated voter must read the latest

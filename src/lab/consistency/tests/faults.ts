@@ -1,7 +1,7 @@
 import { COMMON_FAULTS, type NemesisKind } from '../../../instruments/proxy/kinds.ts';
 import { Inconclusive } from '../../model/script-driver.ts';
-import type { TestRun } from '../common/test-run.ts';
-import { reasonOf } from '../common/words.ts';
+import type { TestRun } from '../test-run.ts';
+import { reasonOf } from '../words.ts';
 
 /**
  * A voter permanently loses its storage. Its tab rejoins as a new member, and the old member is removed. No other fault

@@ -3,9 +3,9 @@ import { nextFraction, nextInteger } from '../../../core/common/random.ts';
 import { runNemesis } from '../../../instruments/proxy/nemesis.ts';
 import { PRESETS } from '../../../instruments/proxy/presets.ts';
 import { FAULT_COUNTERS, FAULTS, type FaultCounter } from '../../../shared/config/fault-rule.ts';
-import type { TestClient } from '../common/client.ts';
+import type { TestClient } from '../client.ts';
 import { LibraryWorkload } from '../library/workload.ts';
-import type { TestRun } from '../common/test-run.ts';
+import type { TestRun } from '../test-run.ts';
 import { plural } from '../../../shared/text/plural.ts';
 import { FAULT_KINDS } from './faults.ts';
 

@@ -1,4 +1,4 @@
-import type { TestRun } from '../common/test-run.ts';
+import type { TestRun } from '../test-run.ts';
 
 const COUNT = 100;
 const IN_FLIGHT = 64;

@@ -1,5 +1,5 @@
-import type { TestRun } from '../common/test-run.ts';
-import { reasonOf, shown } from '../common/words.ts';
+import type { TestRun } from '../test-run.ts';
+import { reasonOf, shown } from '../words.ts';
 
 /** Checks that an acknowledged write is immediately readable at every node. */
 export async function readAfterWrite(run: TestRun): Promise<void> {

@@ -1,7 +1,7 @@
 import type { WriteResult } from '../../model/api.ts';
-import type { TestClient } from '../common/client.ts';
-import type { TestRun } from '../common/test-run.ts';
-import { reasonOf } from '../common/words.ts';
+import type { TestClient } from '../client.ts';
+import type { TestRun } from '../test-run.ts';
+import { reasonOf } from '../words.ts';
 
 const ALONE = 20;
 const RACERS = 5;

@@ -1,9 +1,9 @@
 import { html, nothing, css } from 'lit';
 import { hasLog } from '../../model/algorithms.ts';
 import { FLIGHT_KINDS, type Flight } from '../../playback/flights.ts';
-import { openerOf } from './common/choice.ts';
+import { openerOf } from './choice.ts';
 import './message-panel.ts';
-import type { StageScene } from './common/scene.ts';
+import type { StageScene } from './scene.ts';
 import { logLegend } from './rows/logs.ts';
 import * as text from '../../texts/stage.ts';
 import { flights } from '../../texts/diagram.ts';

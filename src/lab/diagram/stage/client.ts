@@ -5,7 +5,7 @@ import { icon } from '../../common/look/icons.ts';
 import { fitLabel, shortKey, shortValue, writeLabel } from '../../common/entry-label.ts';
 import type { ClientCall } from '../../model/view.ts';
 import { edgeOf, positionOf } from '../layout/places.ts';
-import type { StageScene } from './common/scene.ts';
+import type { StageScene } from './scene.ts';
 import { CLIENT, pillLabel } from './traffic/tokens.ts';
 import * as text from '../../texts/stage.ts';
 import { asksFor, slowMotion } from '../../texts/narration.ts';

@@ -7,15 +7,15 @@ import { withoutAbsentLearners } from '../layout/places.ts';
 import { algorithmSwitch, client, request, clientStyles } from './client.ts';
 import { below, belowStyles } from './below.ts';
 import { factsOf, cardFactsStyles } from './rows/card-facts.ts';
-import { Choice, type StageHost } from './common/choice.ts';
+import { Choice, type StageHost } from './choice.ts';
 import { handles, handleStyles } from './menus/handles.ts';
 import { atMember, menuStyles } from './menus/menu.ts';
 import { Pulse, Traffic } from './traffic/traffic.ts';
 import { rows, rowStyles } from './rows/rows.ts';
-import { sceneOf, type StageScene } from './common/scene.ts';
+import { sceneOf, type StageScene } from './scene.ts';
 import { SlowMotion } from './traffic/slow-motion.ts';
 import { top, topStyles } from './top.ts';
-import { markStyles, tintStyles } from './common/mark-styles.ts';
+import { markStyles, tintStyles } from './mark-styles.ts';
 import { boxStyles } from './rows/logs.ts';
 import { tokenStyles } from './traffic/tokens.ts';
 

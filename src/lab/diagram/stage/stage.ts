@@ -11,7 +11,7 @@ import type { Playback } from '../../playback/playback.ts';
 import { whenVisible } from '../../common/visibility.ts';
 import { timeOf, type Picture, type StageDetails } from '../../model/view.ts';
 import type { Flight } from '../../playback/flights.ts';
-import { cardStyles, boxOf, cardOf } from './common/card.ts';
+import { cardStyles, boxOf, cardOf } from './card.ts';
 import {
   figuresOf,
   withoutAbsentLearners,
@@ -23,7 +23,7 @@ import {
 } from '../layout/places.ts';
 import { drawnLinks, type DrawnLink } from '../layout/links.ts';
 import type { Parts } from './parts.ts';
-import type { StageScene } from './common/scene.ts';
+import type { StageScene } from './scene.ts';
 import * as text from '../../texts/diagram.ts';
 
 /** Styles for the first paint. They reserve space for the lazily loaded parts, to prevent layout shifts. */

@@ -3,7 +3,7 @@ import { keyed } from 'lit/directives/keyed.js';
 import { ActionEvent } from '../../common/action.ts';
 import { dayAndTime, timeOfDay } from '../../common/time-labels.ts';
 import { canHeal } from './can-heal.ts';
-import type { StageScene } from './common/scene.ts';
+import type { StageScene } from './scene.ts';
 import { summaryOf, type Summary } from '../findings/summary.ts';
 import { violated } from '../../texts/simulated.ts';
 import { replay } from '../../texts/narration.ts';

@@ -7,22 +7,22 @@ import { label } from '../../common/look/label.ts';
 import { answerStyles, panelAnswer, panelHeading } from '../../common/panel-answer.ts';
 import { Resized } from '../../common/resized.ts';
 import type { Figure } from '../../diagram/layout/places.ts';
-import { shortWordFor, wordFor, cardStyles } from '../../diagram/stage/common/card.ts';
-import { factsOfRows, type RowScene } from '../../diagram/stage/common/scene.ts';
+import { shortWordFor, wordFor, cardStyles } from '../../diagram/stage/card.ts';
+import { factsOfRows, type RowScene } from '../../diagram/stage/scene.ts';
 import { note } from '../../diagram/stage/rows/footnotes.ts';
 import { entryText, indexesText, logCells, logLegend, boxStyles } from '../../diagram/stage/rows/logs.ts';
 import { NO_CARD, tableOf, rowStyles } from '../../diagram/stage/rows/rows.ts';
-import { markStyles, tintStyles } from '../../diagram/stage/common/mark-styles.ts';
+import { markStyles, tintStyles } from '../../diagram/stage/mark-styles.ts';
 import { cellAt } from '../../model/cells.ts';
 import type { ShownCluster } from '../../playback/cluster-at.ts';
-import { ClusterView } from '../common/cluster-view.ts';
+import { ClusterView } from '../cluster-view.ts';
 import './entry.ts';
 import type { ReadEntry } from './entry.ts';
 import * as text from '../../texts/inspect.ts';
 import * as views from '../../texts/views.ts';
 import type { LogSummary } from '../../node/contract.ts';
 import type { ShownMember } from '../../playback/members.ts';
-import type { Comparison } from '../common/findings.ts';
+import type { Comparison } from '../findings.ts';
 
 export function compareLogs(members: readonly ShownMember[]): Comparison {
   const known = members.flatMap(({ name, live }) => (live === null ? [] : { name, log: live.detail.log }));

@@ -2,7 +2,7 @@ import { css, html, nothing } from 'lit';
 import type { Algorithm } from '../../model/api.ts';
 import { icon } from '../../common/look/icons.ts';
 import { countOf, endOf, isSameTest, runsOf, type TestChoice } from '../../consistency/report.ts';
-import { TESTS, type TestDescription, type TestName } from '../../consistency/common/catalog.ts';
+import { TESTS, type TestDescription, type TestName } from '../../consistency/catalog.ts';
 import type { TestView } from '../../model/view.ts';
 import * as text from '../../texts/tests.ts';
 import { algorithmName, titleOf } from './words.ts';

@@ -2,7 +2,7 @@ import type { TraceEvent, EventKind } from '../../../instruments/trace/events/ev
 import { firstAt } from '../../../shared/base/first-at.ts';
 import type { Notice } from '../../model/view.ts';
 import { flightKind } from '../../playback/flights.ts';
-import type { Landmark } from '../common/findings.ts';
+import type { Landmark } from '../findings.ts';
 
 /** The event categories that the user can filter by. */
 export const GROUPS = [

@@ -1,6 +1,6 @@
 import { toBase64Url } from '../../../shared/base/base64url.ts';
 import { Inconclusive } from '../../model/script-driver.ts';
-import type { LessonRun } from '../common/run.ts';
+import type { LessonRun } from '../run.ts';
 import {
   actorIn,
   heldBetween,
@@ -10,8 +10,8 @@ import {
   uncommitted,
   type SceneMember,
   type Scene,
-} from '../common/scene.ts';
-import type { LessonStage } from '../common/stage.ts';
+} from '../scene.ts';
+import type { LessonStage } from '../stage.ts';
 import * as actions from '../../texts/actions.ts';
 import * as text from '../../texts/lessons/figure-8.ts';
 

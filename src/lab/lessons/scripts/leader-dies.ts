@@ -1,5 +1,5 @@
-import type { LessonRun } from '../common/run.ts';
-import { isFollowing, leaderIn, type Scene } from '../common/scene.ts';
+import type { LessonRun } from '../run.ts';
+import { isFollowing, leaderIn, type Scene } from '../scene.ts';
 import * as text from '../../texts/lessons/leader-dies.ts';
 
 interface Election {

@@ -1,8 +1,8 @@
 import type { ReadResult, WriteResult } from '../../model/api.ts';
 import { Inconclusive } from '../../model/script-driver.ts';
-import type { LessonRun } from '../common/run.ts';
-import { actorIn, holders, isFollowing, leaderIn, termAt, uncommitted } from '../common/scene.ts';
-import { expectOk } from '../common/stage.ts';
+import type { LessonRun } from '../run.ts';
+import { actorIn, holders, isFollowing, leaderIn, termAt, uncommitted } from '../scene.ts';
+import { expectOk } from '../stage.ts';
 import { shownOutcome, shownRead } from '../../texts/lessons.ts';
 import * as text from '../../texts/lessons/lost-write.ts';
 

@@ -1,8 +1,8 @@
-import { LESSON_VOTERS } from '../common/catalog.ts';
+import { LESSON_VOTERS } from '../catalog.ts';
 import { Inconclusive } from '../../model/script-driver.ts';
-import type { LessonRun } from '../common/run.ts';
-import { actorIn, termAt } from '../common/scene.ts';
-import { expectOk, type LessonWrite } from '../common/stage.ts';
+import type { LessonRun } from '../run.ts';
+import { actorIn, termAt } from '../scene.ts';
+import { expectOk, type LessonWrite } from '../stage.ts';
 import { shownRead } from '../../texts/lessons.ts';
 import * as actions from '../../texts/actions.ts';
 import * as text from '../../texts/lessons/one-value.ts';

@@ -1,7 +1,7 @@
 import type { ReadResult } from '../../model/api.ts';
-import type { LessonRun } from '../common/run.ts';
-import { actorIn } from '../common/scene.ts';
-import { expectOk } from '../common/stage.ts';
+import type { LessonRun } from '../run.ts';
+import { actorIn } from '../scene.ts';
+import { expectOk } from '../stage.ts';
 import { shownRead } from '../../texts/lessons.ts';
 import * as text from '../../texts/lessons/stale-read.ts';
 

@@ -1,8 +1,8 @@
 import type { WriteResult } from '../../model/api.ts';
 import { Inconclusive } from '../../model/script-driver.ts';
-import type { LessonRun } from '../common/run.ts';
-import { actorIn, holders, isFollowing, termAt, uncommitted, type Scene } from '../common/scene.ts';
-import { expectOk } from '../common/stage.ts';
+import type { LessonRun } from '../run.ts';
+import { actorIn, holders, isFollowing, termAt, uncommitted, type Scene } from '../scene.ts';
+import { expectOk } from '../stage.ts';
 import { shownOutcome } from '../../texts/lessons.ts';
 import * as actions from '../../texts/actions.ts';
 import * as text from '../../texts/lessons/two-leaders.ts';

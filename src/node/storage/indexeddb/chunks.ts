@@ -2,9 +2,9 @@ import type { IDBPDatabase, IDBPObjectStore } from 'idb';
 import { concatenate } from '../../../core/common/bytes.ts';
 import { crc32 } from '../../../core/raft/checksum.ts';
 import type { HeldSnapshot } from '../../../core/raft/log-entry.ts';
-import { noSpace } from '../common/errors.ts';
-import { checkChunks, corruptChunk, missingChunk, StoredChunks, type StoredChunk } from '../common/chunks.ts';
-import { decodeMetadata } from '../common/stored.ts';
+import { noSpace } from '../errors.ts';
+import { checkChunks, corruptChunk, missingChunk, StoredChunks, type StoredChunk } from '../chunks.ts';
+import { decodeMetadata } from '../stored.ts';
 
 /** A large snapshot. Its data is stored separately, in chunks. */
 export interface ChunkedSnapshot {

@@ -3,10 +3,10 @@ import { encodeRegister } from '../../../core/abd/codec.ts';
 import { NO_REGISTERS, type StoredRegisters } from '../../../core/abd/register.ts';
 import { encodeSnapshotMetadata } from '../../../core/raft/entry-codec.ts';
 import type { LogEntry, HardState, HeldSnapshot } from '../../../core/raft/log-entry.ts';
-import { hasDatabase, listDatabases } from '../common/databases.ts';
-import { corrupt, databaseError, isTakenAway, noSpace } from '../common/errors.ts';
-import { checkBatch, type LogExtent } from '../common/extent.ts';
-import { stageWithSpace, writeWithSpace, type SpaceSources } from '../common/full-disk.ts';
+import { hasDatabase, listDatabases } from '../databases.ts';
+import { corrupt, databaseError, isTakenAway, noSpace } from '../errors.ts';
+import { checkBatch, type LogExtent } from '../extent.ts';
+import { stageWithSpace, writeWithSpace, type SpaceSources } from '../full-disk.ts';
 import { DatabaseChunks, type ChunkDatabase } from './chunks.ts';
 import { reclaimSpace } from './reclaim.ts';
 import { checkRecord, runRecordOf, type RunRecord } from './records.ts';
@@ -21,7 +21,7 @@ import {
   type NodeSchema,
   type Upgrade,
 } from './member-database.ts';
-import { digestOf, CHUNK_BYTES, stageInTurn, type StoredChunk } from '../common/chunks.ts';
+import { digestOf, CHUNK_BYTES, stageInTurn, type StoredChunk } from '../chunks.ts';
 import {
   NO_CHANGES,
   StorageError,
@@ -31,9 +31,9 @@ import {
   type FreeSpace,
   type StoreIdentity,
   type WriteBatch,
-} from '../common/storage.ts';
-import { decodeRun, decodeSnapshot, decodeStoredRegister, extentOf, hardStateOf } from '../common/stored.ts';
-import { inShortTasks } from '../common/tasks.ts';
+} from '../storage.ts';
+import { decodeRun, decodeSnapshot, decodeStoredRegister, extentOf, hardStateOf } from '../stored.ts';
+import { inShortTasks } from '../tasks.ts';
 
 type StoreName = 'state' | 'snapshot' | 'pieces' | 'log' | 'replica' | 'registers';
 

@@ -1,18 +1,11 @@
 import { openDB, type DBSchema, type IDBPDatabase, type OpenDBCallbacks } from 'idb';
 import type { ReplicaState } from '../../../core/abd/register.ts';
 import type { HardState } from '../../../core/raft/log-entry.ts';
-import { removeUncreated } from '../common/databases.ts';
-import {
-  anotherMembers,
-  databaseError,
-  deleted,
-  newerVersion,
-  olderVersion,
-  takenAway,
-} from '../common/errors.ts';
+import { removeUncreated } from '../databases.ts';
+import { anotherMembers, databaseError, deleted, newerVersion, olderVersion, takenAway } from '../errors.ts';
 import type { ChunkedSnapshot } from './chunks.ts';
-import { StorageError, type StoreIdentity } from '../common/storage.ts';
-import type { StoredSnapshot } from '../common/stored.ts';
+import { StorageError, type StoreIdentity } from '../storage.ts';
+import type { StoredSnapshot } from '../stored.ts';
 import type { RunRecord } from './records.ts';
 import { repeatedRead } from './repeated-read.ts';
 

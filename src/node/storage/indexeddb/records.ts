@@ -1,8 +1,8 @@
 import { crc32 } from '../../../core/raft/checksum.ts';
 import { encodeEntries } from '../../../core/raft/entry-codec.ts';
 import type { LogEntry } from '../../../core/raft/log-entry.ts';
-import { corrupt } from '../common/errors.ts';
-import type { StoredRun } from '../common/stored.ts';
+import { corrupt } from '../errors.ts';
+import type { StoredRun } from '../stored.ts';
 
 /**
  * Checks that a database returns only what a release has written. A read can succeed although the value's file is

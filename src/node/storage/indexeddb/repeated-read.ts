@@ -1,5 +1,5 @@
-import { databaseError, unreadable } from '../common/errors.ts';
-import { StorageError } from '../common/storage.ts';
+import { databaseError, unreadable } from '../errors.ts';
+import { StorageError } from '../storage.ts';
 
 /** The pause before each repetition of a failed read. */
 const PAUSES_MS = [200, 800];

@@ -1,6 +1,6 @@
 import { crc32 } from '../../../core/raft/checksum.ts';
-import { corrupt } from '../common/errors.ts';
-import { writeAll } from '../common/private-files.ts';
+import { corrupt } from '../errors.ts';
+import { writeAll } from '../private-files.ts';
 import { readExactly, type LogFile } from './file.ts';
 
 /**

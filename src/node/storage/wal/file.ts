@@ -1,4 +1,4 @@
-import { unreadable } from '../common/errors.ts';
+import { unreadable } from '../errors.ts';
 import type { FilePlace } from './live.ts';
 import type { ByteSource } from './format.ts';
 

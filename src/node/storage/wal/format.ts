@@ -1,7 +1,7 @@
 import { DecodeError, Reader, Writer } from '../../../core/common/bytes.ts';
 import { crc32 } from '../../../core/raft/checksum.ts';
-import { corrupt } from '../common/errors.ts';
-import type { StoreIdentity } from '../common/storage.ts';
+import { corrupt } from '../errors.ts';
+import type { StoreIdentity } from '../storage.ts';
 
 /**
  * The bytes of a log file: a head, then records one after the other. All numbers are big-endian.

@@ -2,9 +2,9 @@ import { decodeRegister } from '../../../core/abd/codec.ts';
 import { NO_REGISTERS, type ReplicaState } from '../../../core/abd/register.ts';
 import { decodeSnapshotMetadata } from '../../../core/raft/entry-codec.ts';
 import type { HardState } from '../../../core/raft/log-entry.ts';
-import { corrupt } from '../common/errors.ts';
-import type { LogExtent } from '../common/extent.ts';
-import { missingChunk, type StoredChunk } from '../common/chunks.ts';
+import { corrupt } from '../errors.ts';
+import type { LogExtent } from '../extent.ts';
+import { missingChunk, type StoredChunk } from '../chunks.ts';
 import type { RecordContent } from './record.ts';
 
 /** A range of bytes in a file. */

@@ -8,9 +8,9 @@ import {
   writeMemberId,
 } from '../../../core/raft/entry-codec.ts';
 import type { HardState } from '../../../core/raft/log-entry.ts';
-import type { StoredChunk } from '../common/chunks.ts';
-import type { WriteBatch } from '../common/storage.ts';
-import type { StoredRun, StoredSnapshot } from '../common/stored.ts';
+import type { StoredChunk } from '../chunks.ts';
+import type { WriteBatch } from '../storage.ts';
+import type { StoredRun, StoredSnapshot } from '../stored.ts';
 import { FRAME_BYTES } from './format.ts';
 
 export interface ChunkContent extends Omit<StoredChunk, 'bytes'> {

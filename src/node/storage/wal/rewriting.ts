@@ -1,10 +1,10 @@
 import { DecodeError } from '../../../core/common/bytes.ts';
 import { encodeEntries } from '../../../core/raft/entry-codec.ts';
 import type { LogEntry } from '../../../core/raft/log-entry.ts';
-import { corrupt } from '../common/errors.ts';
-import { writeAll } from '../common/private-files.ts';
-import type { StoreIdentity } from '../common/storage.ts';
-import { decodeRun } from '../common/stored.ts';
+import { corrupt } from '../errors.ts';
+import { writeAll } from '../private-files.ts';
+import type { StoreIdentity } from '../storage.ts';
+import { decodeRun } from '../stored.ts';
 import { FileReader, readExactly, type LogFile } from './file.ts';
 import { encodeHead, FRAME_BYTES, frameRecord, LOG_VERSION } from './format.ts';
 import { Live, type LiveRun, type FilePlace } from './live.ts';

@@ -1,7 +1,7 @@
 import type { StoredRegisters } from '../../../core/abd/register.ts';
-import { storageError, takenAway } from '../common/errors.ts';
-import { stageWithSpace, writeWithSpace, type SpaceSources } from '../common/full-disk.ts';
-import { digestOf, stageInTurn } from '../common/chunks.ts';
+import { storageError, takenAway } from '../errors.ts';
+import { stageWithSpace, writeWithSpace, type SpaceSources } from '../full-disk.ts';
+import { digestOf, stageInTurn } from '../chunks.ts';
 import {
   StorageError,
   type FreeSpace,
@@ -9,8 +9,8 @@ import {
   type Storage,
   type StoredState,
   type WriteBatch,
-} from '../common/storage.ts';
-import { Tasks } from '../common/tasks.ts';
+} from '../storage.ts';
+import { Tasks } from '../tasks.ts';
 import type { LogFile } from './file.ts';
 import { WriteAheadLog, type LogFiles, type LogOptions } from './log.ts';
 

@@ -1,5 +1,5 @@
 import { INVITATIONS_PREFIX, NAMES_PREFIX } from '../../library/contract/room-keys.ts';
-import { deletionOf, FAILURES_KEY, TIMERS_PREFIX } from '../../library/actions/common/stored-state.ts';
+import { deletionOf, FAILURES_KEY, TIMERS_PREFIX } from '../../library/actions/stored-state.ts';
 import { HIDES_KEYS, VERSION_KEY, type Instruction } from '../../library/addon.ts';
 import type { MemberTarget } from './target.ts';
 import { failureOf, type WriteFailure } from './write-outcome.ts';

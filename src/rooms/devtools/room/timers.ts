@@ -5,7 +5,7 @@ import {
   TIMERS_PREFIX,
   type FailedTimer,
   type ScheduledTimer,
-} from '../../library/actions/common/stored-state.ts';
+} from '../../library/actions/stored-state.ts';
 import { rangeOfPrefix, VERSION_KEY } from '../../library/addon.ts';
 import type { MemberTarget } from './target.ts';
 import { scan } from './scan.ts';

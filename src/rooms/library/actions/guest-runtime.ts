@@ -18,7 +18,7 @@ import {
   TICK_MS,
   type ActionContext,
   type AnyActionsOptions,
-} from './common/context.ts';
+} from './context.ts';
 
 /** The only reserved keys that a guest may read, apart from its own receipt. */
 const FIXED_SCOPES = [{ key: EXECUTOR_KEY }, { key: VERSION_KEY }];

@@ -3,9 +3,9 @@
 import { SEAM, SEAM_ADDITIONS, type Seam } from '../addon.ts';
 import type { Guest } from '../guest.ts';
 import type { Cluster, Schemas } from '../index.ts';
-import { reviewVersion, type AnyActionsOptions, type MemberContext } from './common/context.ts';
-import type { ActionsProblem, Unless } from './common/type-checks.ts';
-import type { ActionMap, Actions, ActionsOptions, WithArguments } from './common/types.ts';
+import { reviewVersion, type AnyActionsOptions, type MemberContext } from './context.ts';
+import type { ActionsProblem, Unless } from './type-checks.ts';
+import type { ActionMap, Actions, ActionsOptions, WithArguments } from './types.ts';
 import { GuestRuntime } from './guest-runtime.ts';
 import { MemberRuntime } from './member-runtime.ts';
 import { problemOf } from './options.ts';
@@ -76,5 +76,5 @@ function install(cluster: Opening, options: AnyActionsOptions): Installed {
   return installed;
 }
 
-export type * from './common/types.ts';
-export type * from './common/type-checks.ts';
+export type * from './types.ts';
+export type * from './type-checks.ts';

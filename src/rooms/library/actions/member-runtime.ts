@@ -26,10 +26,10 @@ import {
   type AnyActionsOptions,
   type MemberContext,
   timeOf,
-} from './common/context.ts';
-import { failed, storedError } from './common/errors.ts';
-import { type ExecutorRecord, versionIn } from './common/stored-state.ts';
-import { TimerIndex } from './common/timers.ts';
+} from './context.ts';
+import { failed, storedError } from './errors.ts';
+import { type ExecutorRecord, versionIn } from './stored-state.ts';
+import { TimerIndex } from './timers.ts';
 import { ExecutorElection } from './executor/election.ts';
 import { Executor } from './executor/executor.ts';
 import { NewerGuests } from './executor/newer-guests.ts';

@@ -1,5 +1,5 @@
 import { checkNames } from '../addon.ts';
-import type { AnyActionsOptions } from './common/context.ts';
+import type { AnyActionsOptions } from './context.ts';
 
 const OPTION_NAMES = ['version', 'actions', 'args', 'timeoutMs', 'deadlineMs', 'onTimerError'];
 const MAX_DURATION_MS = 3_600_000;

@@ -1,6 +1,6 @@
 import { deleteDB } from 'idb';
 import { roomPrefix } from '../../../shared/base/storage-keys.ts';
-import { listDatabases } from '../../../node/storage/common/databases.ts';
+import { listDatabases } from '../../../node/storage/databases.ts';
 import { deleteOpfsCluster, listOpfsMembers } from '../../../node/storage/opfs.ts';
 import { deleteSelfId } from './self-ids.ts';
 

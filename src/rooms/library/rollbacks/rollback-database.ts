@@ -1,5 +1,5 @@
 import { openDB, type DBSchema, type IDBPDatabase } from 'idb';
-import { listDatabases } from '../../../node/storage/common/databases.ts';
+import { listDatabases } from '../../../node/storage/databases.ts';
 import type { RollbackEntry, RollbackStore } from './rollbacks.ts';
 
 const DATABASE = 'tabraft-rollbacks';

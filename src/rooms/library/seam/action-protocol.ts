@@ -1,6 +1,6 @@
 /**
  * The keys and messages that the library shares with the actions add-on, so that a member can check and relay its
- * guests' calls. Only the add-on interprets the keys' values (`src/rooms/library/actions/common/stored-state.ts`).
+ * guests' calls. Only the add-on interprets the keys' values (`src/rooms/library/actions/stored-state.ts`).
  */
 
 import { ACTIONS_VERSION_KEY, RESERVED, TRANSIENT } from '../../../core/kv/reserved.ts';

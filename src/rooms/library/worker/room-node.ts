@@ -3,7 +3,7 @@ import { ANCESTORS_KEY, GUEST_KEYS_KEY } from '../contract/room-keys.ts';
 import { PROFILES } from '../../../core/raft/profiles.ts';
 import type { Rules } from '../../../core/raft/rules.ts';
 import type { Raft } from '../../../core/raft/state.ts';
-import type { StorageError, StoredState } from '../../../node/storage/common/storage.ts';
+import type { StorageError, StoredState } from '../../../node/storage/storage.ts';
 import type { CopyCalls, RoomApi, RoomConfig, RoomStatus } from '../contract/room-contract.ts';
 import { createCopyCalls } from './copies/copy-calls.ts';
 import { firstEntryOf } from './copies/marks.ts';

@@ -4,9 +4,9 @@ import type { WatchedSpace, WorkerPlatform } from '../../../node/platform/platfo
 import type { RollbackEntry, RollbackStore } from '../../library/rollbacks/rollbacks.ts';
 import { Space } from '../../../node/space/space.ts';
 import type { StoredIdentity, StoreHandlers } from '../../../node/platform/stores.ts';
-import { deleted, takenAway } from '../../../node/storage/common/errors.ts';
-import { stageWithSpace, writeWithSpace, type SpaceSources } from '../../../node/storage/common/full-disk.ts';
-import type { Storage, StorageError, WriteBatch } from '../../../node/storage/common/storage.ts';
+import { deleted, takenAway } from '../../../node/storage/errors.ts';
+import { stageWithSpace, writeWithSpace, type SpaceSources } from '../../../node/storage/full-disk.ts';
+import type { Storage, StorageError, WriteBatch } from '../../../node/storage/storage.ts';
 import { SimDisk } from '../../../sim/disk/disk.ts';
 import type { Thread } from '../../../sim/threads/thread.ts';
 import type { DurationRange, VirtualTime } from '../../../sim/threads/virtual-time.ts';

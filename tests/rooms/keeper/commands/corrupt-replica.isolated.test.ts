@@ -2,7 +2,7 @@ import { expect, test, vi } from 'vitest';
 import { runTask } from '../../../../src/rooms/keeper/commands/room-tasks.ts';
 import { roomIdOf } from '../../../../src/rooms/keeper/links.ts';
 import { Siblings } from '../../../../src/rooms/library/worker/voters/siblings.ts';
-import { corrupt } from '../../../../src/node/storage/common/errors.ts';
+import { corrupt } from '../../../../src/node/storage/errors.ts';
 import type { SimBrowser } from '../../../../src/rooms/simulated-browser/device/browser.ts';
 import { StorageSteps } from '../../../support/interrupted/storage-steps.ts';
 import { MemoryFiles } from '../../../support/keeper/memory-files.ts';

@@ -7,7 +7,7 @@ import { createRandom } from '../../../../src/core/common/random.ts';
 import type { ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
 import { createAgent, type Agent } from '../../../../src/lab/consistency/library/agent.ts';
 import { LibraryWorkload } from '../../../../src/lab/consistency/library/workload.ts';
-import { TestRun } from '../../../../src/lab/consistency/common/test-run.ts';
+import { TestRun } from '../../../../src/lab/consistency/test-run.ts';
 import { SimTabs } from '../../../support/sim-tabs.ts';
 
 type Bug = (cluster: Cluster) => Partial<Shared>;

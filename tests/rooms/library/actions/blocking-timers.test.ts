@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { withActions } from '../../../../src/rooms/library/actions/index.ts';
-import { TRIALS_KEY } from '../../../../src/rooms/library/actions/common/stored-state.ts';
+import { TRIALS_KEY } from '../../../../src/rooms/library/actions/stored-state.ts';
 import { ClusterError, type Cluster } from '../../../../src/rooms/library/index.ts';
 import { partsOf } from '../../../sim/workload/tab-parts.ts';
 import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';

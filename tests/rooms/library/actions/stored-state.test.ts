@@ -8,7 +8,7 @@ import {
   versionIn,
   writeOfFailures,
   writeOfTimer,
-} from '../../../../src/rooms/library/actions/common/stored-state.ts';
+} from '../../../../src/rooms/library/actions/stored-state.ts';
 import { decodeCall, encodeCall } from '../../../../src/rooms/library/seam/action-protocol.ts';
 
 // Release 0.3.0 writes and reads these texts.

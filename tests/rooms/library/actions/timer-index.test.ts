@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { BatchTimers, TimerIndex } from '../../../../src/rooms/library/actions/common/timers.ts';
+import { BatchTimers, TimerIndex } from '../../../../src/rooms/library/actions/timers.ts';
 
 const itemOf = (key: string, at: number) => ({
   key,

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import { corrupt, takenAway, unreadable } from '../../../../src/node/storage/common/errors.ts';
-import type { Storage } from '../../../../src/node/storage/common/storage.ts';
+import { corrupt, takenAway, unreadable } from '../../../../src/node/storage/errors.ts';
+import type { Storage } from '../../../../src/node/storage/storage.ts';
 import { SimDisk } from '../../../../src/sim/disk/disk.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 

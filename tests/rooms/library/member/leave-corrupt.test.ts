@@ -1,11 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
-import {
-  corrupt,
-  newerVersion,
-  storageError,
-  takenAway,
-} from '../../../../src/node/storage/common/errors.ts';
-import { StorageError } from '../../../../src/node/storage/common/storage.ts';
+import { corrupt, newerVersion, storageError, takenAway } from '../../../../src/node/storage/errors.ts';
+import { StorageError } from '../../../../src/node/storage/storage.ts';
 import { inTabs, type OpenTab } from '../../../support/sim-tabs.ts';
 import { fillRows } from '../../../support/slow-room.ts';
 

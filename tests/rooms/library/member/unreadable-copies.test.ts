@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { corrupt, takenAway } from '../../../../src/node/storage/common/errors.ts';
+import { corrupt, takenAway } from '../../../../src/node/storage/errors.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
 /** Bob's second tab is closed, and each read of its copy fails. */

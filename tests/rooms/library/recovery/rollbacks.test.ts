@@ -3,7 +3,7 @@ import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { StandIns } from '../../../../src/rooms/library/member/stand-ins.ts';
 import { ReplicaSweep } from '../../../../src/rooms/library/recovery/replica-sweep.ts';
 import { ANCESTORS_KEY } from '../../../../src/rooms/library/contract/room-keys.ts';
-import { newerVersion } from '../../../../src/node/storage/common/errors.ts';
+import { newerVersion } from '../../../../src/node/storage/errors.ts';
 import { UNREADABLE_MUTANT } from '../../../support/interrupted/mutants.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';

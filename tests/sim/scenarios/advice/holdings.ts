@@ -3,7 +3,7 @@ import { RESERVED } from '../../../../src/core/kv/reserved.ts';
 import { MAX_ROLLBACKS } from '../../../../src/rooms/library/rollbacks/rollbacks.ts';
 import { createState } from '../../../../src/node/replica/replica.ts';
 import { applyEntry } from '../../../../src/node/driver/state-machine.ts';
-import type { WriteBatch } from '../../../../src/node/storage/common/storage.ts';
+import type { WriteBatch } from '../../../../src/node/storage/storage.ts';
 import type { SimBrowser } from '../../../../src/rooms/simulated-browser/device/browser.ts';
 import { Thread } from '../../../../src/sim/threads/thread.ts';
 import { createCipher } from '../../../../src/rooms/simulated-browser/web/cipher.ts';

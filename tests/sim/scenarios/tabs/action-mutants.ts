@@ -1,8 +1,8 @@
 import { ActionCaller } from '../../../../src/rooms/library/actions/caller/caller.ts';
-import type { ActionContext } from '../../../../src/rooms/library/actions/common/context.ts';
+import type { ActionContext } from '../../../../src/rooms/library/actions/context.ts';
 import type { Clock } from '../../../../src/shared/base/clock.ts';
 import { EXECUTOR_KEY, RECEIPTS_PREFIX } from '../../../../src/rooms/library/addon.ts';
-import { TIMERS_PREFIX } from '../../../../src/rooms/library/actions/common/stored-state.ts';
+import { TIMERS_PREFIX } from '../../../../src/rooms/library/actions/stored-state.ts';
 import { BatchNumbers } from '../../../../src/rooms/library/actions/executor/batch-numbers.ts';
 import { CallSchedule } from '../../../../src/rooms/library/actions/executor/schedule.ts';
 import { TimerFailureReporter } from '../../../../src/rooms/library/actions/executor/timer-failures.ts';

@@ -20,7 +20,7 @@ import { SessionMachine } from '../../../../src/core/session/machine.ts';
 import { whyUnreadable } from '../../../../src/core/session/proposal.ts';
 import { NetworkedReplica } from '../../../../src/node/network/networked-replica.ts';
 import { MemoryStorage } from '../../../../src/node/storage/memory.ts';
-import { decodeRun } from '../../../../src/node/storage/common/stored.ts';
+import { decodeRun } from '../../../../src/node/storage/stored.ts';
 import {
   bytes,
   command,

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { TestName } from '../../../../src/lab/consistency/common/catalog.ts';
+import type { TestName } from '../../../../src/lab/consistency/catalog.ts';
 import { endOf } from '../../../../src/lab/consistency/report.ts';
 import { runTest } from '../../../../src/lab/consistency/runner.ts';
 import type { TestReport } from '../../../../src/lab/model/api.ts';

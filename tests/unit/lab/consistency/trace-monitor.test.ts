@@ -1,8 +1,5 @@
 import { expect, it } from 'vitest';
-import {
-  TraceMonitor,
-  type TraceMonitorOptions,
-} from '../../../../src/lab/consistency/common/trace-monitor.ts';
+import { TraceMonitor, type TraceMonitorOptions } from '../../../../src/lab/consistency/trace-monitor.ts';
 import { formatEvent, type TraceDetail } from '../../../../src/instruments/trace/events/event.ts';
 import { id } from '../../../support/core-cluster.ts';
 

@@ -6,11 +6,11 @@ import type { ClusterCondition, ClusterPort } from '../../../../src/lab/model/cl
 import { ObstacleFinder } from '../../../../src/lab/consistency/obstacles.ts';
 import { countOf, endOf } from '../../../../src/lab/consistency/report.ts';
 import { errorOf, runTest, type TestResult } from '../../../../src/lab/consistency/runner.ts';
-import { TraceMonitor } from '../../../../src/lab/consistency/common/trace-monitor.ts';
+import { TraceMonitor } from '../../../../src/lab/consistency/trace-monitor.ts';
 import { Inconclusive } from '../../../../src/lab/model/script-driver.ts';
-import { PropertyViolated, type TestProgress } from '../../../../src/lab/consistency/common/test-run.ts';
-import { SCENARIOS, TESTS, type TestName } from '../../../../src/lab/consistency/common/catalog.ts';
-import { sleep } from '../../../../src/lab/consistency/common/client.ts';
+import { PropertyViolated, type TestProgress } from '../../../../src/lab/consistency/test-run.ts';
+import { SCENARIOS, TESTS, type TestName } from '../../../../src/lab/consistency/catalog.ts';
+import { sleep } from '../../../../src/lab/consistency/client.ts';
 import { failed, FakeCluster, MEMBERS, staleReads, type Bug } from '../../../support/map-cluster.ts';
 
 beforeEach(() => void vi.useFakeTimers());

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { TraceEvent } from '../../../../src/instruments/trace/events/event.ts';
-import type { StageScene } from '../../../../src/lab/diagram/stage/common/scene.ts';
+import type { StageScene } from '../../../../src/lab/diagram/stage/scene.ts';
 import { recentElection } from '../../../../src/lab/diagram/stage/top.ts';
 import { pageTime } from '../../../../src/lab/model/page-time.ts';
 import { momentOf, Moments } from '../../../../src/lab/playback/moments.ts';

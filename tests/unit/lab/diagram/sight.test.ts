@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
-import type { Choice, StageHost } from '../../../../src/lab/diagram/stage/common/choice.ts';
-import { sceneOf } from '../../../../src/lab/diagram/stage/common/scene.ts';
+import type { Choice, StageHost } from '../../../../src/lab/diagram/stage/choice.ts';
+import { sceneOf } from '../../../../src/lab/diagram/stage/scene.ts';
 import type { Marks } from '../../../../src/lab/model/view.ts';
 import { momentOf } from '../../../../src/lab/playback/moments.ts';
 import { readyView } from '../../../ui/fake-controller.ts';

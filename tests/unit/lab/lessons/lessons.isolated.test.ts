@@ -2,17 +2,11 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { FaultRule, Status } from '../../../../src/lab/model/api.ts';
 import type { ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
 import { unreached } from '../../../../src/lab/model/endpoint.ts';
-import { LESSONS, whyCannotStart, type LessonName } from '../../../../src/lab/lessons/common/catalog.ts';
-import { LessonRun, type LessonScript } from '../../../../src/lab/lessons/common/run.ts';
-import {
-  describeScene,
-  disorderIn,
-  sceneOf,
-  termAt,
-  type Scene,
-} from '../../../../src/lab/lessons/common/scene.ts';
+import { LESSONS, whyCannotStart, type LessonName } from '../../../../src/lab/lessons/catalog.ts';
+import { LessonRun, type LessonScript } from '../../../../src/lab/lessons/run.ts';
+import { describeScene, disorderIn, sceneOf, termAt, type Scene } from '../../../../src/lab/lessons/scene.ts';
 import { findScript } from '../../../../src/lab/lessons/play.ts';
-import type { StageDeps } from '../../../../src/lab/lessons/common/stage.ts';
+import type { StageDeps } from '../../../../src/lab/lessons/stage.ts';
 import { pageTime } from '../../../../src/lab/model/page-time.ts';
 import type { LessonView, PageView, StageDetails } from '../../../../src/lab/model/view.ts';
 import { NodeCluster } from '../../../support/node-cluster.ts';

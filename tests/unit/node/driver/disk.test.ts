@@ -5,7 +5,7 @@ import { crc32 } from '../../../../src/core/raft/checksum.ts';
 import type { LogEntry, RaftSnapshot } from '../../../../src/core/raft/log-entry.ts';
 import { Disk, mergeBatches } from '../../../../src/node/driver/disk.ts';
 import { MemoryStorage } from '../../../../src/node/storage/memory.ts';
-import type { Storage, StoredState, WriteBatch } from '../../../../src/node/storage/common/storage.ts';
+import type { Storage, StoredState, WriteBatch } from '../../../../src/node/storage/storage.ts';
 import { bytes } from '../../../support/core-cluster.ts';
 
 const entry = (index: number, term: number): LogEntry => ({

@@ -4,7 +4,7 @@ import type { LogEntry } from '../../../../src/core/raft/log-entry.ts';
 import type { OperationResult, RaftMessage } from '../../../../src/core/raft/message.ts';
 import { createRaft } from '../../../../src/core/raft/state.ts';
 import { Driver, type DriverEvent } from '../../../../src/node/driver/driver.ts';
-import { StorageError } from '../../../../src/node/storage/common/storage.ts';
+import { StorageError } from '../../../../src/node/storage/storage.ts';
 import { command, configuration, id, logOf, options } from '../../../support/core-cluster.ts';
 import { HeldStorage, settled } from '../../../support/held-storage.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';

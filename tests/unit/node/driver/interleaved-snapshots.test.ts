@@ -13,7 +13,7 @@ import {
   type SnapshotReceiverDeps,
 } from '../../../../src/node/driver/snapshot-receiver.ts';
 import { patch } from '../../../sim/scenarios/tabs/patch.ts';
-import type { StagingStorage, WriteBatch } from '../../../../src/node/storage/common/storage.ts';
+import type { StagingStorage, WriteBatch } from '../../../../src/node/storage/storage.ts';
 import { configuration, id, logOf, options } from '../../../support/core-cluster.ts';
 import { HeldStorage, settled } from '../../../support/held-storage.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';

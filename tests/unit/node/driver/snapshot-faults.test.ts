@@ -10,7 +10,7 @@ import type { SnapshotMetadata } from '../../../../src/core/raft/log-entry.ts';
 import { readState } from '../../../../src/node/replica/load-state.ts';
 import { SnapshotReceiver } from '../../../../src/node/driver/snapshot-receiver.ts';
 import { SnapshotTaker, type SnapshotTakerDeps } from '../../../../src/node/driver/snapshot-taker.ts';
-import type { StagingStorage } from '../../../../src/node/storage/common/storage.ts';
+import type { StagingStorage } from '../../../../src/node/storage/storage.ts';
 import type { InShortTasks } from '../../../../src/shared/base/clock.ts';
 import { settled } from '../../../support/held-storage.ts';
 

@@ -8,7 +8,7 @@ import type { Input } from '../../../../src/core/raft/interface.ts';
 import { encodeEnvelope } from '../../../../src/core/session/envelope.ts';
 import { SessionMachine } from '../../../../src/core/session/machine.ts';
 import { SnapshotTaker } from '../../../../src/node/driver/snapshot-taker.ts';
-import type { StagingStorage } from '../../../../src/node/storage/common/storage.ts';
+import type { StagingStorage } from '../../../../src/node/storage/storage.ts';
 
 const CHUNK_BYTES = 200;
 

@@ -14,8 +14,8 @@ import { createReplica, createState } from '../../../../src/node/replica/replica
 import { loadState } from '../../../../src/node/replica/load-state.ts';
 import { raftOptions } from '../../../../src/node/replica/options.ts';
 import { applyEntry } from '../../../../src/node/driver/state-machine.ts';
-import type { Storage } from '../../../../src/node/storage/common/storage.ts';
-import { Tasks } from '../../../../src/node/storage/common/tasks.ts';
+import type { Storage } from '../../../../src/node/storage/storage.ts';
+import { Tasks } from '../../../../src/node/storage/tasks.ts';
 import { openLogStorage } from '../../../../src/node/storage/wal/storage.ts';
 import { fakeFiles } from '../../../../src/sim/disk/fake-files.ts';
 import { batch, snapshotAt } from '../../../contracts/storage-suite.ts';

@@ -13,7 +13,7 @@ import { positionOf, type Size } from '../../layout/places.ts';
 import { alongLink, freeSpot, partitionOf, type Area, type Partition } from '../../layout/free-spot.ts';
 import { faultOf } from '../../findings/link-faults.ts';
 import { remedyAreas, buttonOf, menuOf, type Offer } from './menu.ts';
-import type { StageScene } from '../common/scene.ts';
+import type { StageScene } from '../scene.ts';
 import {
   linkText,
   paths,

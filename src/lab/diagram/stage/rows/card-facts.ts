@@ -4,12 +4,12 @@ import { hasLeader, hasLog } from '../../../model/algorithms.ts';
 import { endOf, keyRoomBeside, shortKey, shortValue } from '../../../common/entry-label.ts';
 import type { NodeDetail } from '../../../node/contract.ts';
 import { isAway, type LiveNode } from '../../../model/view.ts';
-import type { CardFacts } from '../common/card.ts';
+import type { CardFacts } from '../card.ts';
 import { isLarge, type Figure } from '../../layout/places.ts';
 import { copyClaimOf, boxAt, type CopyClaim } from '../../findings/columns.ts';
 import { spokenLog } from './logs.ts';
 import { STORES } from './stores.ts';
-import type { RowScene, StageScene } from '../common/scene.ts';
+import type { RowScene, StageScene } from '../scene.ts';
 import { vote } from '../../../texts/diagram.ts';
 import * as text from '../../../texts/stage.ts';
 

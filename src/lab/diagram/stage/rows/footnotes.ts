@@ -5,7 +5,7 @@ import { LESSON_MARK } from '../../../common/entry-label.ts';
 import { scriptOf } from '../../../../shared/base/script-keys.ts';
 import { extensionIn, transportOf, type LinkTransport } from '../../findings/footnotes.ts';
 import { isLeaderHeard, summaryOf } from '../../findings/summary.ts';
-import type { Cells, StageScene } from '../common/scene.ts';
+import type { Cells, StageScene } from '../scene.ts';
 import * as text from '../../../texts/stage.ts';
 
 type Remark = readonly [label: string, fact: string, reason: string];

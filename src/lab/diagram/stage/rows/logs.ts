@@ -21,7 +21,7 @@ import {
   type Box,
   type LogColumn,
 } from '../../findings/columns.ts';
-import type { Cells, RowScene } from '../common/scene.ts';
+import type { Cells, RowScene } from '../scene.ts';
 import { term as termText } from '../../../texts/stage.ts';
 import * as text from '../../../texts/stage.ts';
 

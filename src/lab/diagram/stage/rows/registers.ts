@@ -3,7 +3,7 @@ import { isAmong, shortKey, shortValue, writeLabel } from '../../../common/entry
 import type { NodeDetail, Phases, RegisterDetail } from '../../../node/contract.ts';
 import { abd } from '../../../texts/model.ts';
 import type { LiveNode } from '../../../model/view.ts';
-import type { Cells, StageScene } from '../common/scene.ts';
+import type { Cells, StageScene } from '../scene.ts';
 import { tagLegend, wholeTag } from '../../../texts/stage.ts';
 import * as text from '../../../texts/stage.ts';
 

@@ -3,13 +3,13 @@ import { hasLeader, hasLog } from '../../../model/algorithms.ts';
 import { icon } from '../../../common/look/icons.ts';
 import { hueOf } from '../../../common/names.ts';
 import { isAway } from '../../../model/view.ts';
-import { shortWordFor } from '../common/card.ts';
+import { shortWordFor } from '../card.ts';
 import { isLarge, type Figure } from '../../layout/places.ts';
 import { termOf } from './card-facts.ts';
 import { footnotes } from './footnotes.ts';
 import { logCells } from './logs.ts';
 import { STORES } from './stores.ts';
-import type { Cells, RowScene, StageScene } from '../common/scene.ts';
+import type { Cells, RowScene, StageScene } from '../scene.ts';
 import { voters } from '../../../texts/stage.ts';
 import * as text from '../../../texts/stage.ts';
 

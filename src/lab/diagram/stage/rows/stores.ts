@@ -3,7 +3,7 @@ import { shortKey } from '../../../common/entry-label.ts';
 import { isBuiltIn, type RegisterAlgorithm } from '../../../model/algorithms.ts';
 import type { LiveNode } from '../../../model/view.ts';
 import type { CustomDetail, NodeDetail } from '../../../node/contract.ts';
-import type { Cells, StageScene } from '../common/scene.ts';
+import type { Cells, StageScene } from '../scene.ts';
 import { newestRegister, registerCells, spokenRegisters, tagOnCard } from './registers.ts';
 import { registersRead, registers } from '../../../texts/stage.ts';
 import * as text from '../../../texts/stage.ts';

@@ -4,7 +4,7 @@ import { flightKind, type Flight, type FlightKind } from '../../../playback/flig
 import { between, edgeOf, type Place, type Point, type Size } from '../../layout/places.ts';
 import { boxAt } from '../../findings/columns.ts';
 import type { FollowedWrite } from '../../findings/followed-write.ts';
-import type { StageScene } from '../common/scene.ts';
+import type { StageScene } from '../scene.ts';
 import * as text from '../../../texts/narration.ts';
 import { fitLabel } from '../../../common/entry-label.ts';
 

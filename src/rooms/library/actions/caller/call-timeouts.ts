@@ -1,5 +1,5 @@
 import { TransferProgress, type ExecutorResponse, type Seam, type Timeout } from '../../addon.ts';
-import { TICK_MS } from '../common/context.ts';
+import { TICK_MS } from '../context.ts';
 
 /** How long the executor's report on its transfers stays valid. A waiting caller asks for one each tick. */
 const REPORT_MS = 3 * TICK_MS;

@@ -21,10 +21,10 @@ import {
   standingOf,
   timeOf,
   type ActionContext,
-} from '../common/context.ts';
-import { failed, restoredError } from '../common/errors.ts';
-import { invocationOf } from '../common/invocation.ts';
-import { receiptIn, type ExecutorRecord } from '../common/stored-state.ts';
+} from '../context.ts';
+import { failed, restoredError } from '../errors.ts';
+import { invocationOf } from '../invocation.ts';
+import { receiptIn, type ExecutorRecord } from '../stored-state.ts';
 import { CallTimeouts } from './call-timeouts.ts';
 import type { PendingCall } from './pending-call.ts';
 import { RecentRevision } from './recent-revision.ts';

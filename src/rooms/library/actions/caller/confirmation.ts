@@ -1,5 +1,5 @@
 import { VERSION_KEY, type ClusterError, type Mirror } from '../../addon.ts';
-import type { ActionContext } from '../common/context.ts';
+import type { ActionContext } from '../context.ts';
 
 /**
  * Determines when a view stops being stale: a quorum must have confirmed, after the view opened, that the mirror is up

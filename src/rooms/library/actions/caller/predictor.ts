@@ -7,10 +7,10 @@ import {
   type Source,
   type Write,
 } from '../../addon.ts';
-import type { RunFacts } from '../common/action-scope.ts';
-import type { ActionContext } from '../common/context.ts';
-import { invoke, type InvokeResult } from '../common/invoke.ts';
-import { LateCalls } from '../common/late-calls.ts';
+import type { RunFacts } from '../action-scope.ts';
+import type { ActionContext } from '../context.ts';
+import { invoke, type InvokeResult } from '../invoke.ts';
+import { LateCalls } from '../late-calls.ts';
 import type { PendingCall } from './pending-call.ts';
 
 /**

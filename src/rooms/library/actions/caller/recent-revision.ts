@@ -6,7 +6,7 @@ import {
   TRANSIENT_PREFIX,
   type Moment,
 } from '../../addon.ts';
-import type { ActionContext } from '../common/context.ts';
+import type { ActionContext } from '../context.ts';
 
 /**
  * A confirmed revision is renewed at `RENEWAL_AGE`, and becomes unusable after `MAX_AGE`. Both are fractions of

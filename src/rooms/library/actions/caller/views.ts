@@ -11,9 +11,9 @@ import {
   type ViewParts,
 } from '../../addon.ts';
 import type { LiveOptions } from '../../index.ts';
-import type { ActionContext } from '../common/context.ts';
-import { failed } from '../common/errors.ts';
-import type { ActionView } from '../common/types.ts';
+import type { ActionContext } from '../context.ts';
+import { failed } from '../errors.ts';
+import type { ActionView } from '../types.ts';
 import { MirrorConfirmation } from './confirmation.ts';
 import type { PendingCall } from './pending-call.ts';
 import { Predictor, type PredictedWrites } from './predictor.ts';

@@ -1,6 +1,6 @@
 import type { Write } from '../../addon.ts';
-import { TIMERS_PREFIX } from '../common/stored-state.ts';
-import type { NumberWatcher } from '../common/watched-reads.ts';
+import { TIMERS_PREFIX } from '../stored-state.ts';
+import type { NumberWatcher } from '../watched-reads.ts';
 
 /**
  * Keeps entries' version and revision numbers correct within a batch (docs/decisions/actions.md). These numbers are

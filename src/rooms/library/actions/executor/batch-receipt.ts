@@ -1,5 +1,5 @@
 import { RECEIPTS_PREFIX, type ItemView, type Write } from '../../addon.ts';
-import { receiptIn, writeOf, type CallOutcome } from '../common/stored-state.ts';
+import { receiptIn, writeOf, type CallOutcome } from '../stored-state.ts';
 import type { CallerQueue } from './caller-queue.ts';
 import { EMPTY_RECEIPT_CHARS } from './receipt-quota.ts';
 

@@ -9,11 +9,11 @@ import {
   type StoredError,
   type Write,
 } from '../../addon.ts';
-import type { RunFacts } from '../common/action-scope.ts';
-import { executorOf, timeOf, type MemberContext } from '../common/context.ts';
-import { failed, invalid, storedError } from '../common/errors.ts';
-import { invoke } from '../common/invoke.ts';
-import type { LateCalls } from '../common/late-calls.ts';
+import type { RunFacts } from '../action-scope.ts';
+import { executorOf, timeOf, type MemberContext } from '../context.ts';
+import { failed, invalid, storedError } from '../errors.ts';
+import { invoke } from '../invoke.ts';
+import type { LateCalls } from '../late-calls.ts';
 import {
   deletionOf,
   FAILURES_KEY,
@@ -26,8 +26,8 @@ import {
   type CallOutcome,
   type FailedTimer,
   type ScheduledTimer,
-} from '../common/stored-state.ts';
-import { BatchTimers, type TimerPlace, type TimerTimes } from '../common/timers.ts';
+} from '../stored-state.ts';
+import { BatchTimers, type TimerPlace, type TimerTimes } from '../timers.ts';
 import { BatchNumbers } from './batch-numbers.ts';
 import { BatchReader } from './batch-reader.ts';
 import { BatchReceipt, receiptKeyOf } from './batch-receipt.ts';

@@ -1,6 +1,6 @@
 import { EXECUTOR_KEY, unchangedIn } from '../../addon.ts';
-import { isExecutor, type MemberContext } from '../common/context.ts';
-import { BLOCKS_KEY, blocksIn, writeOf, type BlockRecord, type CallPhase } from '../common/stored-state.ts';
+import { isExecutor, type MemberContext } from '../context.ts';
+import { BLOCKS_KEY, blocksIn, writeOf, type BlockRecord, type CallPhase } from '../stored-state.ts';
 
 /** The interval of the page's heartbeats to its worker while an action is waiting. */
 const RENEW_MS = 500;

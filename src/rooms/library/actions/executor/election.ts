@@ -16,9 +16,9 @@ import {
   TICK_MS,
   timeOf,
   type MemberContext,
-} from '../common/context.ts';
-import { isLasting } from '../common/errors.ts';
-import { deletionOf, receiptIn, writeOf } from '../common/stored-state.ts';
+} from '../context.ts';
+import { isLasting } from '../errors.ts';
+import { deletionOf, receiptIn, writeOf } from '../stored-state.ts';
 
 const RETRY_MS = 1000;
 /**

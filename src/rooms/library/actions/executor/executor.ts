@@ -12,10 +12,10 @@ import {
   type Write,
 } from '../../addon.ts';
 import type { TransactionResult } from '../../index.ts';
-import { isExecutor, timeOf, TICK_MS, type MemberContext } from '../common/context.ts';
-import { failed, isLasting, storedError } from '../common/errors.ts';
-import { LateCalls } from '../common/late-calls.ts';
-import type { ExecutorRecord } from '../common/stored-state.ts';
+import { isExecutor, timeOf, TICK_MS, type MemberContext } from '../context.ts';
+import { failed, isLasting, storedError } from '../errors.ts';
+import { LateCalls } from '../late-calls.ts';
+import type { ExecutorRecord } from '../stored-state.ts';
 import { ActionBatch } from './batch.ts';
 import { receiptKeyOf } from './batch-receipt.ts';
 import { CallWatchdog } from './call-watchdog.ts';

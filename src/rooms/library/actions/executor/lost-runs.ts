@@ -1,6 +1,6 @@
 import type { ClusterError } from '../../addon.ts';
-import type { MemberContext } from '../common/context.ts';
-import { failed } from '../common/errors.ts';
+import type { MemberContext } from '../context.ts';
+import { failed } from '../errors.ts';
 
 /**
  * After `MAX_SHARED_LOSSES` failed commits, an action runs in its own batch. After `MAX_OWN_LOSSES` failed commits in

@@ -1,5 +1,5 @@
 import { NEWER_GUEST_TOPIC, type CallRequest } from '../../addon.ts';
-import { standingOf, type MemberContext } from '../common/context.ts';
+import { standingOf, type MemberContext } from '../context.ts';
 
 /** How long the status shows a guest's report. A guest repeats it after each rejected call. */
 const REPORT_MS = 5 * 60_000;

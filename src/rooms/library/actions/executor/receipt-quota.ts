@@ -1,5 +1,5 @@
 import { invitationOfOpening, RECEIPTS_PREFIX } from '../../addon.ts';
-import { itemsUnder, type MemberContext } from '../common/context.ts';
+import { itemsUnder, type MemberContext } from '../context.ts';
 
 /** A receipt's size without its outcomes: the key and the other fields. */
 export const EMPTY_RECEIPT_CHARS = 150;

@@ -1,6 +1,6 @@
 import type { CallRequest, RequestHeader } from '../../addon.ts';
-import { epochOf, isExecutor, type MemberContext } from '../common/context.ts';
-import type { TimerPlace } from '../common/timers.ts';
+import { epochOf, isExecutor, type MemberContext } from '../context.ts';
+import type { TimerPlace } from '../timers.ts';
 import { CallerQueue, type ArrivedCall } from './caller-queue.ts';
 import type { TimerGate } from './timer-gate.ts';
 

@@ -1,4 +1,4 @@
-import type { MemberContext } from '../common/context.ts';
+import type { MemberContext } from '../context.ts';
 
 /**
  * Warns if a promise is rejected without a handler while a batch runs. That is the only trace of a check that an action

@@ -1,7 +1,7 @@
 import type { Write } from '../../addon.ts';
-import { executorOf, TICK_MS, timeOf, type MemberContext } from '../common/context.ts';
-import { TRIALS_KEY, trialsIn, writeOf } from '../common/stored-state.ts';
-import type { TimerPlace } from '../common/timers.ts';
+import { executorOf, TICK_MS, timeOf, type MemberContext } from '../context.ts';
+import { TRIALS_KEY, trialsIn, writeOf } from '../stored-state.ts';
+import type { TimerPlace } from '../timers.ts';
 
 /**
  * The maximum number of timers listed in `TRIALS_KEY`. There can be several, because executors may order simultaneous

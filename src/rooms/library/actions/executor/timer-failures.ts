@@ -1,7 +1,7 @@
-import type { MemberContext } from '../common/context.ts';
-import { restoredError } from '../common/errors.ts';
-import { FAILURES_KEY, failuresIn, type FailedTimer } from '../common/stored-state.ts';
-import type { TimerFailure } from '../common/types.ts';
+import type { MemberContext } from '../context.ts';
+import { restoredError } from '../errors.ts';
+import { FAILURES_KEY, failuresIn, type FailedTimer } from '../stored-state.ts';
+import type { TimerFailure } from '../types.ts';
 
 /** Calls `onTimerError` for each timer that fails while this tab is open, since no caller awaits a timer's result. */
 export class TimerFailureReporter {

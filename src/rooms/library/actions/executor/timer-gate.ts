@@ -1,5 +1,5 @@
 import { EXECUTOR_KEY, sleep } from '../../addon.ts';
-import { isExecutor, timeOf, type MemberContext } from '../common/context.ts';
+import { isExecutor, timeOf, type MemberContext } from '../context.ts';
 
 /** A timer that is overdue by more than this indicates a long task in the page. */
 const LONG_TASK_MS = 50;

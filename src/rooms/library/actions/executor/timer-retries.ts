@@ -1,4 +1,4 @@
-import type { ScheduledTimer } from '../common/stored-state.ts';
+import type { ScheduledTimer } from '../stored-state.ts';
 
 /** The backoff doubles between these bounds. They depend on how much another such failure would disturb the room. */
 const BACKOFFS = {

@@ -1,5 +1,5 @@
 import type { ActionsHealth } from '../../addon.ts';
-import { executorOf, reviewVersion, standingOf, TICK_MS, type MemberContext } from '../common/context.ts';
+import { executorOf, reviewVersion, standingOf, TICK_MS, type MemberContext } from '../context.ts';
 
 /** The time allowed for an up-to-date member to start a takeover when asked, excluding the time to commit it. */
 const TAKEOVER_MS = 3 * TICK_MS;

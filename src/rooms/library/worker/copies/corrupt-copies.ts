@@ -3,7 +3,7 @@ import { isQuorum } from '../../../../core/raft/configuration.ts';
 import { openTabLock } from '../../../../node/platform/claim.ts';
 import type { WorkerPlatform } from '../../../../node/platform/platform.ts';
 import type { StoredIdentity } from '../../../../node/platform/stores.ts';
-import { StorageError } from '../../../../node/storage/common/storage.ts';
+import { StorageError } from '../../../../node/storage/storage.ts';
 import type { RoomStatus } from '../../contract/room-contract.ts';
 import { StoredCopies } from './stored-copies.ts';
 

@@ -5,7 +5,7 @@ import { applyEntry } from '../../../../node/driver/state-machine.ts';
 import type { Fallback, NewerData } from '../../../../node/operations/local-reads.ts';
 import { PREDECESSOR_TIMEOUT_MS, type OtherMember } from '../../../../node/platform/claim.ts';
 import type { Loaded } from '../../../../node/replica/load-state.ts';
-import { StorageError, type StoredState } from '../../../../node/storage/common/storage.ts';
+import { StorageError, type StoredState } from '../../../../node/storage/storage.ts';
 import { marksInState } from './marks.ts';
 import type { StoredCopies } from './stored-copies.ts';
 

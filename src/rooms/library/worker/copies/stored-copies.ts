@@ -1,5 +1,5 @@
 import type { MemberId } from '../../../../core/common/ids.ts';
-import { StorageError, type Storage } from '../../../../node/storage/common/storage.ts';
+import { StorageError, type Storage } from '../../../../node/storage/storage.ts';
 import type { SeenWrite, StorageKind } from '../../../../node/contract/contract.ts';
 import { memberLock } from '../../../../node/platform/claim.ts';
 import type { WorkerPlatform } from '../../../../node/platform/platform.ts';

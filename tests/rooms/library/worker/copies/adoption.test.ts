@@ -4,7 +4,7 @@ import { Adoption } from '../../../../../src/rooms/library/worker/copies/adoptio
 import type { LogCopy } from '../../../../../src/rooms/library/worker/copies/log-copy.ts';
 import { StoredCopies } from '../../../../../src/rooms/library/worker/copies/stored-copies.ts';
 import { createState } from '../../../../../src/node/replica/replica.ts';
-import { StorageError } from '../../../../../src/node/storage/common/storage.ts';
+import { StorageError } from '../../../../../src/node/storage/storage.ts';
 import { MemoryStorage } from '../../../../../src/node/storage/memory.ts';
 import { snapshotAt } from '../../../../contracts/storage-suite.ts';
 import { id } from '../../../../support/core-cluster.ts';

@@ -6,8 +6,8 @@ import { findNewerData } from '../../../../../src/rooms/library/worker/copies/ne
 import type { StoredCopies } from '../../../../../src/rooms/library/worker/copies/stored-copies.ts';
 import { PREDECESSOR_TIMEOUT_MS, type OtherMember } from '../../../../../src/node/platform/claim.ts';
 import { createState } from '../../../../../src/node/replica/replica.ts';
-import { corrupt, takenAway } from '../../../../../src/node/storage/common/errors.ts';
-import type { StoredState } from '../../../../../src/node/storage/common/storage.ts';
+import { corrupt, takenAway } from '../../../../../src/node/storage/errors.ts';
+import type { StoredState } from '../../../../../src/node/storage/storage.ts';
 
 const OWN = 'own' as MemberId;
 const EMPTY: StoredState = { hardState: null, snapshot: null, entries: [] };

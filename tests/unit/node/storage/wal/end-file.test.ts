@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { crc32 } from '../../../../../src/core/raft/checksum.ts';
-import type { WriteBatch } from '../../../../../src/node/storage/common/storage.ts';
+import type { WriteBatch } from '../../../../../src/node/storage/storage.ts';
 import { WriteAheadLog, type LogOptions } from '../../../../../src/node/storage/wal/log.ts';
 import { openLogStorage } from '../../../../../src/node/storage/wal/storage.ts';
 import {

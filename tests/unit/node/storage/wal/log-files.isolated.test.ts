@@ -12,7 +12,7 @@ import {
 import { FileReader } from '../../../../../src/node/storage/wal/file.ts';
 import { crc32 } from '../../../../../src/core/raft/checksum.ts';
 import { WriteAheadLog, type LogOptions } from '../../../../../src/node/storage/wal/log.ts';
-import type { StoredState, WriteBatch } from '../../../../../src/node/storage/common/storage.ts';
+import type { StoredState, WriteBatch } from '../../../../../src/node/storage/storage.ts';
 import { batch, entries, snapshotAt } from '../../../../contracts/storage-suite.ts';
 import type { FakeFile } from '../../../../../src/sim/disk/fake-files.ts';
 import { Countdown, Crash, crashedFiles, fakeFiles } from '../../../../../src/sim/disk/fake-files.ts';
