@@ -9,10 +9,12 @@ type Ask = (member: string, number: number) => Promise<boolean>;
 
 /** Measures operations at random nodes, with no-op calls as a baseline. */
 export async function performanceFigures(run: TestRun): Promise<void> {
+  // A user's algorithm goes on with an operation that has timed out, so a short timeout would only add to its load.
+  const retryPolicy = run.module === null ? {} : { attemptMs: 10_000 };
   const clients = new Map(
     run.members.map((member) => [
       member,
-      run.client(`client at ${member}`, { at: [member], isRecorded: false }),
+      run.client(`client at ${member}`, { at: [member], isRecorded: false, retryPolicy }),
     ]),
   );
   const key = (number: number): string => run.key(`number-${number % 10}`);
