@@ -12,12 +12,12 @@ export const list = createHooks({
 /** Each list is a room, and each todo is a key. A write shows at once, and is withdrawn if it fails. */
 export function useTodos() {
   const room = list.useCluster();
-  const { entries, pending } = list.usePredictedEntries('todo/');
+  const { entries, pending, error } = list.usePredictedEntries('todo/');
   return {
     todos: entries.map(({ key, value }) => ({ id: key.slice('todo/'.length), ...value })),
     pending,
-    add: (title: string) =>
-      room.put(`todo/${Date.now()}-${crypto.randomUUID()}`, { title, completed: false }),
+    error,
+    add: (id: string, value: Todo) => room.put(`todo/${id}`, value),
     change: (id: string, changes: Partial<Todo>) =>
       room.update(`todo/${id}`, (stored) => (stored ? { ...stored, ...changes } : null)),
     remove: (id: string) => room.delete(`todo/${id}`),

@@ -9,7 +9,9 @@ interface ItemProps {
 }
 
 export function Item({ todo, onChange, onRemove }: ItemProps) {
-  const [isEditing, setEditing] = useState(false);
+  // The title with which the editor opened. Null: the editor is closed.
+  const [original, setOriginal] = useState<string | null>(null);
+  const isEditing = original !== null;
   const title = list.useField(`todo/${todo.id}`, { path: 'title' });
   const note = list.useField(`todo/${todo.id}`, { path: 'note' });
   const shownTitle = title.loaded ? title.value : todo.title;
@@ -19,14 +21,16 @@ export function Item({ todo, onChange, onRemove }: ItemProps) {
 
   function save({ target }: FocusEvent<HTMLInputElement>) {
     const text = target.value.trim();
-    setEditing(false);
+    setOriginal(null);
+    // Somebody else may have renamed the todo meanwhile, so an unchanged text must not be saved.
+    if (text === original) return;
     if (text === '') onRemove();
-    else if (text !== shownTitle) title.onChange(text);
+    else title.onChange(text);
   }
 
   function endOnKey({ key, currentTarget, nativeEvent }: KeyboardEvent<HTMLInputElement>) {
     if (nativeEvent.isComposing) return;
-    if (key === 'Escape') currentTarget.value = shownTitle;
+    if (key === 'Escape') currentTarget.value = original ?? '';
     if (key === 'Escape' || key === 'Enter') currentTarget.blur();
   }
 
@@ -43,8 +47,8 @@ export function Item({ todo, onChange, onRemove }: ItemProps) {
         <label
           data-testid="todo-title"
           tabIndex={0}
-          onDoubleClick={() => setEditing(true)}
-          onKeyUp={({ key }) => key === 'F2' && setEditing(true)}
+          onDoubleClick={() => setOriginal(shownTitle)}
+          onKeyUp={({ key }) => key === 'F2' && setOriginal(shownTitle)}
         >
           {shownTitle}
         </label>
@@ -54,7 +58,7 @@ export function Item({ todo, onChange, onRemove }: ItemProps) {
         <input
           className="edit"
           aria-label="Edit"
-          defaultValue={shownTitle}
+          defaultValue={original}
           autoFocus
           onBlur={save}
           onKeyDown={endOnKey}

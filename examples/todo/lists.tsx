@@ -1,6 +1,10 @@
 import { useEffect, useState } from 'react';
-import { deleteAllClusters, listClusters, type KnownCluster } from 'tabraft';
+import { ClusterError, deleteAllClusters, listClusters, type KnownCluster } from 'tabraft';
 import { app, list } from './data.ts';
+
+const ERASE_ANYWAY =
+  'Other people still need this browser’s copy of a list, and may lose changes without it. ' +
+  'If you cancel, it stays here, hidden until someone opens the list’s link. Erase it anyway?';
 
 /** The lists of this browser, the link of the open one, and the sign-out. */
 export function Lists() {
@@ -25,9 +29,9 @@ export function Lists() {
       if (key.startsWith(titleKey(''))) localStorage.removeItem(key);
     try {
       await deleteAllClusters({ app });
-    } catch {
-      if (confirm('Other people may still need this browser’s copy of a list. Erase it anyway?'))
-        await deleteAllClusters({ app, force: true });
+    } catch (error) {
+      if (!(error instanceof ClusterError && error.code === 'not-handed-over')) throw error;
+      if (confirm(ERASE_ANYWAY)) await deleteAllClusters({ app, force: true });
     }
   }
 
@@ -51,10 +55,15 @@ export function Lists() {
           </a>
         ))}
         <a href="?new">New list</a>
-        <button onClick={() => void signOut()}>Sign out</button>
+        <button onClick={() => void signOut().catch(showFailure)}>Sign out</button>
       </nav>
     </footer>
   );
+}
+
+/** The list has left the page by now, so the message needs a dialog. */
+function showFailure({ message }: Error) {
+  alert(`Some data may still be in this browser. ${message}`);
 }
 
 function titleKey(roomId: string): string {

@@ -1,39 +1,35 @@
-import { useState, type KeyboardEvent } from 'react';
+import { useEffect, useState, type MouseEvent } from 'react';
 import { useAskBeforeLeaving } from './ask-before-leaving.ts';
 import { list, useTodos } from './data.ts';
 import { Footer, useFilter } from './footer.tsx';
 import { Item } from './item.tsx';
+import { NewTodoField } from './new-todo.tsx';
+import { Recovery } from './recovery.tsx';
+import { Unsaved, type NewTodo } from './unsaved.tsx';
 
 export function Todos() {
-  const { todos, pending, add, change, remove } = useTodos();
+  const room = list.useCluster();
+  const { todos, pending, error: readError, add, change, remove } = useTodos();
   const title = list.useField('title');
   const { message } = list.useStatus();
-  const [error, setError] = useState<Error | null>(null);
+  const { error, attempt } = useAttempt();
+  const [unsaved, setUnsaved] = useState<NewTodo[]>([]);
   const filter = useFilter();
 
   const completed = todos.filter((todo) => todo.completed);
   const left = todos.length - completed.length;
-  const isSaving = pending || title.pending;
+  const isSaving = pending || title.pending || unsaved.length > 0;
   useAskBeforeLeaving(isSaving);
 
-  function attempt(...writes: Promise<unknown>[]) {
-    setError(null);
-    Promise.all(writes).catch(setError);
-  }
-
-  function addOnEnter({ key, currentTarget, nativeEvent }: KeyboardEvent<HTMLInputElement>) {
-    const text = currentTarget.value.trim();
-    if (key !== 'Enter' || nativeEvent.isComposing || text === '') return;
-    const added = add(text);
-    attempt(added);
-    currentTarget.value = '';
-    // If the write fails, give the text back, in front of anything that the user has typed since.
-    added.catch(() => (currentTarget.value = `${text} ${currentTarget.value}`.trim()));
+  function addTodo(text: string) {
+    const id = `${Date.now()}-${crypto.randomUUID()}`;
+    const value = { title: text, completed: false };
+    attempt(add(id, value).catch(() => setUnsaved((others) => [...others, { id, value }])));
   }
 
   return (
     <>
-      <section className="todoapp">
+      <section className="todoapp" onClickCapture={ignoreSecondClick}>
         <header className="header">
           <h1>todos</h1>
           <input
@@ -44,14 +40,12 @@ export function Todos() {
             onChange={title.onChange}
             disabled={!title.loaded}
           />
-          <input
-            className="new-todo"
-            aria-label="New todo"
-            placeholder="What needs to be done?"
-            autoFocus
-            onKeyDown={addOnEnter}
-          />
+          <NewTodoField onAdd={addTodo} />
         </header>
+        <Unsaved
+          todos={unsaved}
+          onDone={(done) => setUnsaved((all) => all.filter((todo) => todo !== done))}
+        />
         {todos.length > 0 && (
           <section className="main">
             <input
@@ -84,8 +78,34 @@ export function Todos() {
           />
         )}
       </section>
-      <p role="alert">{(error ?? title.error)?.message}</p>
+      <p role="alert">{(error ?? title.error ?? readError)?.message}</p>
       <p role="status">{message ?? (isSaving ? 'Saving…' : 'Saved')}</p>
+      <Recovery room={room} />
     </>
   );
+}
+
+/** `error` says why the last writes have failed, or is null. */
+function useAttempt() {
+  const { hasQuorum } = list.useStatus();
+  const [error, setError] = useState<Error | null>(null);
+
+  // The errors of an outage end with it.
+  useEffect(() => {
+    if (hasQuorum) setError(null);
+  }, [hasQuorum]);
+
+  function attempt(...writes: Promise<unknown>[]) {
+    setError(null);
+    Promise.all(writes).catch(setError);
+  }
+
+  return { error, attempt };
+}
+
+/** The first click of a double click can remove a row, and the second would then hit the next one. */
+function ignoreSecondClick(event: MouseEvent) {
+  if (event.detail < 2) return;
+  event.preventDefault();
+  event.stopPropagation();
 }

@@ -68,9 +68,8 @@ test('a second device edits the list without waiting for its 150 ms round trip, 
   // The device has no vote, so its write fails once the others have gone.
   await Promise.all([first.page.close(), second.page.close()]);
   await device.add('bread');
-  await expect(page.getByRole('alert')).not.toBeEmpty();
+  await expect(page.getByLabel('Unsaved todos')).toContainText('bread');
   expect(await device.shown()).toEqual(['soy milk']);
-  await expect(page.getByLabel('New todo')).toHaveValue('bread');
   await device.edit('soy milk', 'rice milk');
   await expect(device.items.getByRole('alert')).toBeVisible({ timeout: 45_000 });
   await expect(page.getByTestId('todo-title')).toHaveText('rice milk');
