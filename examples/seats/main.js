@@ -1,5 +1,6 @@
 import { openCluster, takeLink } from 'tabraft';
-import { buy } from './seats.js';
+import { showRecovery } from './recovery.js';
+import { buy, errorText, soldText } from './seats.js';
 
 const SEAT_COUNT = 24;
 
@@ -9,14 +10,22 @@ const clusterLine = document.getElementById('cluster');
 const messageLine = document.getElementById('message');
 const seatList = document.getElementById('seats');
 
-buyerField.value = localStorage.getItem('buyer') ?? `Visitor ${Math.ceil(Math.random() * 999)}`;
-buyerField.addEventListener('change', () => localStorage.setItem('buyer', buyerField.value));
+/** The last booking, if it ended in an error. */
+let unanswered = null;
+let hadQuorum = false;
+
+buyerField.value = localStorage.getItem('buyer') || `Visitor ${Math.ceil(Math.random() * 999)}`;
+localStorage.setItem('buyer', buyerField.value);
+buyerField.addEventListener('input', () => {
+  localStorage.setItem('buyer', buyerField.value);
+  resetMessage();
+});
 
 // A pasted link does not load the page anew.
 addEventListener('hashchange', () => location.reload());
 
 const cluster = await open();
-invitationLink.href = cluster.invitation;
+showRecovery(cluster);
 
 for (let number = 1; number <= SEAT_COUNT; number += 1) seatList.append(createSeat(number));
 
@@ -45,12 +54,25 @@ function createSeat(number) {
   const button = document.createElement('button');
   button.id = `seat/${number}`;
   button.append(title, ' ', owner);
-  button.addEventListener('click', () => buySeat(button.id));
+  // `detail` counts the clicks, so a double click books once.
+  button.addEventListener('click', ({ detail }) => detail < 2 && buySeat(button.id));
   return button;
 }
 
 async function buySeat(seat) {
-  messageLine.textContent = await buy(cluster, seat, buyerField.value);
+  const buyer = buyerField.value.trim();
+  if (buyer === '') buyerField.focus();
+  try {
+    messageLine.textContent = await buy(cluster, seat, buyer);
+    unanswered = null;
+  } catch (error) {
+    messageLine.textContent = errorText(seat, error);
+    unanswered = { seat, buyer };
+  }
+}
+
+function resetMessage() {
+  messageLine.textContent = 'Choose a seat.';
 }
 
 /** After a reload, the view first has this tab's own copy. That is `stale` until the other tabs have confirmed it. */
@@ -61,10 +83,20 @@ function showSeats({ entries, stale }) {
     button.querySelector('span').textContent = owners.get(button.id) ?? 'free';
     button.classList.toggle('sold', owners.has(button.id));
   }
+  if (unanswered && owners.has(unanswered.seat)) {
+    const { seat, buyer } = unanswered;
+    messageLine.textContent = soldText(seat, owners.get(seat), buyer);
+    unanswered = null;
+  }
 }
 
 /** The status has a message only if there is a problem, such as too few open tabs. */
 function showStatus() {
-  const { message, members } = cluster.status;
+  const { message, members, hasQuorum } = cluster.status;
   clusterLine.textContent = message ?? `Tabs in this cluster: ${members.length}`;
+  // A recovery changes the link.
+  invitationLink.href = cluster.invitation;
+  // The errors of an outage end with it.
+  if (unanswered && hasQuorum && !hadQuorum) resetMessage();
+  hadQuorum = hasQuorum;
 }

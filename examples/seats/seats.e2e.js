@@ -8,6 +8,7 @@ async function buy(page, seat) {
 
 test('no seat is sold twice on slow links, or after a partition', async ({ tabraft }) => {
   const people = await tabraft.openPeople(3, '/');
+  for (const [index, page] of people.entries()) await page.getByLabel('Your name').fill(`Buyer ${index}`);
   await tabraft.delay(200);
   const answers = await Promise.all(people.map((page) => buy(page, 1)));
   expect(answers.filter((answer) => answer === 'You have seat 1.')).toHaveLength(1);

@@ -1,17 +1,27 @@
 /** Tries to get a seat for a buyer. Resolves with what the buyer should be told. */
 export async function buy(cluster, seat, buyer) {
-  const name = seat.replace('/', ' ');
-  try {
-    // The check and the write are one step, so no other tab can get in between.
-    const { applied } = await cluster.transact({
-      if: [{ key: seat, value: null }], // nobody has it
-      then: [{ put: seat, value: buyer }],
-    });
-    return applied ? `You have ${name}.` : `Somebody else has ${name}.`;
-  } catch (error) {
-    // A write that got no answer may still take effect. The live view will show it.
-    if (error.outcome === 'unknown')
-      return `Your booking of ${name} is unconfirmed. Wait for the seat to show a name.`;
-    return error.message;
-  }
+  if (buyer.trim() === '') return 'Enter your name first.';
+  // The check and the write are one step, so no other tab can get in between.
+  const { applied } = await cluster.transact({
+    if: [{ key: seat, value: null }], // nobody has it
+    then: [{ put: seat, value: buyer }],
+  });
+  if (applied) return `You have ${nameOf(seat)}.`;
+  const owner = await cluster.get(seat, { consistency: 'local' });
+  return soldText(seat, owner?.value, buyer);
+}
+
+export function soldText(seat, owner, buyer) {
+  return owner === buyer ? `Your name is on ${nameOf(seat)}.` : `Somebody else has ${nameOf(seat)}.`;
+}
+
+export function errorText(seat, error) {
+  // A write that got no answer may still take effect. The live view will show it.
+  if (error.outcome === 'unknown')
+    return `Your booking of ${nameOf(seat)} is unconfirmed. Wait for the seat to show a name.`;
+  return error.message;
+}
+
+function nameOf(seat) {
+  return seat.replace('/', ' ');
 }
