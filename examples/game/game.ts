@@ -60,7 +60,9 @@ const actions = {
   /** `previous` is the player whom the caller has seen on that side. Of two who sit down at once, one gets an error. */
   async sit(tx: Tx, side: number, player: string, previous: string) {
     const game = await readGame(tx);
+    if (game.players.includes(player)) throw new Error('You already have a side.');
     if (game.players[side] !== previous) throw new Error('Another player has taken this side.');
+    if (previous !== '' && (await tx.get(previous)) !== null) throw new Error('This side’s player is back.');
     startTurn(tx, { ...game, players: game.players.with(side, player) });
   },
 
@@ -88,13 +90,14 @@ const actions = {
 
 export const {
   ClusterProvider,
-  useAction,
+  useActions,
   useCluster,
   useCountdown,
+  useKey,
   usePredictedKey,
   usePresence,
   useStatus,
 } = createHooks({
   options: { ...OPTIONS, schemas },
-  actions: (room) => withActions(room, { version: 1, actions }),
+  actions: (room) => withActions(room, { version: 2, actions }),
 });

@@ -1,9 +1,10 @@
 // @vitest-environment jsdom
 import { fireEvent, render, within } from '@testing-library/react';
-import type { Json } from 'tabraft';
+import { listClusters, type Json } from 'tabraft';
 import { createTestNetwork, type ClusterTab } from 'tabraft/testing';
-import { test } from 'vitest';
-import { ClusterProvider } from './game.ts';
+import { expect, test, vi } from 'vitest';
+import { ClusterProvider, OPTIONS } from './game.ts';
+import { RoomList } from './room-list.tsx';
 import { Room } from './room.tsx';
 
 /** Renders the page of one simulated tab, and returns the queries for it. */
@@ -26,6 +27,10 @@ test('a spectator replaces a player whose tab has crashed, and an unused turn is
   await network.until(() => bob.queryByText('Ada'));
 
   await host.crash();
+  // The side stays reserved at first, because its player may only be reloading.
+  await network.until(() => bob.queryByText('Red is away'));
+  await network.sleep(10_000);
+  expect(bob.getByText('Red is away')).toHaveProperty('disabled', true);
   fireEvent.click(await network.until(() => bob.queryByText('Play Red')));
   await network.until(() => bob.queryByText('Your turn.'));
   fireEvent.click(bob.getByLabelText('Column 4'));
@@ -47,4 +52,49 @@ test('a keeper is not listed as a spectator', async () => {
   show(host, 'Ada');
   await network.until(() => server.queryByText('Watching: Ada'));
   await network.verify();
+});
+
+test('a player cannot take the other side, and an error ends with the next move', async () => {
+  const network = createTestNetwork({ seed: 1 });
+  const [host, guest] = await network.openTabs(3, { app: 'game', codec: 'json', quorum: 'dynamic' });
+  const ada = show(host, 'Ada');
+  const bob = show(guest, 'Bob');
+  await network.until(() => bob.queryByText(/^Watching: .*Ada/));
+  fireEvent.click(ada.getByText('Play Red'));
+  await network.until(() => bob.queryByText('Ada'));
+  expect(ada.getByText('Play Yellow')).toHaveProperty('disabled', true);
+  fireEvent.click(bob.getByText('Play Yellow'));
+
+  async function move(player: typeof ada, column: number) {
+    await network.until(() => player.queryByText('Your turn.'));
+    fireEvent.click(player.getByLabelText(`Column ${column}`));
+    await network.sleep(1000);
+  }
+  for (const player of [ada, bob, ada, bob, ada, bob, ada]) await move(player, 1);
+  expect(ada.getByRole('alert').textContent).toBe('This column is full.');
+  await network.until(() => bob.queryByText('Your turn.'), { timeoutMs: 65_000 });
+  await network.until(() => !ada.queryByRole('alert'));
+
+  await guest.close();
+  const side = await network.until(() => ada.queryByText('Play Yellow'), { timeoutMs: 60_000 });
+  expect(side).toHaveProperty('disabled', true);
+  await network.verify();
+});
+
+test('the lobby asks before it deletes a room, and again before it erases a copy that others need', async () => {
+  const network = createTestNetwork({ seed: 1 });
+  const [host, guest] = await network.openTabs(2, OPTIONS);
+  await guest.close();
+  await host.close();
+  host.browser.openTab().makeCurrent();
+  const lobby = within(render(<RoomList />).container);
+  const confirm = vi.spyOn(window, 'confirm').mockReturnValue(false);
+  fireEvent.click(await network.until(() => lobby.queryByText('Delete')));
+  await network.sleep(1000);
+  expect(await listClusters(OPTIONS)).toHaveLength(1);
+
+  confirm.mockReturnValueOnce(true);
+  fireEvent.click(lobby.getByText('Delete'));
+  await network.until(() => confirm.mock.calls.length === 3, { timeoutMs: 60_000 });
+  expect(confirm).toHaveBeenLastCalledWith(expect.stringContaining('Erase it anyway?'));
 });

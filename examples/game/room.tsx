@@ -1,16 +1,19 @@
-import type { FocusEvent } from 'react';
+import { useEffect, useState, type FocusEvent } from 'react';
 import { cellsOfColumn, COLUMNS, EMPTY, winningCells } from './board.ts';
 import {
   NEW_GAME,
   otherSide,
-  useAction,
+  useActions,
   useCluster,
   useCountdown,
+  useKey,
   usePredictedKey,
   usePresence,
   useStatus,
   type Game,
 } from './game.ts';
+import { Recovery } from './recovery.tsx';
+import { Side } from './side.tsx';
 
 const COLOURS = ['Red', 'Yellow'];
 
@@ -24,27 +27,29 @@ export function Room({ name }: { name: string }) {
   // After a reload, it first has this tab's own copy, which is `stale`.
   const { value: game = NEW_GAME, pending, stale } = usePredictedKey('game');
   const leftMs = useCountdown(game.endsAt);
-  const sit = useAction('sit');
-  const drop = useAction('drop');
-  const playAgain = useAction('playAgain');
+  const actions = useActions();
 
-  const problem = sit.error ?? drop.error ?? playAgain.error;
+  // An error ends when the game moves on, or when an outage ends.
+  const [problem, setProblem] = useState<Error | null>(null);
+  const confirmedGame = useKey('game').value;
+  useEffect(() => setProblem(null), [confirmedGame, hasQuorum]);
+
   const result = resultOf(game);
   const isMyTurn = hasQuorum && result === null && game.players[game.turn] === me;
   const nextMove = isMyTurn ? 'Your turn.' : `${COLOURS[game.turn]} moves next.`;
   const spectators = people.filter(({ key }) => !game.players.includes(key)).map(({ value }) => value);
 
-  /** Undefined: the side is free, or its player has gone. */
-  function nameOfSide(side: number) {
-    return people.find(({ key }) => key === game.players[side])?.value;
+  function attempt(action: Promise<unknown>) {
+    setProblem(null);
+    action.catch(setProblem);
   }
 
   function takeSide(side: number) {
-    void sit.run(side, me, game.players[side] ?? '');
+    attempt(actions.run('sit', side, me, game.players[side] ?? ''));
   }
 
   function dropDisc(column: number) {
-    if (isMyTurn) void drop.run(column, me);
+    if (isMyTurn) attempt(actions.run('drop', column, me));
   }
 
   async function leave() {
@@ -60,17 +65,18 @@ export function Room({ name }: { name: string }) {
     <>
       <nav>
         {COLOURS.map((colour, side) => (
-          <button
+          <Side
             key={colour}
-            className={colour}
-            disabled={!knowsPeople || nameOfSide(side) !== undefined}
-            onClick={() => takeSide(side)}
-          >
-            {nameOfSide(side) ?? `Play ${colour}`}
-          </button>
+            colour={colour}
+            isFree={game.players[side] === ''}
+            playerName={people.find(({ key }) => key === game.players[side])?.value}
+            maySit={knowsPeople && !game.players.includes(me)}
+            onSit={() => takeSide(side)}
+          />
         ))}
       </nav>
       <p role="status">{message ?? result ?? nextMove}</p>
+      <Recovery room={room} />
       <p role="timer">{leftMs !== null && `The turn ends in ${leftMs / 1000} s.`}</p>
       <Board cells={game.cells} isPending={pending || stale} isMyTurn={isMyTurn} onDrop={dropDisc} />
       {problem && <p role="alert">{problem.message}</p>}
@@ -79,7 +85,7 @@ export function Room({ name }: { name: string }) {
         Invitation <input readOnly value={new URL(room.invitation, location.href).href} onFocus={selectAll} />
       </label>
       <nav>
-        {result !== null && <button onClick={() => void playAgain.run()}>Play again</button>}
+        {result !== null && <button onClick={() => attempt(actions.run('playAgain'))}>Play again</button>}
         <button onClick={() => void leave()}>Leave</button>
       </nav>
     </>

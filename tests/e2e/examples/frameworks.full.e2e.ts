@@ -76,6 +76,7 @@ test('three browsers play the game to its end while the host leaves', async ({ t
   for (const page of [guest, spectator]) await expect(page.getByRole('status')).toHaveText('Red wins!');
 
   const lobby = await tabraft.openTab(guest, urlOf(server));
+  lobby.once('dialog', (dialog) => void dialog.accept());
   await click(lobby, 'Delete');
   await expect(guest.getByRole('status')).toHaveText('This cluster was deleted from this browser.');
   await expect(lobby.getByRole('link')).toHaveCount(0);
