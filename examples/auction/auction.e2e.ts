@@ -20,6 +20,7 @@ test('a bidder’s reaction and bid reach the host, until the host replaces the 
   await expect(bob.getByRole('status')).toHaveText('You have bid $50 for lot 1.');
 
   const oldLink = await host.getByLabel('Bidders link').inputValue();
+  host.once('dialog', (dialog) => void dialog.accept());
   await bidders.getByRole('button', { name: 'Replace the link' }).click();
   await expect(bob.getByRole('alert')).toContainText('no longer valid');
   await expect(host.getByLabel('Bidders link')).not.toHaveValue(oldLink);

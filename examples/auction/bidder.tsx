@@ -3,13 +3,17 @@ import { ClusterError } from 'tabraft/guest';
 import { auction, useSale } from './auction.ts';
 import { bidKey } from './rules.ts';
 import { Stage } from './stage.tsx';
+import { useErrorUntil } from './use-error-until.ts';
 
 /** The page of a guest who may bid. */
 export function Bidder() {
   const [typedName, setTypedName] = useState(sessionStorage.getItem('name') ?? '');
   const name = typedName.trim() || 'Anonymous';
-  const lot = useSale().winners.length;
+  const { winners, endsAt } = useSale();
+  const lot = winners.length;
+  const { hasQuorum } = auction.useStatus();
   const bid = auction.useAction('bid');
+  const error = useErrorUntil(bid.error, hasQuorum && endsAt !== null);
   // A bidder may read their own key, so the page also shows the bid after a reload.
   const ownBid = auction.useKey(bidKey(lot, auction.useClient().self.id)).value;
 
@@ -28,9 +32,7 @@ export function Bidder() {
     void bid.run({ lot, name, price });
   }
 
-  const answer = bid.error
-    ? errorText(bid.error)
-    : ownBid && `You have bid $${ownBid.price} for lot ${lot + 1}.`;
+  const answer = error ? errorText(error) : ownBid && `You have bid $${ownBid.price} for lot ${lot + 1}.`;
   return (
     <Stage className="bidder">
       <form onSubmit={submitBid}>

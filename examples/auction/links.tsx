@@ -17,7 +17,10 @@ export function GuestLink({ label, invitations }: GuestLinkProps) {
   const link = invitations.findLast((invitation) => invitation.label === label)?.link;
 
   const replace = useTask(async () => {
-    if (link !== undefined) await room.revoke(link);
+    if (link !== undefined) {
+      if (!confirm('Replace this link? Everyone who uses it will be disconnected.')) return;
+      await room.revoke(link);
+    }
     // With a name, two hosts who click at once get the same link.
     await room.invite({ ...RIGHTS[label], name: label, label });
   });
@@ -31,7 +34,7 @@ export function GuestLink({ label, invitations }: GuestLinkProps) {
         <button aria-disabled={replace.isBusy}>{link ? 'Replace the link' : 'Create a link'}</button>
         {link && <small>Guests will need the new link.</small>}
       </form>
-      {replace.error && <p role="alert">{replace.error}</p>}
+      {replace.error && <p role="alert">{replace.error.message}</p>}
     </section>
   );
 }

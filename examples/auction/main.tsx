@@ -3,6 +3,7 @@ import { createRoot } from 'react-dom/client';
 import { isGuestLink, takeLink } from 'tabraft/guest';
 import { auction } from './auction.ts';
 import { Bidder } from './bidder.tsx';
+import { NewAuctionLink } from './new-auction.tsx';
 import { Stage } from './stage.tsx';
 
 // Guests never load the hosts' page.
@@ -22,7 +23,7 @@ function Room() {
 function showError(error: Error) {
   return (
     <p role="alert">
-      {error.message} <a href="?new">Host a new auction</a>
+      {error.message} <NewAuctionLink />
     </p>
   );
 }

@@ -1,16 +1,23 @@
 // @vitest-environment jsdom
-import { fireEvent, render, renderHook } from '@testing-library/react';
+import { cleanup, fireEvent, render, renderHook, within } from '@testing-library/react';
 import type { PropsWithChildren } from 'react';
 import { openGuest } from 'tabraft/guest';
 import { createTestNetwork } from 'tabraft/testing';
-import { expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { auction } from './auction.ts';
 import { Bidder } from './bidder.tsx';
+import Host from './host.tsx';
 import { RIGHTS } from './rules.ts';
+
+const options = { app: 'auction', signaling: '/signaling', codec: 'json' } as const;
+
+afterEach(() => {
+  cleanup();
+  vi.restoreAllMocks();
+});
 
 test('bids stay sealed until a timer closes the lot, and even the host cannot close it', async () => {
   const network = createTestNetwork({ seed: 1, latencyMs: 100 });
-  const options = { app: 'auction', signaling: '/signaling', codec: 'json' } as const;
 
   // The host has no page here. It only calls actions.
   const [{ cluster }] = await network.openTabs(1, options);
@@ -39,4 +46,59 @@ test('bids stay sealed until a timer closes the lot, and even the host cannot cl
   await expect(host.run('close')).rejects.toThrow('Only the timer can close a lot.');
   await network.until(() => bob.queryByText('Sold to <i>Bob</i> for $60'));
   await network.verify();
+});
+
+/** Renders the pages of a host and a bidder. */
+async function openAuction() {
+  const network = createTestNetwork({ seed: 1 });
+  const [{ cluster }] = await network.openTabs(1, options);
+  const invitation = await cluster.invite(RIGHTS.Bidders);
+  const guest = await network.openTab().openGuest({ ...options, invitation });
+  await network.ready();
+  const hostPage = render(
+    <auction.ClusterProvider cluster={cluster}>
+      <Host />
+    </auction.ClusterProvider>,
+  );
+  const bidderPage = render(
+    <auction.ClusterProvider cluster={guest}>
+      <Bidder />
+    </auction.ClusterProvider>,
+  );
+  const host = within(hostPage.container);
+  const bidder = within(bidderPage.container);
+  fireEvent.change(bidder.getByLabelText('Your name'), { target: { value: 'Eve' } });
+  fireEvent.change(bidder.getByLabelText('Your bid in $'), { target: { value: '900' } });
+  return { network, cluster, guest, host, bidder };
+}
+
+test('a host removes a bidder who has left, so their bid does not win', async () => {
+  const { network, cluster, guest, host, bidder } = await openAuction();
+  fireEvent.click(host.getByText('Open lot 1'));
+  await network.until(() => bidder.queryByText('Open'));
+  fireEvent.click(bidder.getByText('Seal the bid'));
+  await network.until(() => host.queryByText('1 sealed bid'));
+  await guest.close();
+
+  vi.spyOn(window, 'confirm').mockReturnValue(true);
+  fireEvent.click(await network.until(() => host.queryByLabelText('Remove Eve (left)')));
+  await network.until(() => host.queryByText('No bids'));
+  expect(await cluster.invitations()).toMatchObject([{ removed: [guest.self.id] }]);
+  await network.verify();
+});
+
+test('the error of an early bid ends when the lot opens', async () => {
+  const { network, host, bidder } = await openAuction();
+  fireEvent.click(bidder.getByText('Seal the bid'));
+  await network.until(() => bidder.queryByText('This lot is not open.'));
+  fireEvent.click(host.getByText('Open lot 1'));
+  await network.until(() => !bidder.queryByText('This lot is not open.'));
+  expect(bidder.getByLabelText('Lots').textContent).toContain('Open');
+});
+
+test('a new auction starts only if the host agrees', async () => {
+  const { host } = await openAuction();
+  vi.spyOn(window, 'confirm').mockReturnValue(false);
+  const isFollowed = fireEvent.click(host.getByText('Start a new auction'));
+  expect(isFollowed).toBe(false);
 });

@@ -152,6 +152,7 @@ test('five browsers finish a sealed-bid auction on 200 ms links, although the ho
   ]);
   await expect(projector.getByText('2 sealed bids')).toBeVisible();
   for (const page of [bob, projector]) await expect(page.getByRole('main')).not.toContainText('900');
+  coHost.once('dialog', (dialog) => void dialog.accept());
   await coHost.getByRole('button', { name: 'Remove Eve' }).click();
   // Bob's last bid waits for the host, who has the only vote. It either arrives in time, or finds the lot closed.
   const lastBid = bid(bob, 150, 0.5);
