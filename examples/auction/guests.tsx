@@ -25,20 +25,30 @@ export function GuestList({ invitations }: { invitations: readonly Invitation[] 
   return (
     <ol aria-label="Guests">
       {Array.from(names, ([id, name]) => (
-        <GuestRow key={id} id={id} name={name} />
+        <GuestRow key={id} id={id} name={name} invitations={invitations} />
       ))}
     </ol>
   );
 }
 
-function GuestRow({ id, name }: { id: string; name: string }) {
+interface GuestRowProps {
+  id: string;
+  name: string;
+  invitations: readonly Invitation[];
+}
+
+function GuestRow({ id, name, invitations }: GuestRowProps) {
   const room = auction.useCluster();
   const actions = auction.useActions();
+  // A guest who has left is listed under no invitation, and can only be a bidder.
+  const invitation =
+    invitations.find(({ guests }) => guests.some((guest) => guest.id === id)) ??
+    invitations.findLast(({ label }) => label === 'Bidders');
 
   const remove = useTask(async () => {
     if (!confirm(`Remove ${name}, and any bid of theirs on this lot? This cannot be undone.`)) return;
     // After the revocation the guest cannot bid again, so the bid that is struck is its last.
-    for (const invitation of await room.invitations()) await room.revoke(invitation.id, { guest: id });
+    if (invitation) await room.revoke(invitation.id, { guest: id });
     await actions.run('strike', id);
   });
 

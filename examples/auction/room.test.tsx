@@ -52,7 +52,7 @@ test('bids stay sealed until a timer closes the lot, and even the host cannot cl
 async function openAuction() {
   const network = createTestNetwork({ seed: 1 });
   const [{ cluster }] = await network.openTabs(1, options);
-  const invitation = await cluster.invite(RIGHTS.Bidders);
+  const invitation = await cluster.invite({ ...RIGHTS.Bidders, label: 'Bidders' });
   const guest = await network.openTab().openGuest({ ...options, invitation });
   await network.ready();
   const hostPage = render(
