@@ -68,7 +68,8 @@ export function Room({ name }: { name: string }) {
           <Side
             key={colour}
             colour={colour}
-            isFree={game.players[side] === ''}
+            player={game.players[side] ?? ''}
+            me={me}
             playerName={people.find(({ key }) => key === game.players[side])?.value}
             maySit={knowsPeople && !game.players.includes(me)}
             onSit={() => takeSide(side)}
