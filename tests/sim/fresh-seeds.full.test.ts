@@ -1,5 +1,5 @@
 import { randomInt } from 'node:crypto';
-import { SEED_RANGES } from '../../tools/mutate/coverage/seed-ranges.ts';
+import { SEED_RANGES } from '../../tools/coverage/seed-ranges.ts';
 import { describeSeeds } from './support/seeds.ts';
 
 // Each run has seeds that no earlier run has had. The name of a test has the flags with which `npm run sim` repeats it.

@@ -1,4 +1,4 @@
-import { SEED_RANGES } from '../../tools/mutate/coverage/seed-ranges.ts';
+import { SEED_RANGES } from '../../tools/coverage/seed-ranges.ts';
 import { describeSeeds, gatePartOf } from './support/seeds.ts';
 
 describeSeeds(

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { run } from '../run.ts';
 import { seedOptionsOf } from '../../../src/sim/sweep.ts';
-import { flagsOf, type SeedRange } from '../../../tools/mutate/coverage/seed-ranges.ts';
+import { flagsOf, type SeedRange } from '../../../tools/coverage/seed-ranges.ts';
 
 /** The part of a range that the gate runs. */
 export function gatePartOf(range: SeedRange): SeedRange {

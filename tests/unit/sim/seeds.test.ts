@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { SEED_RANGES } from '../../../tools/mutate/coverage/seed-ranges.ts';
+import { SEED_RANGES } from '../../../tools/coverage/seed-ranges.ts';
 import { drawSeries } from '../../../src/sim/common/fault-series.ts';
 import { ACTION_TRANSITIONS, TAB_TRANSITIONS } from '../../../src/sim/common/fault-kinds.ts';
 import { drawFaults, hasSeries } from '../../../src/sim/common/schedule.ts';

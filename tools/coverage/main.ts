@@ -2,8 +2,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, relative, resolve } from 'node:path';
 import { normalizePath } from 'vite';
 import type * as Simulator from './simulator.ts';
-import { exitStatusOf, toolCommand, UsageError } from '../../../src/cli/commands/usage.ts';
-import { integer, oneOf, parse, repeated } from '../../../src/cli/common/flags.ts';
+import { exitStatusOf, toolCommand, UsageError } from '../../src/cli/commands/usage.ts';
+import { integer, oneOf, parse, repeated } from '../../src/cli/common/flags.ts';
 import { flagsOf, SEED_RANGES, type SeedRange } from './seed-ranges.ts';
 import { measureBranches, type Branch } from './branches.ts';
 
@@ -33,7 +33,7 @@ async function main(): Promise<number> {
     seeds: seeds ?? range.seeds,
   }));
   let status = 0;
-  const branches = await measureBranches(ROOT, 'tools/mutate/coverage/simulator.ts', async (simulator) => {
+  const branches = await measureBranches(ROOT, 'tools/coverage/simulator.ts', async (simulator) => {
     for (const range of ranges) if (!(await holds(simulator as typeof Simulator, range))) status = 1;
   });
   report(branches, paths);

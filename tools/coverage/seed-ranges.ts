@@ -1,5 +1,5 @@
-import type { SimAlgorithm } from '../../../src/sim/common/schedule.ts';
-import type { RoomChoice } from '../../../src/sim/common/seed-profiles.ts';
+import type { SimAlgorithm } from '../../src/sim/common/schedule.ts';
+import type { RoomChoice } from '../../src/sim/common/seed-profiles.ts';
 
 export interface SeedRange {
   readonly algorithm: SimAlgorithm | 'both';
