@@ -89,14 +89,16 @@ export function startServices(services: ServiceOptions): Services {
   const surroundings = { admission, ice, proxyOption: '--trust-proxy', log };
   const signaling = new Server(checkOptions(withConfig(options, currentConfig())), surroundings);
   const startedAtMs = performance.now();
-  /** Reads the file for each request, so that an edit needs no restart. */
-  const serveConfig = (request: IncomingMessage, response: ServerResponse): void => {
+  /** Returns false, and responds, if the request names a host that is not this server. */
+  const admitHost = (request: IncomingMessage, response: ServerResponse): boolean => {
     const rejection = admission.judgeHost(request);
-    if (rejection !== null) {
-      signaling.counts.reject('unknown-host');
-      respond(response, 403, { problems: [rejection.reason] });
-      return;
-    }
+    if (rejection === null) return true;
+    signaling.counts.reject('unknown-host');
+    respond(response, 403, { problems: [rejection.reason] });
+    return false;
+  };
+  /** Reads the file for each request, so that an edit needs no restart. */
+  const serveConfig = (response: ServerResponse): void => {
     const checked = readAndWarn();
     if (checked.ok) {
       respond(response, 200, { ...forPages(checked.config), algorithm: algorithm?.currentPath() });
@@ -110,9 +112,9 @@ export function startServices(services: ServiceOptions): Services {
     serveData(request, response, next) {
       const { path, query } = parseTarget(request.url);
       if (path === '/config.json' && !isApp) {
-        serveConfig(request, response);
+        if (admitHost(request, response)) serveConfig(response);
       } else if (path.startsWith('/algorithm/') && algorithm !== null) {
-        algorithm.serve(path, response);
+        if (admitHost(request, response)) algorithm.serve(path, response);
       } else if (path === '/healthz' && new URLSearchParams(query).has('address')) {
         // This is a query, because a new path could shadow an app's route.
         respond(response, 200, { address: signaling.addressOf(request) }, 'no-store');

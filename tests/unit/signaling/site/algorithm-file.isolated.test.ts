@@ -33,6 +33,14 @@ test('each text of an algorithm has its own path, and a deleted file does not br
   expect(await served(await currentPath())).toBe('404 text/plain there is no such file');
 });
 
+test('the algorithm is served only under the host names that get the configuration', async () => {
+  const { folder } = await serveFolder('the lab', { 'mine.js': 'private' });
+  const site = await serveFolder('the lab', {}, { algorithmFile: join(folder, 'mine.js') });
+  const { algorithm } = JSON.parse(String((await site.ask('/config.json')).body)) as { algorithm: string };
+  const { status, body } = await site.ask(`/${algorithm}`, { host: 'other.example' });
+  expect([status, String(body).includes('private')]).toEqual([403, false]);
+});
+
 test.each([
   ['missing.js', '--algorithm: missing.js: there is no such file'],
   [import.meta.filename, 'expected a JavaScript file'],
