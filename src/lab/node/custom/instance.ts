@@ -67,6 +67,8 @@ function rejectLossy(this: Record<string, unknown>, key: string): unknown {
 }
 
 const CALL_TIMEOUT_MS = 500;
+/** A timer with a longer delay, such as `Infinity`, would fire at once. */
+const MAX_DELAY_MS = 2 ** 31 - 1;
 /** How many messages wait for a module that is starting or paused. Further ones are dropped. */
 const MAX_WAITING = 10_000;
 const MAX_TYPES = 64;
@@ -277,7 +279,7 @@ export class Instance {
   }
 
   #after(ms: number, step: () => void): () => void {
-    return this.deps.clock.after(ms, () => this.awake.run(step));
+    return this.deps.clock.after(Math.min(ms, MAX_DELAY_MS), () => this.awake.run(step));
   }
 }
 

@@ -71,6 +71,12 @@ it('a misused call is reported even if the module ignores its rejection', async 
   expect(cluster.at('A').detail()?.error).toMatch(/^mine\.js:3:\d+: TypeError: the message "x" is not JSON/);
 });
 
+it('a timeout or a sleep of Infinity does not end at once', async () => {
+  const body = 'return Promise.race([node.call("B", "slow", 1, Infinity), node.sleep(Infinity)])';
+  const cluster = clusterWith(body, `node.on('slow', () => node.sleep(600).then(() => 'late'))`);
+  expect(await read(cluster)).toEqual({ outcome: 'ok', value: 'late' });
+});
+
 it('a module without get and put does not start', async () => {
   expect(await read(new ModuleCluster('export default () => ({ get() {} })'))).toMatchObject({
     outcome: 'failed',
