@@ -26,6 +26,8 @@ export class ModuleCluster implements ClusterPort {
   readonly #disks = new Map<string, Map<string, string>>();
   readonly #random;
   #members: Status['members'] = [];
+  /** Each set of voters so far. */
+  readonly #epochs: string[] = [];
 
   constructor(
     private readonly text: string,
@@ -38,6 +40,7 @@ export class ModuleCluster implements ClusterPort {
 
   /** Each letter is a member's name. */
   configure(voters: string, learners = ''): void {
+    if (this.#epochs.at(-1) !== voters) this.#epochs.push(voters);
     this.#members = Array.from(voters + learners, (name) => ({
       id: name,
       name,
@@ -105,7 +108,7 @@ export class ModuleCluster implements ClusterPort {
 
   status(): Promise<Status> {
     const voters = this.#members.filter(({ kind }) => kind === 'voter').map(({ name }) => name);
-    const registers = { epoch: 1, replicas: voters, ready: voters };
+    const registers = { epoch: this.#epochs.length, replicas: voters, ready: voters };
     return Promise.resolve({ name: 'A', members: this.#members, leader: 'A', registers } as Status);
   }
 

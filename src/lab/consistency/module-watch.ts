@@ -2,19 +2,20 @@ import type { CustomStatus, Failure } from '../model/api.ts';
 import { unreached } from '../model/endpoint.ts';
 import { STEP_MS } from '../model/script-driver.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import type { TestRun } from './test-run.ts';
+import type { ModuleAtStart, TestRun } from './test-run.ts';
 
 const STATUS_TIMEOUT_MS = 3000;
 const POLL_MS = 100;
 
 /** Waits until every member runs the same instance of the user's module, and returns its status. */
-export async function untilModuleRuns(run: TestRun): Promise<CustomStatus> {
+export async function untilModuleRuns(run: TestRun): Promise<ModuleAtStart> {
+  const epoch = await epochOf(run);
   const deadline = performance.now() + STEP_MS;
   for (;;) {
     const statuses = await statusesOf(run);
     const [first] = statuses.values();
     const instances = new Set([...statuses.values()].map((one) => one.outcome === 'ok' && one.instance));
-    if (first?.outcome === 'ok' && instances.size === 1) return first;
+    if (first?.outcome === 'ok' && instances.size === 1) return { ...first, epoch };
     const isInTime = performance.now() < deadline;
     for (const [member, status] of statuses)
       if (status.outcome !== 'ok')
@@ -35,12 +36,18 @@ export interface ModuleReview {
   readonly errors: readonly string[];
 }
 
-export async function reviewModule(run: TestRun, before: CustomStatus): Promise<ModuleReview> {
+export async function reviewModule(run: TestRun, before: ModuleAtStart): Promise<ModuleReview> {
   const statuses = [...(await statusesOf(run)).values()].filter((status) => status.outcome === 'ok');
+  // A tab whose node is down has no epoch to compare.
+  const epoch = await epochOf(run).catch(() => 0);
   return {
-    isReplaced: statuses.some(({ instance }) => instance !== before.instance),
+    isReplaced: epoch > before.epoch || statuses.some(({ instance }) => instance !== before.instance),
     errors: [...new Set(statuses.flatMap(({ error }) => error ?? []))],
   };
+}
+
+async function epochOf(run: TestRun): Promise<number> {
+  return (await run.status()).registers.epoch;
 }
 
 async function statusesOf(run: TestRun): Promise<Map<string, CustomStatus | Failure>> {

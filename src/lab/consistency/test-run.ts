@@ -27,6 +27,11 @@ import { systemClock } from '../../shared/base/clock.ts';
 import { RULE_PREFIX } from './catalog.ts';
 import type { TraceMonitor } from './trace-monitor.ts';
 
+export interface ModuleAtStart extends CustomStatus {
+  /** ABD's epoch, which rises with each set of voters. Unlike the instance, it also shows a change that was undone. */
+  readonly epoch: number;
+}
+
 /** The cluster has broken a guarantee. */
 export class TestFailure extends Error {}
 
@@ -96,7 +101,7 @@ export class TestRun extends ScriptDriver<void> {
   members: readonly string[] = [];
   voters: readonly string[] = [];
   /** The user's module at the start of the run. Null for a built-in algorithm. */
-  module: CustomStatus | null = null;
+  module: ModuleAtStart | null = null;
   /** The first failure of `checkInBackground`. */
   sideFailure: TestFailure | null = null;
   readonly #clients: TestClient[] = [];

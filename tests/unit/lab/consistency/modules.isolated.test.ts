@@ -129,6 +129,13 @@ it('a test is inconclusive if new voters empty the state', async () => {
   });
 });
 
+it('a test is inconclusive if the voters change and then change back', async () => {
+  const cluster = new ModuleCluster(REGISTER);
+  setTimeout(() => cluster.configure('ABCD'), 500);
+  setTimeout(() => cluster.configure('ABC'), 1000);
+  expect(await run('nemesis', cluster, ['pause'])).toMatchObject({ inconclusive: true, verdict: null });
+});
+
 it('a test does not start while the tabs run different texts', async () => {
   const cluster = new ModuleCluster(REGISTER);
   cluster.start('B', 'algorithm/ffffffffffffffff/mine.js');
