@@ -135,7 +135,7 @@ export class Lessons extends LitElement {
 
   override connectedCallback(): void {
     super.connectedCallback();
-    this.#onSeen();
+    this.seen = seenLessons();
     // Pick up lessons that are completed in other tabs.
     window.addEventListener('storage', this.#onSeen);
   }
@@ -145,8 +145,8 @@ export class Lessons extends LitElement {
     window.removeEventListener('storage', this.#onSeen);
   }
 
-  readonly #onSeen = (): void => {
-    this.seen = seenLessons();
+  readonly #onSeen = ({ key }: StorageEvent): void => {
+    if (key === SEEN_KEY || key === null) this.seen = seenLessons();
   };
 
   override willUpdate(): void {

@@ -348,8 +348,8 @@ export interface Tabraft {
    * `unknown`, and the retries of a session's write count as one. `states` appears as a `transact` without changes.
    * With several algorithms, the history names their keys as in `abd:stock`.
    *
-   * A killed tab appears in the picture as a reload, when it opens again. A tab that is killed before `start` cannot
-   * report its writes in flight, so use new keys for each check.
+   * A killed tab appears in the picture as a reload, when it opens again. The open writes of a member that was
+   * removed before `start` are forgotten once its tab has closed, so use new keys for each check.
    */
   check: {
     /**

@@ -138,7 +138,9 @@ export class TourRecorder implements ReactiveController {
     this.#tickIf('check', () => verdict.isJudged);
   }
 
-  readonly #onStorage = (): void => {
+  readonly #onStorage = ({ key }: StorageEvent): void => {
+    // Other keys change as often as the tabs write.
+    if (![...STEPS, 'verdict' as const].some((part) => key === keyOf(this.#clusterId, part))) return;
     this.progress = withStored(this.progress, this.#clusterId);
     this.host.requestUpdate();
   };

@@ -286,6 +286,29 @@ describe('finish rejects', () => {
       EARLIER,
     ],
     [
+      'an earlier page’s write was in flight when it was killed',
+      async ({ B }, lab) => {
+        await B(holdB);
+        void B((api) => api.raft.put('x', '1'));
+        await lab.time.sleep(10);
+        B.tab.crash();
+        await B.tab.load();
+      },
+      nothing,
+      EARLIER,
+    ],
+    [
+      'an earlier page’s write had an unknown outcome, and it was killed',
+      async ({ B }) => {
+        await B((api) => holdB(api).then(() => api.raft.put('x', '1', SOON)));
+        B.tab.crash();
+        await B.tab.load();
+        await B((api) => api.raft.put('x', '2', SOON));
+      },
+      nothing,
+      EARLIER,
+    ],
+    [
       'an earlier write had an unknown outcome',
       ({ B }) => B((api) => holdB(api).then(() => api.raft.put('x', '1', SOON))),
       nothing,
@@ -374,6 +397,16 @@ describe('finish rejects', () => {
       await A(start);
       await A((api) => api.raft.put('x', '1', { session }));
       await expect(A(finish)).rejects.toThrow('Open a new session');
+    }));
+
+  it('not for a write that had ended when its page was killed', () =>
+    inLab(async ({ A, B }) => {
+      await B((api) => Promise.all([api.raft.put('x', null), api.raft.put('x', null)]));
+      B.tab.crash();
+      await B.tab.load();
+      await A(start);
+      await A((api) => api.raft.get('x'));
+      expect(await A(finish)).toMatchObject({ verdict: 'linearizable' });
     }));
 
   it('only for the keys that an earlier write may change', () =>

@@ -45,6 +45,10 @@ export function blindSpotOf(entries: readonly Entry[], calls: readonly RecordedC
   const instances = answered.flatMap((one) => one.states.flatMap(({ instance }) => instance ?? []));
   if (new Set(instances).size > 1)
     return 'Your module or the voters changed, which emptied the algorithm’s state. Open all voters before the check.';
+  // A tab that had not joined yet may have overwritten such a write without a record.
+  const lastJoin = entries.slice(0, entries.indexOf(started)).findLastIndex(({ kind }) => kind === 'joined');
+  if (calls.some(({ from }) => from < lastJoin))
+    return 'A tab wrote before all tabs were recording. Await check.start() before the first write.';
   return earlierWriteIn(entries, started, calls);
 }
 

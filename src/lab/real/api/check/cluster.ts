@@ -6,7 +6,7 @@ import type { CallRecorder } from './recorder.ts';
 /** `tabraft.cluster`, which reports its writes to the recorder. */
 export function watchedCluster(data: Shared, recorder: CallRecorder): Shared {
   const write = <R extends object>(changes: () => Change<unknown>[], run: () => Promise<R>): Promise<R> =>
-    recorder.unrecorded(() => changes().flatMap(scopesOf), run);
+    recorder.unrecorded(scopesOfAll(changes), run);
   return {
     get: data.get.bind(data),
     entries: data.entries.bind(data),
@@ -28,6 +28,15 @@ export function watchedCluster(data: Shared, recorder: CallRecorder): Shared {
         () => data.transact(transaction, options),
       ),
   };
+}
+
+function scopesOfAll(changes: () => Change<unknown>[]): string[] {
+  try {
+    return changes().flatMap(scopesOf);
+  } catch {
+    // The arguments are malformed. The library writes nothing, and rejects them with a clearer error.
+    return [];
+  }
 }
 
 function scopesOf(change: Change<unknown>): string[] {

@@ -31,7 +31,7 @@ export class CallRecorder {
 
   constructor(readonly deps: RecorderDeps) {
     this.page = deps.platform.createSecret();
-    this.openWrites = new OpenWrites(deps.platform.browserStorage);
+    this.openWrites = new OpenWrites(deps.platform.browserStorage, () => this.#owner());
     // Enter before reading the journal. Either `start` then waits for this page, or this page finds the check.
     this.#following = deps.journal.enter(this.page, () => void this.follow());
     this.#entering = this.follow().finally(() => (this.#entering = null));
@@ -61,14 +61,14 @@ export class CallRecorder {
   };
 
   /** Runs a write that the history cannot express. A running check then has no verdict. */
-  unrecorded<R extends object>(scopes: () => string[], write: () => Promise<R>): Promise<R> {
+  unrecorded<R extends object>(scopes: readonly string[], write: () => Promise<R>): Promise<R> {
     if (this.#entering !== null) return this.#entering.then(() => this.unrecorded(scopes, write));
-    const run = (): Promise<R> => this.openWrites.track(scopes, write());
+    const run = (): Promise<R> => this.openWrites.track(scopes, write);
     return this.#check === null ? run() : this.append(this.#check, { kind: 'unrecorded-write' }).then(run);
   }
 
   #run<C extends Call, R extends CallResult>(call: C, run: (call: C) => Promise<R>): Promise<R> {
-    return call.f === 'write' ? this.openWrites.track(() => scopesOf(call), run(call)) : run(call);
+    return call.f === 'write' ? this.openWrites.track(scopesOf(call), () => run(call)) : run(call);
   }
 
   async #record<C extends Call, R extends CallResult>(call: C, run: (call: C) => Promise<R>): Promise<R> {
@@ -123,12 +123,19 @@ export class CallRecorder {
     this.append(this.#check, { kind: 'state', state, lastIndex }).catch(() => undefined);
   }
 
+  #owner(): Pick<TabState, 'clusterId' | 'memberId'> {
+    const member = this.deps.member();
+    return {
+      clusterId: this.deps.clusterId(),
+      memberId: member?.isTakenOver === false ? member.memberId : null,
+    };
+  }
+
   #state(): TabState {
     const member = this.deps.member();
     const status = member?.isTakenOver === false ? member.status : null;
     return {
-      clusterId: this.deps.clusterId(),
-      memberId: member?.isTakenOver === false ? member.memberId : null,
+      ...this.#owner(),
       name: status?.name ?? null,
       node: this.#isClosed ? 'closed' : nodeStateOf(member),
       members: status?.members.map(({ id, name }) => ({ id, name })) ?? [],
@@ -139,8 +146,8 @@ export class CallRecorder {
   }
 
   #onPageHide(): void {
-    const { clusterId, memberId } = this.#state();
-    if (memberId !== null) this.openWrites.save(clusterId, memberId);
+    // A write may have begun before the page had a member.
+    this.openWrites.save();
     this.#isClosed = true;
     this.#noteState();
   }

@@ -63,6 +63,14 @@ it('leaves no check running after a failed start', async () => {
   expect(entries).toEqual([]);
 });
 
+it('leaves malformed arguments of `cluster` to the library', async () => {
+  const { recorder } = await openPage();
+  const refuse = () => Promise.reject(new Error('from the library'));
+  const data = { get: refuse, entries: refuse, watch: refuse, transact: refuse };
+  const cluster = watchedCluster(data as unknown as Shared, recorder);
+  await expect(cluster.transact(null as never)).rejects.toThrow('from the library');
+});
+
 it('remembers 500 keys with unknown writes, apart from those of tests, and then suspects all keys', async () => {
   const { recorder } = await openPage();
   const unknown = () => Promise.reject(Object.assign(new Error('timed out'), { outcome: 'unknown' }));

@@ -117,6 +117,12 @@ it('a session’s write gets no verdict if its retry has other instructions', ()
   );
 });
 
+it('a write gets no verdict if another tab may have overwritten it before that tab began to record', () => {
+  const joined: EntryBody = { kind: 'joined', openWrites: [] };
+  expect(verdictOn(get('2'), [...put('1'), joined, STARTED])).toContain('Await check.start()');
+  expect(verdictOn([joined, ...get('2')], [joined, ...put('1'), STARTED])).toBe('not linearizable');
+});
+
 it('a tab that forgot which of its writes are open prevents a verdict on any key', () => {
   expect(verdictOn([{ kind: 'joined', openWrites: [''] }, ...put('1')])).toContain('Start a new cluster');
 });
