@@ -81,9 +81,8 @@ it.each([
 it('a new cluster shows neither the calls nor the notices of the old one', () =>
   afterCrash(async ({ controller }, lab) => {
     const said = (): string => JSON.stringify([controller.view.notices, controller.view.live.calls]);
-    controller.follow({ at: 'A', algorithm: 'raft', kind: 'write', key: 'old', value: '1' })({
-      outcome: 'ok',
-    });
+    const call = { at: 'A', algorithm: 'raft', kind: 'write', key: 'old', value: '1' } as const;
+    lab.tabs[0]?.use(() => controller.follow(call)({ outcome: 'ok' }));
     await lab.time.sleep(1000);
     expect(said()).toMatch(/A crashed.*"old"/);
     await lab.tabs[0]?.use(() => controller.newCluster());
