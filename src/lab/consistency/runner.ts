@@ -120,11 +120,14 @@ export async function runTest(
   const { obstacles, chart } = port;
   run.progress(0, 'reading the last events of the traces');
   const unread = isCancelled ? [] : await run.readTraces(deps.signal);
+  // No client records the deletion of the keys, so a call that is still open must stay open in the history.
+  const history = [...run.history];
+  const openWrites = [...run.openWrites];
   run.progress(0, 'healing the faults, and deleting the test’s keys');
   const uncleaned = await failureOf(() => run.cleanUp());
   const mixed = await whyMixed(run, obstacles);
   run.progress(0, 'checking the history');
-  const check = isCancelled || mixed !== null || run.history.length === 0 ? null : judge(run);
+  const check = isCancelled || mixed !== null || history.length === 0 ? null : judge(run, history);
   const traceEvents = (deps.traces?.eventCount ?? 0) - eventsBefore;
   const violated = (deps.traces?.takeViolations() ?? []).map((violation) => new PropertyViolated(violation));
   if (deps.traces !== undefined) run.step(describeTraces(traceEvents, violated, unread));
@@ -153,7 +156,6 @@ export async function runTest(
     ...(check !== null && { checked: check.operations }),
     ...(obstacles.length > 0 && { obstacles }),
   };
-  const { history, openWrites } = run;
   return { report, history, historyBegin: performance.timeOrigin, openWrites, check, chart };
 }
 
@@ -267,8 +269,8 @@ async function failureOf(work: () => Promise<void>): Promise<Error | null> {
   }
 }
 
-function judge(run: TestRun): CheckResult {
-  const parsed = operationsOf(run.history);
+function judge(run: TestRun, history: readonly HistoryEvent[]): CheckResult {
+  const parsed = operationsOf(history);
   if (!parsed.ok) throw new Error(`Event ${parsed.line} of the history: ${parsed.reason}.`);
   const now = (): number => performance.now();
   const check = checkOperations(parsed.operations, { timeLimitMs: CHECK_LIMIT_MS, now });

@@ -119,6 +119,28 @@ it('the Fibonacci test needs cas, and catches one that is not atomic', async () 
   });
 });
 
+it('a read that outlasts its test does not blame the module for the deletion of the test’s keys', async () => {
+  const slowReads = `export default function start(node) {
+    let held = null;
+    let wake;
+    const deleted = new Promise((resolve) => (wake = resolve));
+    node.on('get', () => deleted.then(() => held));
+    node.on('put', (value) => wake((held = value)));
+    node.on('cas', ([expected, value]) => held === expected && (held = value) === value);
+    const ask = (type, body) => node.call(node.members[0], type, body, 5000);
+    return {
+      get: () => ask('get', null),
+      put: (key, value) => ask('put', value),
+      cas: (key, expected, value) => ask('cas', [expected, value]),
+    };
+  }`;
+  expect(await run('state-machine', new ModuleCluster(slowReads))).toMatchObject({
+    inconclusive: true,
+    verdict: 'linearizable',
+    error: expect.stringContaining('a racing client could not read') as unknown,
+  });
+});
+
 it('a test is inconclusive if new voters empty the state', async () => {
   const cluster = new ModuleCluster(REGISTER);
   setTimeout(() => cluster.configure('ABCD'), 500);
