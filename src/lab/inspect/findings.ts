@@ -1,6 +1,9 @@
+import { cellAt } from '../model/cells.ts';
+import type { LogSummary } from '../node/contract.ts';
+import type { ShownMember } from '../playback/members.ts';
 import type { FaultRule } from '../model/api.ts';
 
-/** The results that the Inspect panels compute and the `texts` modules describe. */
+/** The results that the Inspect panels show and the `texts` modules describe. */
 
 /** A fault rule's effect on messages, regardless of which links it covers. */
 export interface FaultEffect {
@@ -46,3 +49,25 @@ export interface SpanSummary {
 
 /** A kind of event that the timeline can jump to. */
 export type Landmark = 'election' | 'error';
+
+export function compareLogs(members: readonly ShownMember[]): Comparison {
+  const known = members.flatMap(({ name, live }) => (live === null ? [] : { name, log: live.detail.log }));
+  if (known.length === 0) return { kind: 'unknown' };
+  for (const { name, log } of known) {
+    const rival = known.find((other) => conflict(log, other.log));
+    if (rival !== undefined) return { kind: 'conflict', names: [name, rival.name] };
+  }
+  const ends = known.map(({ log }) => log.last);
+  const last = Math.max(...ends);
+  const behind = known.flatMap(({ name, log }) => (log.last < last ? name : []));
+  if (behind.length > 0) return { kind: 'behind', names: behind, entries: last - Math.min(...ends) };
+  return { kind: 'level', names: known.map(({ name }) => name), last };
+}
+
+/** Whether two logs conflict. Comparing their last common index is enough, because of Log Matching (§5.3). */
+function conflict(one: LogSummary, other: LogSummary): boolean {
+  const index = Math.min(one.last, other.last);
+  const { term } = cellAt(one, index);
+  const { term: otherTerm } = cellAt(other, index);
+  return term !== null && otherTerm !== null && term !== otherTerm;
+}

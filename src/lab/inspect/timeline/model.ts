@@ -5,7 +5,7 @@ import { wasBlocked } from '../../../shared/config/fault-rule.ts';
 import { groupOf, placeAt, rowsOf, type Group, type Filter } from './rows.ts';
 import type { Span } from '../../model/api.ts';
 import type { EventGap } from '../../model/view.ts';
-import type { Crash } from '../../playback/moments.ts';
+import type { Crash, Moments } from '../../playback/moments.ts';
 import type { SpanSummary } from '../findings.ts';
 import { faultName } from '../../model/fault-notices.ts';
 import * as text from '../../texts/timeline.ts';
@@ -249,4 +249,32 @@ export function summaryOf(events: readonly TraceEvent[], { from, to }: Span, fil
     if (event.act === 'dropped' || event.act === 'lost') lostMessages += 1;
   }
   return { elected, commitIndex, lostMessages };
+}
+
+const CHANGES: ReadonlySet<TraceEvent['kind']> = new Set(['role', 'start', 'stop', 'removed']);
+
+/**
+ * Infers each node's initial role, because the election that gave it that role may be missing from the events. Uses the
+ * role that the page showed just before the node's first recorded role change or first gap in events.
+ */
+export function firstRolesOf(
+  events: readonly TraceEvent[],
+  moments: Moments,
+  gaps: readonly EventGap[] = [],
+): FirstRoles {
+  const changed = new Set<string>();
+  const steadyUntil = new Map<string, number>();
+  for (const { node, kind, time } of events) {
+    if (CHANGES.has(kind)) changed.add(node);
+    if (!changed.has(node) || !steadyUntil.has(node)) steadyUntil.set(node, time);
+  }
+  for (const { memberId, from } of gaps)
+    steadyUntil.set(memberId, Math.min(from, steadyUntil.get(memberId) ?? from));
+  const roles = new Map<string, LaneRole>();
+  for (const [node, time] of steadyUntil) {
+    const seen = moments.before(time)?.nodes.find(({ memberId }) => memberId === node);
+    if (seen !== undefined && !seen.isRemembered && !seen.isStale && seen.role !== 'joining')
+      roles.set(node, seen.role);
+  }
+  return roles;
 }

@@ -10,43 +10,14 @@ import type { Playback } from '../../playback/playback.ts';
 import { drawn, noneDrawn } from '../../texts/diagram.ts';
 import type { OperationRecord } from '../../model/operation.ts';
 import { describeOperation } from '../../texts/use.ts';
-import { isAway, type Notice, type PageView, type EventGap } from '../../model/view.ts';
+import { isAway, type Notice, type PageView } from '../../model/view.ts';
 import type { ReadEntry } from '../logs/entry.ts';
 import { answerStyles, panelHeading } from '../../common/panel-answer.ts';
 import './timeline.ts';
 import type { SeekEvent, Timeline } from './timeline.ts';
 import * as text from '../../texts/timeline.ts';
 import * as views from '../../texts/views.ts';
-import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
-import type { LaneRole, FirstRoles } from './model.ts';
-
-const CHANGES: ReadonlySet<TraceEvent['kind']> = new Set(['role', 'start', 'stop', 'removed']);
-
-/**
- * Infers each node's initial role, because the election that gave it that role may be missing from the events. Uses the
- * role that the page showed just before the node's first recorded role change or first gap in events.
- */
-export function firstRolesOf(
-  events: readonly TraceEvent[],
-  moments: Moments,
-  gaps: readonly EventGap[] = [],
-): FirstRoles {
-  const changed = new Set<string>();
-  const steadyUntil = new Map<string, number>();
-  for (const { node, kind, time } of events) {
-    if (CHANGES.has(kind)) changed.add(node);
-    if (!changed.has(node) || !steadyUntil.has(node)) steadyUntil.set(node, time);
-  }
-  for (const { memberId, from } of gaps)
-    steadyUntil.set(memberId, Math.min(from, steadyUntil.get(memberId) ?? from));
-  const roles = new Map<string, LaneRole>();
-  for (const [node, time] of steadyUntil) {
-    const seen = moments.before(time)?.nodes.find(({ memberId }) => memberId === node);
-    if (seen !== undefined && !seen.isRemembered && !seen.isStale && seen.role !== 'joining')
-      roles.set(node, seen.role);
-  }
-  return roles;
-}
+import { firstRolesOf } from './model.ts';
 
 /** Embeds the timeline in the page, and keeps it in sync with playback in both directions. */
 @customElement('tabraft-timeline-section')

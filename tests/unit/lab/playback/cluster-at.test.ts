@@ -1,6 +1,5 @@
 import { expect, test } from 'vitest';
-import { firstRolesOf } from '../../../../src/lab/inspect/timeline/section.ts';
-import { timelineModel } from '../../../../src/lab/inspect/timeline/model.ts';
+import { firstRolesOf, timelineModel } from '../../../../src/lab/inspect/timeline/model.ts';
 import { clusterAt } from '../../../../src/lab/playback/cluster-at.ts';
 import type { ShownMember } from '../../../../src/lab/playback/members.ts';
 import { Playback } from '../../../../src/lab/playback/playback.ts';

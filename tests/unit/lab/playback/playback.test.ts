@@ -3,7 +3,7 @@ import type { TraceEvent } from '../../../../src/instruments/trace/events/event.
 import { momentAt } from '../../../../src/lab/playback/moment-at.ts';
 import { Moments, type Moment } from '../../../../src/lab/playback/moments.ts';
 import { LIVE_DELAY_MS, Playback } from '../../../../src/lab/playback/playback.ts';
-import { firstRolesOf } from '../../../../src/lab/inspect/timeline/section.ts';
+import { firstRolesOf } from '../../../../src/lab/inspect/timeline/model.ts';
 import type { LiveNode } from '../../../../src/lab/model/view.ts';
 import { A, eventOf } from '../../../support/trace-events.ts';
 

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { compareLogs } from '../../../../../src/lab/inspect/logs/logs.ts';
+import { compareLogs } from '../../../../../src/lab/inspect/findings.ts';
 import { comparison } from '../../../../../src/lab/texts/inspect.ts';
 import { cellAt } from '../../../../../src/lab/model/cells.ts';
 import type { LogSummary } from '../../../../../src/lab/node/contract.ts';
