@@ -112,7 +112,7 @@ export const TESTS = [
   },
   {
     name: 'performance',
-    about: 'measures pings, writes and reads on random nodes, sequentially and with 64 in flight',
+    about: 'measures pings, writes and reads on all nodes, sequentially and with 64 in flight',
     algorithms: ALGORITHM_IDS,
     voters: 1,
   },

@@ -104,7 +104,7 @@ export class TestRun extends ScriptDriver<void> {
   module: ModuleAtStart | null = null;
   /** The first failure of `checkInBackground`. */
   sideFailure: TestFailure | null = null;
-  readonly #clients: TestClient[] = [];
+  readonly #clients: Pick<TestClient, 'ended' | 'completed'>[] = [];
   /**
    * A random string included in every key, so that a run never reads another run's writes. It must start with a digit
    * for `scriptOf` to recognize the keys.
@@ -136,6 +136,11 @@ export class TestRun extends ScriptDriver<void> {
 
   get completed(): number {
     return this.#clients.reduce((sum, { completed }) => sum + completed, 0);
+  }
+
+  /** Counts operations that a tab has made for this test. */
+  addOperations(counts: Pick<TestClient, 'ended' | 'completed'>): void {
+    this.#clients.push(counts);
   }
 
   /** Merges separately recorded events into the history, by time. The clients must have stopped. */

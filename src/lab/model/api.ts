@@ -374,7 +374,7 @@ export interface Tabraft {
     cancel(): Promise<void>;
     /** The requests and responses of the last test's clients. */
     history(): Promise<HistoryEvent[]>;
-    /** Internal: lets a running test make library calls in this tab. */
+    /** Internal: lets a running test make calls in this tab. */
     agent(name: string, args: readonly unknown[], o: { timeoutMs: number }): Promise<ReadResult>;
   };
 }

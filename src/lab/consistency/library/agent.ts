@@ -1,5 +1,6 @@
 import type { ClusterError, Lock, Shared, Transaction, WatchBatch } from '../../../tab/index.ts';
 import type { ReadResult } from '../../model/api.ts';
+import { runLoad, type Load, type LoadTarget } from '../tests/load.ts';
 
 /** Unused locks and watches expire, so that an abandoned test does not leak them. */
 const LOCK_IDLE_MS = 8000;
@@ -30,7 +31,7 @@ class Subscription {
 }
 
 /** The calls that a test can make in a tab. Each takes a timeout first. The test assigns the lock and watch ids. */
-function callsOf(cluster: Shared) {
+function callsOf(cluster: Shared, lab: LoadTarget) {
   const subscriptions = new Map<string, Subscription>();
   const subscribe = (id: string, idleMs: number): Subscription => {
     const subscription = new Subscription();
@@ -40,6 +41,7 @@ function callsOf(cluster: Shared) {
     return subscription;
   };
   return {
+    load: (_timeoutMs: number, load: Load) => runLoad(lab, load),
     get: (timeoutMs: number, key: string) => cluster.get(key, { timeoutMs }),
     put: (timeoutMs: number, key: string, value: string | null) =>
       value === null ? cluster.delete(key, { timeoutMs }) : cluster.put(key, value, { timeoutMs }),
@@ -110,9 +112,9 @@ export type Agent = (
   options: { timeoutMs: number },
 ) => Promise<ReadResult>;
 
-/** Makes library calls in this tab on behalf of a test. Results are encoded as JSON. */
-export function createAgent(cluster: Shared): Agent {
-  const calls = new Map(Object.entries(callsOf(cluster)));
+/** Makes calls in this tab on behalf of a test. Results are encoded as JSON. */
+export function createAgent(cluster: Shared, lab: LoadTarget): Agent {
+  const calls = new Map(Object.entries(callsOf(cluster, lab)));
   return async (name, args, { timeoutMs }) => {
     const call = calls.get(name) as ((...given: unknown[]) => unknown) | undefined;
     if (call === undefined) throw new TypeError(`The agent has no call "${name}".`);

@@ -1,83 +1,111 @@
 import type { TestRun } from '../test-run.ts';
+import { reasonOf } from '../words.ts';
+import type { Load, LoadResult } from './load.ts';
 
-const COUNT = 100;
 const IN_FLIGHT = 64;
-/** Multiplies the operation count for concurrent measurements, which would otherwise finish too quickly. */
-const ROUNDS = 3;
+const KEYS = 10;
+/** How many operations all tabs make together, one at a time and concurrently. Their latencies must fit in a message. */
+const COUNT = { sequential: 100, concurrent: 3000 };
+/** How long a tab starts operations at most. A load cannot be cancelled, so it must be short. */
+const LOAD_MS = 2000;
+/** A user's algorithm goes on with an operation that has timed out, so a short timeout would only add to its load. */
+const TIMEOUT_MS = 10_000;
 
-type Ask = (member: string, number: number) => Promise<boolean>;
+interface Kind {
+  readonly name: string;
+  readonly operation: Load['operation'];
+  targets(member: string): readonly string[];
+}
 
-/** Measures operations at random nodes, with no-op calls as a baseline. */
+/** Measures operations at all nodes, with no-op calls as a baseline. */
 export async function performanceFigures(run: TestRun): Promise<void> {
-  // A user's algorithm goes on with an operation that has timed out, so a short timeout would only add to its load.
-  const retryPolicy = run.module === null ? {} : { attemptMs: 10_000 };
-  const clients = new Map(
-    run.members.map((member) => [
-      member,
-      run.client(`client at ${member}`, { at: [member], isRecorded: false, retryPolicy }),
-    ]),
-  );
-  const key = (number: number): string => run.key(`number-${number % 10}`);
-  const kinds: readonly (readonly [string, Ask])[] = [
-    ['call to a node, which does nothing', async (member) => isOk(run.at(member).ping(member))],
-    ['ping from node to node', async (member) => isOk(run.at(member).ping(otherOf(run, member)))],
-    ['write', async (member, number) => isDone(clients.get(member)?.put(key(number), `value ${number}`))],
-    ['read', async (member, number) => isDone(clients.get(member)?.get(key(number)))],
+  const keys = Array.from({ length: KEYS }, (_, number) => run.key(`number-${number}`));
+  const kinds: readonly Kind[] = [
+    { name: 'call to a node, which does nothing', operation: 'ping', targets: (member) => [member] },
+    { name: 'ping from node to node', operation: 'ping', targets: (member) => othersOf(run, member) },
+    { name: 'write', operation: 'put', targets: () => keys },
+    { name: 'read', operation: 'get', targets: () => keys },
   ];
   let done = 0;
-  for (const inFlight of [1, IN_FLIGHT]) {
-    for (const [kind, ask] of kinds) {
-      await measure(run, `${kind}${inFlight === 1 ? '' : `, ${inFlight} in flight`}`, inFlight, ask);
+  for (const measure of [inSequence, concurrently]) {
+    for (const kind of kinds) {
+      await measure(run, kind);
       done += 1;
-      run.progress(done / (2 * kinds.length), kind);
+      run.progress(done / (2 * kinds.length), kind.name);
     }
   }
 }
 
-function otherOf(run: TestRun, member: string): string {
-  const others = run.members.filter((name) => name !== member);
-  return others.length === 0 ? member : run.pick(others);
+function othersOf({ members }: TestRun, member: string): readonly string[] {
+  return members.length === 1 ? members : members.filter((name) => name !== member);
 }
 
-async function isOk(result: Promise<{ ok: boolean }>): Promise<boolean> {
-  return (await result).ok;
+async function inSequence(run: TestRun, kind: Kind): Promise<void> {
+  const results: LoadResult[] = [];
+  for (const member of run.members) {
+    const result = await loadAt(run, member, kind, { inFlight: 1, count: COUNT.sequential });
+    run.need(result.failed === 0, `${kind.name}: ${result.failed} did not succeed at ${member}`);
+    results.push(result);
+  }
+  const elapsedMs = results.reduce((sum, result) => sum + result.elapsedMs, 0);
+  report(run, kind.name, joined(results, elapsedMs));
 }
 
-async function isDone(result: Promise<{ outcome: string }> | undefined): Promise<boolean> {
-  return (await result)?.outcome === 'ok';
-}
-
-async function measure(run: TestRun, what: string, inFlight: number, ask: Ask): Promise<void> {
-  const total = inFlight === 1 ? COUNT : COUNT * ROUNDS;
-  const times: number[] = [];
+async function concurrently(run: TestRun, kind: Kind): Promise<void> {
+  const what = `${kind.name}, ${IN_FLIGHT} in flight`;
+  const total = { inFlight: IN_FLIGHT, count: COUNT.concurrent };
+  const results = await Promise.all(run.members.map((member) => loadAt(run, member, kind, total)));
+  const all = joined(results, Math.max(...results.map(({ elapsedMs }) => elapsedMs)));
+  const { length: count } = all.latenciesUs;
   // Concurrent operations of a user's algorithm may compete for a key, and need not all succeed.
-  const mayFail = run.module !== null && inFlight > 1 ? total - 1 : 0;
-  let asked = 0;
-  let failed = 0;
-  const start = performance.now();
-  await Promise.all(
-    Array.from({ length: inFlight }, async () => {
-      while (asked < total && failed <= mayFail && !run.signal.aborted) {
-        asked += 1;
-        const before = performance.now();
-        if (!(await ask(run.pick(run.members), asked))) failed += 1;
-        times.push(performance.now() - before);
-      }
-    }),
-  );
-  const seconds = (performance.now() - start) / 1000;
-  run.need(failed <= mayFail, `${what}: ${failed} of ${asked} did not succeed`);
-  times.sort((a, b) => a - b);
-  const quantile = (fraction: number): number => times[Math.ceil(fraction * times.length) - 1] ?? 0;
-  const figure = {
-    what,
-    count: total,
-    perSecond: (total - failed) / seconds,
-    medianMs: quantile(0.5),
-    p99Ms: quantile(0.99),
+  const mayFail = run.module === null ? 0 : count - 1;
+  run.need(all.failed <= mayFail, `${what}: ${all.failed} of ${count} did not succeed`);
+  report(run, what, all);
+}
+
+/** Runs the member's share of `total`. */
+async function loadAt(
+  run: TestRun,
+  member: string,
+  kind: Kind,
+  total: Pick<Load, 'inFlight' | 'count'>,
+): Promise<LoadResult> {
+  const { members, options } = run;
+  const shareOf = (all: number): number => Math.floor((all + members.indexOf(member)) / members.length);
+  const load: Load = {
+    operation: kind.operation,
+    algorithm: options.algorithm,
+    targets: kind.targets(member),
+    inFlight: total.inFlight === 1 ? 1 : shareOf(total.inFlight),
+    count: shareOf(total.count),
+    durationMs: LOAD_MS,
+    timeoutMs: TIMEOUT_MS,
   };
+  run.checkCancelled();
+  const response = await run.at(member).agent('load', [load], { timeoutMs: LOAD_MS + TIMEOUT_MS });
+  run.need(response.outcome === 'ok', `${kind.name}: ${member} did not respond: ${reasonOf(response)}`);
+  const result = JSON.parse(response.value ?? 'null') as LoadResult;
+  const { length: ended } = result.latenciesUs;
+  if (kind.operation !== 'ping') run.addOperations({ ended, completed: ended - result.failed });
+  return result;
+}
+
+function joined(results: readonly LoadResult[], elapsedMs: number): LoadResult {
+  return {
+    latenciesUs: results.flatMap(({ latenciesUs }) => latenciesUs),
+    failed: results.reduce((sum, { failed }) => sum + failed, 0),
+    elapsedMs,
+  };
+}
+
+function report(run: TestRun, what: string, { latenciesUs, failed, elapsedMs }: LoadResult): void {
+  const sorted = latenciesUs.toSorted((a, b) => a - b);
+  const { length: count } = sorted;
+  const quantile = (fraction: number): number => (sorted[Math.ceil(fraction * count) - 1] ?? 0) / 1000;
+  const perSecond = (1000 * (count - failed)) / elapsedMs;
+  const figure = { what, count, perSecond, medianMs: quantile(0.5), p99Ms: quantile(0.99) };
   run.figures.push(figure);
   run.step(
-    `${what}: ${total}, ${Math.round(figure.perSecond)} per second, median ${figure.medianMs.toFixed(1)} ms, p99 ${figure.p99Ms.toFixed(1)} ms${failed === 0 ? '' : `; ${failed} did not succeed`}`,
+    `${what}: ${count}, ${Math.round(perSecond)} per second, median ${figure.medianMs.toFixed(1)} ms, p99 ${figure.p99Ms.toFixed(1)} ms${failed === 0 ? '' : `; ${failed} did not succeed`}`,
   );
 }

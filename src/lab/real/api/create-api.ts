@@ -1,4 +1,4 @@
-import { whyNotStartAnew, type Shared, type SharedData } from '../../../tab/index.ts';
+import { whyNotStartAnew, type SharedData } from '../../../tab/index.ts';
 import type { PageConfig } from '../../../shared/config/schema.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
 import type { ClusterPort } from '../../model/cluster-port.ts';
@@ -251,7 +251,7 @@ export function createApi(deps: ApiDeps): Tabraft {
       run: (name, options) => deps.tests().api.run(name, options),
       cancel: () => deps.tests().api.cancel(),
       history: () => deps.tests().api.history(),
-      agent: agentOnDemand(cluster),
+      agent: agentOnDemand(() => api),
     },
   };
   return api;
@@ -261,12 +261,12 @@ export function createApi(deps: ApiDeps): Tabraft {
  * Loads the test agent on first use, because few pages need it. If loading fails, for example because the page is
  * reloading, the call fails as `unreachable`.
  */
-function agentOnDemand(data: Shared): Agent {
+function agentOnDemand(api: () => Tabraft): Agent {
   let agent: Agent | undefined;
   return async (...call) => {
     const loaded = await import('../../consistency/library/agent.ts').catch(messageOf);
     if (typeof loaded === 'string') return { outcome: 'failed', code: 'unreachable', reason: loaded };
-    agent ??= loaded.createAgent(data);
+    agent ??= loaded.createAgent(api().cluster, api());
     return agent(...call);
   };
 }

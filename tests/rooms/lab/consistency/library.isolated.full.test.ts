@@ -44,7 +44,7 @@ async function play(tabs: SimTabs, bug: Bug): Promise<string> {
         return typeof found === 'function' ? (found.bind(cluster) as unknown) : found;
       },
     });
-    agents.set(cluster.status.name ?? '', createAgent(shared));
+    agents.set(cluster.status.name ?? '', createAgent(shared, {} as never));
   }
   const call: ClusterPort['call'] = async (member, _, args) =>
     agents.get(member)?.(...(args as Parameters<Agent>));
