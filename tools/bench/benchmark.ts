@@ -53,7 +53,7 @@ export interface Row extends Spread {
   readonly others?: readonly Baseline[];
   /** The value divided by the baseline. */
   readonly ratio?: number;
-  /** Only with `--against`: the ratios of all pairs of runs. `ratio` is then their median. */
+  /** The ratio of each run to the baseline's run next to it. With `--against`, `ratio` is their median. */
   readonly ratios?: Spread;
   /** Only with `--against`: the figure is clearly worse than the commit's. */
   readonly isRegression?: boolean;
@@ -87,8 +87,13 @@ export function rowOf(benchmark: string, { figure, unit, values, baseline, targe
     ...spread,
     ...(below === undefined ? {} : { baseline: below }),
     ...(ratio === undefined ? {} : { ratio }),
+    ...(baseline === undefined ? {} : { ratios: ratiosOf(values, baseline.values) }),
     ...(target === undefined ? {} : judge(target, unit, target.of === 'value' ? spread.value : ratio)),
   };
+}
+
+function ratiosOf(values: readonly number[], baselines: readonly number[]): Spread {
+  return spreadOf(baselines.slice(0, values.length).map((baseline, at) => (values[at] ?? 0) / baseline));
 }
 
 /** The baseline, and the further products. */

@@ -15,8 +15,9 @@ export async function buildProduct(root: string, outDir: string): Promise<void> 
 
 /**
  * `baseline`: tabs without Raft. `app`: tabs of an app that has nothing but the library. `uplink`: an app that transfers megabytes.
+ * `interfaces`: an app with members, guests and React.
  */
-export type BenchPage = 'baseline' | 'app' | 'uplink';
+export type BenchPage = 'baseline' | 'app' | 'uplink' | 'interfaces';
 
 /** The page is always this checkout's. It gets the library from the sources in `root`. */
 export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {

@@ -4,8 +4,10 @@ import type { Benchmark } from './benchmark.ts';
 import { catchUp } from './catch-up.ts';
 import { check } from './check.ts';
 import { commit } from './commit.ts';
+import { etcd } from './etcd/benchmark.ts';
 import { form } from './form.ts';
 import { idle } from './idle.ts';
+import { interfaces } from './interfaces/benchmark.ts';
 import { lock } from './lock.ts';
 import { peers } from './peers/devices.ts';
 import { peersLocal } from './peers/one-browser.ts';
@@ -21,6 +23,7 @@ import { uplink } from './uplink/benchmark.ts';
 export const BENCHMARKS: readonly Benchmark[] = [
   commit,
   throughput,
+  etcd,
   read,
   lock,
   actions,
@@ -35,5 +38,6 @@ export const BENCHMARKS: readonly Benchmark[] = [
   sim,
   testNetwork,
   check,
+  interfaces,
   size,
 ];

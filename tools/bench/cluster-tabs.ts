@@ -55,11 +55,15 @@ export class ClusterTabs extends Tabs {
   readonly leader = (): Promise<Page> => this.#withRole('leader');
   readonly follower = (): Promise<Page> => this.#withRole('follower');
 
-  /** Runs the load in a tab that is in the foreground and has settled, like the tab of a person at work. */
-  async run(page: Page, load: Load): Promise<LoadResult> {
+  /** Brings a tab to the foreground and lets it settle, like the tab of a person at work. Gives it `window.bench`. */
+  async prepareLoads(page: Page): Promise<void> {
     await page.bringToFront();
     await new Promise((resolve) => setTimeout(resolve, SETTLE_MS));
     await page.evaluate(this.loadScript);
+  }
+
+  async run(page: Page, load: Load): Promise<LoadResult> {
+    await this.prepareLoads(page);
     return page.evaluate((what) => window.bench.putLoad(what), load);
   }
 

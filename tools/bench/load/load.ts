@@ -15,7 +15,7 @@ export interface Load {
 
 /** Starts another operation when one ends, until the load ends. Rejects if an operation rejects. */
 export async function runLoad(
-  { inFlight, durationMs, count, keys }: Load,
+  { inFlight, durationMs, count, keys }: Omit<Load, 'operation' | 'bytes'>,
   operate: (key: string) => Promise<unknown>,
 ): Promise<LoadResult> {
   const latencies: number[] = [];
