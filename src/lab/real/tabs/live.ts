@@ -1,4 +1,5 @@
-import { AT_ONCE, WatchTurns } from './remote-nodes.ts';
+import { FEW_TABS } from '../../../tab/index.ts';
+import { WatchTurns } from './remote-nodes.ts';
 import type { KnownEntries } from './known-entries.ts';
 import type { LastSeen } from './last-seen.ts';
 import { withSeenCommits } from '../../model/seen-commits.ts';
@@ -283,11 +284,11 @@ export class LiveFeed {
   }
 
   /**
-   * Whether polling may slow down when idle. It may not in larger clusters, where round-robin polling already reaches
-   * each node less often.
+   * Whether polling may slow down when idle. It may not in large clusters, where round-robin polling already reaches
+   * each learner rarely.
    */
   #maySlowDown(): boolean {
-    return this.deps.others().length <= AT_ONCE && !this.deps.needsQuickPace();
+    return this.deps.others().length <= FEW_TABS && !this.deps.needsQuickPace();
   }
 
   #ask(rounds: number): void {
@@ -297,7 +298,9 @@ export class LiveFeed {
     // If this tab's node is not running, the voters are unknown, so treat every member as a voter.
     const isVoter = ({ memberId }: { memberId: string }): boolean =>
       voters?.some(({ id }) => id === memberId) ?? true;
-    for (const { page, memberId } of this.#turns.take(this.deps.others(), isVoter))
+    const others = this.deps.others();
+    // Idle rounds are too rare to take turns, because a node keeps only its recent events in memory.
+    for (const { page, memberId } of this.isIdle ? others : this.#turns.take(others, isVoter))
       if (this.#mayAsk(memberId)) this.#askOther(page, memberId, rounds);
   }
 
@@ -394,9 +397,9 @@ export class LiveFeed {
 
 /** Whether a response shows no activity. */
 function isIdle(before: Report | undefined, node: Report, watched: Omit<WatchedByPages, 'state'>): boolean {
-  const { skipped, events } = watched;
-  if (before === undefined || skipped > 0 || missesHeartbeats(node.detail)) return false;
-  return events.every(isIdleEvent) && keyOf(before) === keyOf(node);
+  if (before === undefined || missesHeartbeats(node.detail)) return false;
+  // A sample is enough: the leader of nine tabs has more heartbeats than fit in a response.
+  return watched.events.every(isIdleEvent) && keyOf(before) === keyOf(node);
 }
 
 function keyOf({ role, term, leader, detail }: Report): string {

@@ -14,7 +14,7 @@ import { NO_TRAFFIC } from '../../node/traffic.ts';
 import { FEW_TABS } from '../../../tab/index.ts';
 
 /** How many other tabs a visible page polls at once. Polling more would keep a whole classroom's tabs busy. */
-export const AT_ONCE = 4;
+const AT_ONCE = 4;
 /** Every learner is polled once in this many turns, which is often enough that its events are still in memory. */
 const ROUND_TURNS = 30;
 

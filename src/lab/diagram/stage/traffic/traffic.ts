@@ -170,10 +170,10 @@ function elementOf(scene: StageScene, token: Token): unknown {
 }
 
 /**
- * The interval between pulses. A leader sends ten heartbeats a second, but animating each one would keep an idle page
- * drawing constantly.
+ * The interval between pulses. A leader sends ten heartbeats a second, but drawing a pulse takes as much CPU time as
+ * the rest of an idle tab needs in two seconds.
  */
-const PERIOD_MS = 3000;
+const PERIOD_MS = { idle: 10_000, underLoad: 3000 };
 const PULSE_MS = 700;
 /** How far back to search for heartbeats. */
 const RECENT = { events: 200, ms: 1000 };
@@ -205,10 +205,11 @@ export class Pulse implements ReactiveController {
     // Remove the running glows if the members have moved, because they would no longer line up with their links.
     if (places !== this.#places) this.layer.replaceChildren();
     this.#places = places;
-    if (performance.now() < this.#pulsedAt + PERIOD_MS) return;
+    const { isUnderLoad } = this.slowMotion;
+    if (performance.now() < this.#pulsedAt + PERIOD_MS[isUnderLoad ? 'underLoad' : 'idle']) return;
     const isOff = scene.shows.heartbeats || scene.isPast || !hasLeader(scene.algorithm);
     if (isOff || isCalm() || document.hidden) return;
-    const heartbeats = recentHeartbeats(scene, this.slowMotion.isUnderLoad);
+    const heartbeats = recentHeartbeats(scene, isUnderLoad);
     const newest = heartbeats.at(-1);
     // The stage also renders while the cluster is paused, so skip heartbeats that were already shown.
     if (newest === undefined || newest.time === this.#shownUntil) return;

@@ -26,13 +26,19 @@ class Watcher {
   readonly feed: LiveFeed;
   readonly questions: (LabMessage & { type: 'watch' })[] = [];
   needsQuickPace = false;
+  /** Further members, whose pages never respond. */
+  silent: string[] = [];
+  eventLimit = Infinity;
   changes = 0;
 
   private constructor(readonly played: Played) {
     const pages = new Map(NAMES.map((name) => [name, this.#pageOf(name)]));
     this.feed = new LiveFeed({
       ...UNUSED,
-      others: () => NAMES.map((page) => ({ page, memberId: played.node(page).id })),
+      others: () => [
+        ...this.silent.map((page) => ({ page, memberId: page })),
+        ...NAMES.map((page) => ({ page, memberId: played.node(page).id })),
+      ],
       send: (page, message) => {
         const question = carried(message);
         if (question?.type !== 'watch') throw new Error('The question does not parse.');
@@ -86,7 +92,7 @@ class Watcher {
     const told = contentOf(raft, values, known);
     const detail = { ...detailOf(raft, 0, nameOf), timer: null, copy: told.copy };
     return {
-      ...sample(unseen, limit),
+      ...sample(unseen, Math.min(limit, this.eventLimit)),
       after,
       last: unseen.at(-1)?.seq ?? after,
       now: this.played.run.now(),
@@ -158,6 +164,17 @@ describe('a page that watches an idle cluster', () => {
     expect(await watcher.pass(1500)).toBe(10);
     await watcher.pass(3000);
     expect(await watcher.pass(1500)).toBe(2);
+  });
+
+  it('polls each of eight other tabs every 750 ms, even if it gets only a sample of their heartbeats', async () => {
+    const watcher = await Watcher.start();
+    watcher.silent = ['D', 'E', 'F', 'G', 'H'];
+    watcher.eventLimit = 2;
+    expect(await watcher.pass(7500)).toBe(10);
+    expect(watcher.feed.isIdle).toBe(true);
+    watcher.silent.push('I');
+    await watcher.pass(1000);
+    expect(watcher.feed.isIdle).toBe(false);
   });
 
   it('polls fast while it needs every event promptly', async () => {
