@@ -64,9 +64,14 @@ export const HEADLINE_TABLES: readonly HeadlineTable[] = [
     title: 'Under continuous load',
     comparesWith: 'baseline',
     headlines: [
-      ['Write latency on the leader', 'commit', 'library: p50'],
+      ['Write latency on the leader', 'etcd', 'one write: p50, against bare replication'],
+      ['', 'etcd', 'one write: p50, against etcd'],
       ['Read latency on a follower', 'read', 'library, follower, 1 in flight: p50'],
-      ['Throughput, 256 writes in flight', 'throughput', 'library, 256 in flight'],
+      ['Throughput, 256 writes in flight', 'etcd', '256 in flight, against bare replication'],
+      ['', 'etcd', '256 in flight, against etcd'],
+      ['CPU time at that rate', 'etcd', '256 in flight: CPU time, against etcd'],
+      ['A script in the lab, 256 in flight', 'throughput', 'lab in the foreground, 256 in flight'],
+      ['The lab’s `performance` test, 64 in flight', 'throughput', 'the lab’s performance test'],
       [
         `Twelve concurrent actions on one key, ${FAR.roundTripMs} ms round trip`,
         'actions',
@@ -90,8 +95,8 @@ export const HEADLINE_BENCHMARKS: readonly string[] = [
 
 /** The sentences of the project's README. They use only figures from the tables above. */
 export function summaryOf(valueOf: (benchmark: string, figure: string) => string): string[] {
-  const latency = valueOf('commit', 'library: p50');
-  const throughput = valueOf('throughput', 'library, 256 in flight');
+  const latency = valueOf('etcd', 'one write: p50, against etcd');
+  const throughput = valueOf('etcd', '256 in flight, against etcd');
   const handover = valueOf('peers-local', 'the leader’s tab closes, until a write shows');
   const failover = valueOf('peers', 'the leader’s device goes silent, until a write shows');
   const size = valueOf('size', 'library and worker together');

@@ -36,7 +36,9 @@ function markdownOf({ title, comparesWith, headlines }: HeadlineTable, saved: re
   }));
   const baselines = lines.flatMap(({ row }) => (row === undefined ? [] : baselinesOf(row)));
   const columns =
-    comparesWith === 'baseline' ? ['Baseline'] : [...new Set(baselines.map(({ what }) => what))];
+    comparesWith === 'baseline'
+      ? ['Baseline', 'Ratio (range)']
+      : [...new Set(baselines.map(({ what }) => what))];
   const headings = [title, 'tabraft', ...columns];
   const body = lines.map(({ label, row }) => {
     if (row === undefined) return [label, 'not measured'];
@@ -45,9 +47,11 @@ function markdownOf({ title, comparesWith, headlines }: HeadlineTable, saved: re
   return [headings, headings.map(() => '---'), ...body].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
 }
 
-function baselineCellsOf({ value, unit, baseline }: SavedRow): string[] {
+function baselineCellsOf({ value, unit, baseline, ratio, ratios }: SavedRow): string[] {
   const own = `${short(value)} ${unit}`;
-  return baseline === undefined ? [own] : [own, `${short(baseline.value)} ${unit} (${baseline.what})`];
+  if (baseline === undefined) return [own];
+  const range = ratios === undefined ? '' : ` (${ratios.min.toFixed(2)}–${ratios.max.toFixed(2)})`;
+  return [own, `${short(baseline.value)} ${unit} (${baseline.what})`, `${ratio?.toFixed(2)}${range}`];
 }
 
 /** The lowest figure is the best one, and is printed in bold. */

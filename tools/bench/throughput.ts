@@ -1,6 +1,7 @@
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
+import type { ClusterTabs } from './cluster-tabs.ts';
 import { load, PAGE_REPLICATION, pageReplication, warmUp, WRITE_BYTES } from './loads.ts';
-import { inForegroundLab, inLibrary, named, type Stage } from './stage.ts';
+import { inLibrary, named, type Stage } from './stage.ts';
 
 interface Depth {
   readonly inFlight: number;
@@ -15,6 +16,8 @@ const DEPTHS: readonly Depth[] = [
 ];
 /** The load through a follower, and through the lab. */
 const USUAL_DEPTH: Depth = { inFlight: 256, bytes: WRITE_BYTES };
+const TEST_IN_FLIGHT = 64;
+const HALF = { bound: 'at least', limit: 0.5 } as const;
 
 const THROUGH_FOLLOWER = `${nameOf(USUAL_DEPTH)} through a follower`;
 
@@ -34,8 +37,8 @@ export const throughput: Benchmark = {
       for (const depth of DEPTHS) rows.push(...(await throughputRows(context, stage, depth)));
       rows.push(await followerRow(context, stage));
     });
-    const [rate] = await inForegroundLab(context, (stage) => throughputRows(context, stage, USUAL_DEPTH));
-    return [...rows, rate];
+    await using lab = await context.testbed.openCluster({ tabs: 3 });
+    return [...rows, await scriptRow(context, lab), await performanceTestRow(context, lab)];
   },
 };
 
@@ -87,4 +90,47 @@ async function followerRow(context: BenchContext, stage: Stage): Promise<Row> {
     baseline: { what: 'through the leader', values: baselines },
     target: { bound: 'at least', limit: 0.8 },
   });
+}
+
+/** The lab's leader renders in the foreground. The baseline is the library in hidden tabs. */
+async function scriptRow(context: BenchContext, lab: ClusterTabs): Promise<Row> {
+  const figure = `lab in the foreground, ${nameOf(USUAL_DEPTH)}`;
+  context.tell(figure);
+  await using app = await context.testbed.openApp();
+  const leader = await lab.leader();
+  const writes = load(context, 'put', USUAL_DEPTH.inFlight);
+  const inApp = async (): Promise<number> => {
+    await context.testbed.showEmptyPage();
+    return (await app.putLoad('leader', writes)).perSecond;
+  };
+  const inLab = async (): Promise<number> => (await lab.run(leader, writes)).perSecond;
+  await inApp(); // warm-up
+  await inLab();
+  const { baselines, values } = await interleave(context, inApp, inLab);
+  const baseline = { what: 'the library', values: baselines };
+  return rowOf('throughput', { figure, unit: 'writes/s', values, baseline, target: HALF });
+}
+
+/** The baseline is a script in each tab that makes its share of the test's concurrent writes. */
+async function performanceTestRow(context: BenchContext, lab: ClusterTabs): Promise<Row> {
+  const figure = 'the lab’s performance test';
+  context.tell(figure);
+  for (const page of lab.pages) await lab.prepareLoads(page);
+  const writes = load(context, 'put', Math.round(TEST_IN_FLIGHT / lab.pages.length));
+  const leader = await lab.leader();
+  const { baselines, values } = await interleave(
+    context,
+    async () => {
+      const loads = lab.pages.map((page) => page.evaluate((what) => window.bench.putLoad(what), writes));
+      return (await Promise.all(loads)).reduce((sum, { perSecond }) => sum + perSecond, 0);
+    },
+    async () => {
+      const { figures, error } = await leader.evaluate(() => window.tabraft.tests.run('performance'));
+      const written = figures.find(({ what }) => what === `write, ${TEST_IN_FLIGHT} in flight`);
+      if (written === undefined) throw new Error(`The test has not measured writes: ${error}`);
+      return written.perSecond;
+    },
+  );
+  const baseline = { what: 'scripts', values: baselines };
+  return rowOf('throughput', { figure, unit: 'writes/s', values, baseline, target: HALF });
 }

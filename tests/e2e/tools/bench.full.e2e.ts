@@ -4,6 +4,7 @@ import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '@playwright/test';
+import { etcdVersion } from '../../../tools/bench/etcd/cluster.ts';
 import type { Results } from '../../../tools/bench/report.ts';
 import { runCommand } from '../support/command.ts';
 import { ROOT } from '../support/fixtures.ts';
@@ -39,6 +40,15 @@ test('npm run bench measures commits and locks in real tabs, and compares them w
     baseline: { what: 'bare replication from the page', runs: 2 },
   });
   expect(p50?.ratio).toBeCloseTo((p50?.value ?? 0) / (p50?.baseline?.value ?? 1));
+});
+
+test('npm run bench compares three tabs with three etcd nodes', async () => {
+  test.skip(etcdVersion() === null, 'etcd is not installed');
+  const { status, out } = await runCommand('bench', ['--quick', '--json', '--runs', '1', 'etcd']);
+  expect(status).toBe(0);
+  const rows = (JSON.parse(out) as Results).rows.filter(({ baseline }) => baseline?.what.startsWith('etcd'));
+  expect(rows.map(({ unit }) => unit)).toEqual(['writes/s', 'µs/write', 'ms']);
+  for (const { ratios } of rows) expect(ratios?.min).toBeGreaterThan(0);
 });
 
 test('npm run bench leaves nothing behind when it is interrupted', async () => {

@@ -25,10 +25,10 @@ export async function timeJobs<Subject>(
   scale: number,
 ): Promise<Timing[]> {
   const timings: Timing[] = [];
-  for (const [at, job] of jobs.entries()) {
-    await timed(await job.prepare(subject, job.size, `job/${at}/warm/`));
+  for (const job of jobs) {
+    await timed(await job.prepare(subject, job.size, `${job.name}/warm/`));
     const size = job.size * scale;
-    const ms = await timed(await job.prepare(subject, size, `job/${at}/timed/`));
+    const ms = await timed(await job.prepare(subject, size, `${job.name}/timed/`));
     timings.push({ name: job.name, size, ms });
   }
   return timings;

@@ -27,9 +27,14 @@ const api = {
   asMember: (scale: number): Promise<Timing[]> => timeJobs(MEMBER_JOBS, theMember(), scale),
   inReact: (scale: number): Promise<Timing[]> => timeJobs(REACT_JOBS, theMember(), scale),
   async asGuest(invitation: string, scale: number): Promise<Timing[]> {
-    const room = await openGuest({ ...OPTIONS, invitation });
-    await room.ready();
-    return timeJobs(GUEST_JOBS, { room, actions: actionsOf(room) }, scale);
+    const timings: Timing[] = [];
+    for (const job of GUEST_JOBS) {
+      const room = await openGuest({ ...OPTIONS, invitation });
+      await room.ready();
+      timings.push(...(await timeJobs([job], { room, actions: actionsOf(room) }, scale)));
+      await room.close();
+    }
+    return timings;
   },
 };
 

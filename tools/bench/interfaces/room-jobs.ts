@@ -57,10 +57,11 @@ async function underView(
   };
 }
 
+/** A member limits the rate of a guest's requests, so these sizes stay within a new guest's burst. */
 export const GUEST_JOBS: readonly Job<Subject<Cluster | Guest>>[] = [
   {
     name: 'N reads',
-    size: 500,
+    size: 150,
     prepare:
       ({ room }, size, prefix) =>
       () =>
@@ -98,7 +99,7 @@ export const GUEST_JOBS: readonly Job<Subject<Cluster | Guest>>[] = [
   },
   {
     name: 'N actions under a view',
-    size: 200,
+    size: 18,
     prepare: (subject, size, prefix) =>
       underView(subject, size, prefix, () =>
         forKeys(prefix, size, (key) => subject.actions.run('write', [key])),
@@ -106,7 +107,7 @@ export const GUEST_JOBS: readonly Job<Subject<Cluster | Guest>>[] = [
   },
   {
     name: 'N timers',
-    size: 100,
+    size: 18,
     prepare: (subject, size, prefix) =>
       underView(subject, size, prefix, () =>
         forKeys(prefix, size, (key) => subject.actions.run('schedule', key)),
@@ -205,5 +206,5 @@ export const MEMBER_JOBS: readonly Job<Subject<Cluster>>[] = [
         for (const presence of presences) presence.close();
       },
   },
-  ...GUEST_JOBS,
+  ...GUEST_JOBS.map((job) => ({ ...job, size: Math.max(job.size, 200) })),
 ];
