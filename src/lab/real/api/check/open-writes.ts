@@ -57,6 +57,13 @@ export class OpenWrites {
     return this.#inFlight.size > MAX_SCOPES ? [ALL_KEYS] : union(this.#unknown, [...this.#inFlight.keys()]);
   }
 
+  /** Saves the writes that began before the page had its current member. */
+  onChange(): void {
+    const { clusterId, memberId } = this.owner();
+    if (this.#inFlight.size === 0 || memberId === null) return;
+    if (this.#added.key !== STORAGE_KEYS.labOpenWrites.key(clusterId, memberId)) this.save();
+  }
+
   save(): void {
     this.#isSaveDue = false;
     const { clusterId, memberId } = this.owner();

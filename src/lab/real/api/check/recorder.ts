@@ -35,7 +35,10 @@ export class CallRecorder {
     // Enter before reading the journal. Either `start` then waits for this page, or this page finds the check.
     this.#following = deps.journal.enter(this.page, () => void this.follow());
     this.#entering = this.follow().finally(() => (this.#entering = null));
-    deps.onChange(() => this.#noteState());
+    deps.onChange(() => {
+      this.openWrites.onChange();
+      this.#noteState();
+    });
     addEventListener('pagehide', () => this.#onPageHide());
   }
 
@@ -146,8 +149,6 @@ export class CallRecorder {
   }
 
   #onPageHide(): void {
-    // A write may have begun before the page had a member.
-    this.openWrites.save();
     this.#isClosed = true;
     this.#noteState();
   }

@@ -26,15 +26,25 @@ async function openPage() {
     take: () => Promise.resolve(entries.splice(0)),
   };
   let clusterId = 'first';
+  let member: unknown = null;
+  const listeners: (() => void)[] = [];
+  const stored = new Map<string, string>();
   const recorder: CallRecorder = new CallRecorder({
     journal,
     platform: {
       createSecret: () => crypto.randomUUID(),
-      browserStorage: { removeItem: () => undefined },
+      browserStorage: {
+        getItem: (key: string) => stored.get(key),
+        setItem: stored.set.bind(stored),
+        removeItem: stored.delete.bind(stored),
+      },
     } as unknown as RecorderDeps['platform'],
     clusterId: () => clusterId,
-    member: () => null,
-    onChange: () => () => undefined,
+    member: () => member as ReturnType<RecorderDeps['member']>,
+    onChange: (listener) => {
+      listeners.push(listener);
+      return () => undefined;
+    },
   });
   await nextTask();
   const startCheck = (states = () => Promise.resolve({ states: {}, commitIndex: 1 })) =>
@@ -42,7 +52,11 @@ async function openPage() {
       raft: { states },
       status: () => Promise.resolve({ clusterId, members: [] }),
     } as unknown as Tabraft);
-  return { entries, recorder, startCheck, moveTo: (id: string) => (clusterId = id) };
+  const become = (memberId: string) => {
+    member = { isTakenOver: false, memberId };
+    for (const listener of listeners) listener();
+  };
+  return { entries, recorder, startCheck, become, moveTo: (id: string) => (clusterId = id) };
 }
 
 it('stores a call before it runs, and the new state and the result before it returns', async () => {
@@ -61,6 +75,14 @@ it('leaves no check running after a failed start', async () => {
   const { entries, startCheck } = await openPage();
   await expect(startCheck(() => Promise.reject(new Error('No quorum.')))).rejects.toThrow('No quorum.');
   expect(entries).toEqual([]);
+});
+
+it('saves a write that began before the page had a member, once it has one', async () => {
+  const { recorder, become } = await openPage();
+  void recorder.unrecorded(['raft:x'], () => new Promise<object>(() => undefined));
+  await nextTask();
+  become('A');
+  expect(recorder.openWrites.saved('first', 'A')).toEqual(['raft:x']);
 });
 
 it('leaves malformed arguments of `cluster` to the library', async () => {
