@@ -1,3 +1,5 @@
+import { messageOf } from '../../../core/common/error-text.ts';
+import { Inconclusive } from '../../model/script-driver.ts';
 import type { TestRun } from '../test-run.ts';
 import { reasonOf } from '../words.ts';
 import type { Load, LoadResult } from './load.ts';
@@ -54,7 +56,10 @@ async function inSequence(run: TestRun, kind: Kind): Promise<void> {
 async function concurrently(run: TestRun, kind: Kind): Promise<void> {
   const what = `${kind.name}, ${IN_FLIGHT} in flight`;
   const total = { inFlight: IN_FLIGHT, count: COUNT.concurrent };
-  const results = await Promise.all(run.members.map((member) => loadAt(run, member, kind, total)));
+  const loads = run.members.map((member) => loadAt(run, member, kind, total));
+  // A load that outlived the test would write its keys again.
+  await Promise.allSettled(loads);
+  const results = await Promise.all(loads);
   const all = joined(results, Math.max(...results.map(({ elapsedMs }) => elapsedMs)));
   const { length: count } = all.latenciesUs;
   // Concurrent operations of a user's algorithm may compete for a key, and need not all succeed.
@@ -82,7 +87,12 @@ async function loadAt(
     timeoutMs: TIMEOUT_MS,
   };
   run.checkCancelled();
-  const response = await run.at(member).agent('load', [load], { timeoutMs: LOAD_MS + TIMEOUT_MS });
+  const response = await run
+    .at(member)
+    .agent('load', [load], { timeoutMs: LOAD_MS + TIMEOUT_MS })
+    .catch((error: unknown) => {
+      throw new Inconclusive(`${member} cannot run this test. Reload its tab. ${messageOf(error)}`);
+    });
   run.need(response.outcome === 'ok', `${kind.name}: ${member} did not respond: ${reasonOf(response)}`);
   const result = JSON.parse(response.value ?? 'null') as LoadResult;
   const { length: ended } = result.latenciesUs;

@@ -2,7 +2,9 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { TestName } from '../../../../src/lab/consistency/catalog.ts';
 import { endOf } from '../../../../src/lab/consistency/report.ts';
 import { runTest } from '../../../../src/lab/consistency/runner.ts';
+import type { Load } from '../../../../src/lab/consistency/tests/load.ts';
 import type { TestReport } from '../../../../src/lab/model/api.ts';
+import { unreached } from '../../../../src/lab/model/endpoint.ts';
 import { CASPAXOS, edited, MISTAKES, REGISTER, STORE, TIE_BREAK } from '../../../support/algorithms.ts';
 import { ModuleCluster } from '../../../support/module-cluster.ts';
 
@@ -139,6 +141,34 @@ it('a read that outlasts its test does not blame the module for the deletion of 
     verdict: 'linearizable',
     error: expect.stringContaining('a racing client could not read') as unknown,
   });
+});
+
+it('the performance test names a tab that cannot run its load', async () => {
+  const cluster = new ModuleCluster(REGISTER);
+  const call = cluster.call.bind(cluster);
+  cluster.call = (member, method, args) =>
+    member === 'B' && method === 'tests.agent'
+      ? Promise.reject(new Error('No such call.'))
+      : call(member, method, args);
+  expect(await run('performance', cluster)).toMatchObject({
+    inconclusive: true,
+    error: 'B cannot run this test. Reload its tab. No such call.',
+  });
+});
+
+it('the performance test deletes its keys only after the loads of all tabs have ended', async () => {
+  const cluster = new ModuleCluster(REGISTER);
+  const call = cluster.call.bind(cluster);
+  const written: unknown[] = [];
+  cluster.call = (member, method, args) => {
+    const [load] = (method === 'tests.agent' ? args[1] : []) as Load[];
+    if (member === 'B' && load?.operation === 'put' && load.inFlight > 1)
+      return Promise.resolve(unreached('Gone.'));
+    if (method === 'custom.put') written.push(args[1]);
+    return call(member, method, args);
+  };
+  expect(await run('performance', cluster)).toMatchObject({ inconclusive: true });
+  expect(new Set(written.slice(written.indexOf(null)))).toEqual(new Set([null]));
 });
 
 it('a test is inconclusive if new voters empty the state', async () => {
