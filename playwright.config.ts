@@ -19,6 +19,7 @@ const WAITING = '**/*.waiting{,.full}.e2e.ts';
 export default defineConfig({
   testDir: 'tests/e2e',
   globalSetup: './tests/e2e/support/global-setup.ts',
+  forbidOnly: process.env['CI'] !== undefined,
   // Two busy tests and one that waits leave a machine with two cores enough.
   workers: 3,
   projects: [
