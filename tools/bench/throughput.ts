@@ -116,7 +116,11 @@ async function performanceTestRow(context: BenchContext, lab: ClusterTabs): Prom
   const figure = 'the lab’s performance test';
   context.tell(figure);
   for (const page of lab.pages) await lab.prepareLoads(page);
-  const writes = load(context, 'put', Math.round(TEST_IN_FLIGHT / lab.pages.length));
+  const writes = {
+    ...load(context, 'put', Math.round(TEST_IN_FLIGHT / lab.pages.length)),
+    bytes: 10,
+    keys: 10,
+  };
   const leader = await lab.leader();
   const { baselines, values } = await interleave(
     context,

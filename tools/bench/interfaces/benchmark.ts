@@ -34,7 +34,8 @@ export const interfaces: Benchmark = {
   name: 'interfaces',
   about: 'each feature through each interface, with a small and a ten times larger input',
   note: `The baseline is the same job at a tenth of the size. Calls are made on a follower, 64 at a time unless a job says
-otherwise. Members and guests are browser contexts, with IndexedDB in memory.`,
+otherwise. Members and guests are browser contexts, with IndexedDB in memory. Commands and page loads include their
+start, which lowers their ratios.`,
   isLong: true,
   importsSources: true,
   run: async (context) => {

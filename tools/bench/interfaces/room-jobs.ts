@@ -90,11 +90,15 @@ export const GUEST_JOBS: readonly Job<Subject<Cluster | Guest>>[] = [
   {
     name: 'a watch of N changes',
     size: 400,
-    prepare: (subject, size, prefix) => async () => {
-      const filled = fill(subject, size, prefix);
-      const seen = new Set<string>();
-      for await (const { key } of subject.room.watch({ prefix })) if (seen.add(key).size === size) break;
-      await filled;
+    async prepare(subject, size, prefix) {
+      await fill(subject, 1, `${prefix}first-`);
+      const changes = subject.room.watch({ prefix })[Symbol.asyncIterator]();
+      await changes.next();
+      return async () => {
+        const filled = fill(subject, size, prefix);
+        for (let seen = 0; seen < size; seen += 1) await changes.next();
+        await Promise.all([filled, changes.return?.()]);
+      };
     },
   },
   {
