@@ -1,8 +1,18 @@
 import type { Failure, LabInstruction, LinkCounters, Status } from '../../src/lab/model/api.ts';
 import type { ClusterPort } from '../../src/lab/model/cluster-port.ts';
+import { endpointOf } from '../../src/lab/model/endpoint.ts';
+import { runLoad, type Load } from '../../src/lab/consistency/tests/load.ts';
 
 export const MEMBERS = ['A', 'B', 'C'];
 export const failed: Failure = { outcome: 'failed', code: 'no-leader', reason: 'nobody leads' };
+
+/** Does what a member's agent does for the `performance` test, with calls through the port. */
+export async function answerLoad(port: ClusterPort, member: string, args: readonly unknown[]) {
+  const endpoint = endpointOf(port, member);
+  const put = (key: string, val: string | null) => endpoint.raft.transact([{ op: 'SET', key, val }], {});
+  const lab = { ...endpoint, raft: { get: endpoint.raft.get, put } };
+  return { outcome: 'ok', value: JSON.stringify(await runLoad(lab, ...(args[1] as [Load]))) };
+}
 
 /** What a broken cluster does instead; undefined: what a good one does. */
 export type Bug = (

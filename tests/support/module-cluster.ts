@@ -3,15 +3,15 @@ import type { MemberId } from '../../src/core/common/ids.ts';
 import { createRandom, nextInteger } from '../../src/core/common/random.ts';
 import type { CustomMessage } from '../../src/core/message.ts';
 import { judge } from '../../src/instruments/proxy/rules.ts';
-import { runLoad, type Load, type LoadTarget } from '../../src/lab/consistency/tests/load.ts';
 import type { FaultRule, LinkCounters, Status } from '../../src/lab/model/api.ts';
 import type { ClusterPort, MemberAction } from '../../src/lab/model/cluster-port.ts';
-import { endpointOf, timeoutOf, unreached, type Method } from '../../src/lab/model/endpoint.ts';
+import { timeoutOf, unreached, type Method } from '../../src/lab/model/endpoint.ts';
 import type { Disk } from '../../src/lab/node/custom/disk.ts';
 import { ModuleErrors } from '../../src/lab/node/custom/errors.ts';
 import { CustomHost } from '../../src/lab/node/custom/host.ts';
 import type { AlgorithmModule } from '../../src/lab/node/custom/module.ts';
 import { sleep, systemClock } from '../../src/shared/base/clock.ts';
+import { answerLoad } from './map-cluster.ts';
 
 const PATH = 'algorithm/0123456789abcdef/mine.js';
 /** Longer than an operation, so that a test that does not wait for a rule runs without it. */
@@ -118,10 +118,7 @@ export class ModuleCluster implements ClusterPort {
     const host = this.hosts.get(member);
     if (host === undefined) return unreached('It has crashed.');
     if (method === 'ping') return { ok: true, rttMs: 0 };
-    if (method === 'tests.agent') {
-      const lab = endpointOf(this, member) as unknown as LoadTarget;
-      return { outcome: 'ok', value: JSON.stringify(await runLoad(lab, ...(args[1] as [Load]))) };
-    }
+    if (method === 'tests.agent') return answerLoad(this, member, args);
     const [key, first, second] = args as [string, string | null, string | null];
     const timeoutMs = timeoutOf(args, 5000);
     if (method === 'custom.get') return host.get(key, timeoutMs);

@@ -11,7 +11,14 @@ import { Inconclusive } from '../../../../src/lab/model/script-driver.ts';
 import { PropertyViolated, type TestProgress } from '../../../../src/lab/consistency/test-run.ts';
 import { SCENARIOS, TESTS, type TestName } from '../../../../src/lab/consistency/catalog.ts';
 import { sleep } from '../../../../src/lab/consistency/client.ts';
-import { failed, FakeCluster, MEMBERS, staleReads, type Bug } from '../../../support/map-cluster.ts';
+import {
+  answerLoad,
+  failed,
+  FakeCluster,
+  MEMBERS,
+  staleReads,
+  type Bug,
+} from '../../../support/map-cluster.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers().restoreAllMocks());
@@ -41,6 +48,7 @@ class UsedCluster {
       return { ...status, ...this.own, members, memberId: 'A', clusterId: this.clusterId };
     },
     call: async (member, method, args) => {
+      if (method === 'tests.agent' && args[0] === 'load') return answerLoad(this.port, member, args);
       await sleep(30);
       return this.#answers(member) ? this.fake.call(member, method, args) : failed;
     },
