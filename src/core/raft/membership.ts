@@ -286,6 +286,8 @@ function sendRemovedNotice(raft: Raft, to: MemberId, configurationIndex: number)
  * Marks this server as removed, unless the notice is stale. It is stale if this server has a later configuration, which
  * may include it again, and that configuration is committed or has at least the notice's term. Without the last
  * condition, an uncommitted entry from a deposed leader would make a removed server ignore notices forever.
+ *
+ * Comparing the two servers' current terms would be wrong, because a removed server can have the higher term.
  */
 export function handleRemovedNotice(raft: Raft, { configurationIndex, term }: RemovedNotice): void {
   const { index } = configurationInForce(raft);

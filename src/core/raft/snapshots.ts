@@ -44,6 +44,8 @@ export function askForSnapshot(raft: Raft): void {
  * Returns how many bytes the log must grow before the next snapshot. This is normally the size of the last snapshot
  * (dissertation §5.1.2). For a large state it is halved, to limit the log's memory use. It is not halved while a member
  * is catching up, because early compaction would force that member to fetch another snapshot.
+ *
+ * Counting only entries would spend most of the disk's bandwidth on snapshots.
  */
 function leastLogBytes(raft: Raft): number {
   const bytes = raft.snapshot?.metadata.bytes ?? 0;

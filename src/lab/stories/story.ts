@@ -6,7 +6,8 @@ import type { SteeredRun } from '../../sim/steered/steered-run.ts';
 
 /**
  * One action in a story: a fault, a timeout, a client call, or a wait in virtual milliseconds. Cues never depend on
- * node state, so any difference between a story's two runs is caused by the disabled safety rule.
+ * node state, so any difference between a story's two runs is caused by the disabled safety rule. The schedule is
+ * fixed, because runs from random seeds are too noisy to teach from.
  */
 type Cue = number | ((run: SteeredRun) => Promise<void>);
 

@@ -41,7 +41,10 @@ const READ_MS = [1, 40] as const;
 /** How many bytes of a snapshot a starting node reads at once. */
 const READ_BYTES = 70;
 
-/** What a crash did to the write in flight. */
+/**
+ * What a crash did to the write in flight: it is lost, rolled back (`torn-batch`), or durable without the node knowing
+ * it (`unacknowledged-write`).
+ */
 export type CrashOutcome = 'no-write' | 'lost-write' | 'torn-batch' | 'unacknowledged-write';
 
 /**

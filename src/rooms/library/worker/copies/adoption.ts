@@ -12,6 +12,8 @@ import { copyOf, type ReadCopy, type StoredCopies } from './stored-copies.ts';
  * Replaces a node's abandoned copy (its stored log and state) with one that its page has fetched from another node. The
  * fetched copy is stored under a new member id, because the old member may have lost a vote or an entry that others
  * rely on. This can happen when a browser profile is copied or reverted (docs/decisions/recovery.md).
+ *
+ * A new member that started empty instead could join the wrong side, or be left without data if the other tab closed.
  */
 export class Adoption {
   readonly adopted: ReadCopy;
