@@ -256,6 +256,10 @@ export class Registers {
    * Creates the transfer that copies the registers from the previous epoch's replicas. `sources` is the saved progress
    * to resume from, or null to start from the beginning. Every completed write was stored by a majority, so at least
    * one replica in a transfer quorum has it.
+   *
+   * That quorum cannot be relaxed. If more than half of the replicas are gone, they may have completed a write that no
+   * live member has seen. This holds even if the log never listed them as ready, because a replica serves before its
+   * announcement is committed.
    */
   #createTransfer(sources: RegistersImage['transfer']): RegisterTransfer {
     const { number } = this.#epoch;

@@ -17,7 +17,10 @@ interface PageClient {
   readonly api: Algorithms;
 }
 
-/** Uses this tab's node, even if it is paused or isolated. If it has crashed, uses a running member instead. */
+/**
+ * Uses this tab's node, even if it is paused or isolated, because that failure is instructive. If it has crashed, uses
+ * a running member instead. `window.tabraft` always uses the tab's own node.
+ */
 function clientFor(operation: PageOperation, { view, api, callMember }: PageController): PageClient {
   const isAboutThisTab =
     operation.kind === 'put' && (operation.isEphemeral === true || operation.isCutOff === true);

@@ -433,6 +433,8 @@ export interface Channel<T> {
 export interface Shared<V = string, S extends Schemas = NoSchemas> {
   /**
    * Reads a key, or resolves with null if it does not exist. By default, the read sees all earlier successful writes.
+   *
+   * It also reads the library's reserved keys, which ranges and watches skip.
    */
   get<K extends string>(key: K, options?: ReadOptions): Promise<Entry<ValueAt<V, S, K>> | null>;
   /** Reads a range of keys, in key order and at one revision. */

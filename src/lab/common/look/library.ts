@@ -2,6 +2,8 @@
  * Imports Web Awesome components individually, because the whole library is ten times as large. Each component
  * registers itself, and theme.css styles it. Avoid components that show a `wa-icon`, because the browser would fetch
  * the icon from another site. use.ts, inspect.ts and invite.ts import the components that only their views need.
+ *
+ * Selects, checkboxes, radio buttons, dialogs and disclosures stay native, which is smaller and works well on phones.
  */
 // Every page that shows components imports this module.
 

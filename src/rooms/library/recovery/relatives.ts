@@ -8,6 +8,9 @@ import { Lineage } from '../successors/lineage.ts';
 /**
  * Lists this browser's rooms whose writes a successor may lack: its ancestors, and their other descendants (twins).
  * The successor's own descendants are excluded, because they replace it.
+ *
+ * Twins are recognized from the browser's records and redirects, because reading each room's ancestors from its state
+ * would load every unrelated replica.
  */
 export async function listRelatives<V>(tab: RoomTab<V>, run: AppHandle): Promise<CatalogEntry[]> {
   const { platform, app } = tab.setup;
