@@ -452,6 +452,7 @@ export const NODE_MUTANTS: readonly Mutant[] = [
     }),
   },
   {
+    // This bug needs a partition while two voters are being replaced.
     name: 'half-a-joint-quorum',
     breaks: 'committed is durable on a majority',
     bug: 'counts only one half of a joint quorum (openraft)',

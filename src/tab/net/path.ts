@@ -17,6 +17,15 @@ export type LinkChannel = 'worker' | 'relay' | 'local';
 /**
  * A path to another page. It carries two streams: the pages' control messages and the nodes' frames. Each stream is
  * reliable and ordered until the path closes. Set the handlers in the same task that creates the path.
+ *
+ * To add a transport:
+ *
+ * 1. Add it to `PathKind`, which is visible to apps.
+ * 2. For members, extend this class, following `circuit.ts`. Select it in `remote.ts`, and pass its Raft link to the
+ *    worker there.
+ * 3. For guests, implement `PayloadCarrier`, following `server-carrier.ts`. Create it in `wire-router.ts`, select it in
+ *    the `search.ts` beside that file, and decide in `member-wire.ts` whether it upgrades to WebRTC.
+ * 4. Get browser objects from `Web` or `MeshWeb`, and fake them in `src/rooms/simulated-browser/web`.
  */
 export abstract class Path {
   onOpen: () => void = () => undefined;

@@ -25,7 +25,8 @@ export interface ActionsAgentOptions {
 export interface ActionsAgent {
   /**
    * Delays all commits of this page's actions until `release`. A page that tries a new deploy must not become the
-   * executor or raise the actions' version before it has shown that it works.
+   * executor or raise the actions' version before it has shown that it works. A higher version would disable the old
+   * page for good. Another member that loads the deploy can still raise it.
    */
   hold(room: object): void;
   release(): void;

@@ -3,7 +3,8 @@
  * may have accepted writes that the replica lacks. The gap keeps the successor's revisions and lock tokens above those
  * of such writes.
  *
- * A random gap would separate twins too, but tabs derive the common history and the number of recoveries from it.
+ * Twins share numbers, because sides that cannot communicate cannot agree on disjoint ones. A random gap would make
+ * collisions rare, but tabs derive the common history and the number of recoveries from the gap.
  */
 export const REVISION_GAP = 2 ** 24;
 

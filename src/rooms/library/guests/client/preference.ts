@@ -27,7 +27,10 @@ export interface MeasuredMember extends RankedMember {
   clusterTripMs: number;
 }
 
-/** Returns true if `other` is worth dialling, because it might be better than the serving member. */
+/**
+ * Returns true if `other` is worth dialling, because it might be better than the serving member. A slow admission alone
+ * is no reason, or an arriving crowd would dial every member.
+ */
 export function mayBeBetter(other: RankedMember, serving: MeasuredMember): boolean {
   return other.rank < serving.rank || isSlow(serving);
 }
