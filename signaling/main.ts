@@ -130,7 +130,10 @@ async function findCertificate({ here, elsewhere }: Reach, directory: string): P
   }
 }
 
-/** The startup message: the page's URLs, and any advice on certificates and network access. */
+/**
+ * The startup message: the page's URLs, and any advice on certificates and network access. Each URL is an origin with
+ * its own storage, so a tab at another one joins a cluster only with that cluster's `#c=…` appended.
+ */
 function greeting(
   { here, elsewhere }: Reach,
   { port, stunPort }: RunningServer,

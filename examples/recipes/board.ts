@@ -1,4 +1,5 @@
 // Opens the room once for the whole page, as a member or a guest. The Vue and Svelte apps share this module.
+// If you add `codec` and `schemas` to `options`, the components' views get their types.
 
 import { withActions } from 'tabraft/actions';
 import { isGuestLink, openGuest, takeLink } from 'tabraft/guest';

@@ -1,4 +1,5 @@
 // Two actions that move a guest's answer to another device, with a code that works once.
+// Anyone who has the code and the guest link can take the answer.
 
 import type { ActionScope } from 'tabraft/actions';
 

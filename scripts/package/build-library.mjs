@@ -68,6 +68,7 @@ export async function buildLibrary(outDir, { minifyAll = false, alsoBuiltIn = []
       file: join(outDir, file),
       format: 'esm',
       codeSplitting: false,
+      // Property names must not be mangled, because stored data and the tabs of other releases depend on them.
       minify: minify || minifyAll,
     });
     await bundle.close();

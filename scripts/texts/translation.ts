@@ -62,7 +62,11 @@ function exportsOf(file: string): Map<string, boolean> {
   return names;
 }
 
-/** A module with the translated texts, and the English ones for all other names. Constants can still be inlined. */
+/**
+ * A module with the translated texts, and the English ones for all other names. Constants can still be inlined.
+ *
+ * A translated function replaces the English one entirely, so it has no fallback for new cases.
+ */
 function merged(englishFile: string, translatedFile: string): string {
   const english = JSON.stringify(englishFile);
   const translated = JSON.stringify(translatedFile);

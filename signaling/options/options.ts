@@ -65,6 +65,8 @@ export interface SignalingOptions {
    * reconnects. Meanwhile, connections through Redis close, and each server introduces only its own tabs, but keeps
    * listing the others. When a server fails, the others forget its tabs after 20 seconds unless they reconnect. The
    * metric `tabraft_other_servers` counts the reachable servers.
+   *
+   * Give every server the same STUN port, because pages combine it with the host name of the load balancer.
    */
   redis?: string | null;
   /**

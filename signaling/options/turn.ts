@@ -13,6 +13,8 @@ export interface TurnCredentials {
 /**
  * Makes credentials that expire after a day, for TURN servers that know the same secret. coturn reads them with the option
  * `use-auth-secret` (draft-uberti-behave-turn-rest).
+ *
+ * To issue credentials from your own route, call this there, and fetch them in the page's `iceServers` function.
  */
 export function createTurnCredentials(secret: string): TurnCredentials {
   // The secret may come from an environment variable that is not set.

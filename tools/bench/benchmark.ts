@@ -61,6 +61,7 @@ export interface Row extends Spread {
   readonly met?: boolean;
 }
 
+/** Only figures that users would notice have a target. `--against` guards the others. */
 export interface Target {
   readonly bound: 'at most' | 'at least';
   readonly limit: number;

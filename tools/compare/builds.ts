@@ -27,7 +27,11 @@ export async function bundleWorkingTree(cache: Cache): Promise<Bundle> {
   return store(cache, await bundleRelease(ROOT));
 }
 
-/** Bundles the library and the simulator of a commit, unless the cache has them. */
+/**
+ * Bundles the library and the simulator of a commit, unless the cache has them. Each version runs in its own simulator,
+ * which matches its internal interfaces. The sources are bundled directly, because the public test kit hides the
+ * devices.
+ */
 export async function bundleCommit(cache: Cache, commit: Commit): Promise<Bundle> {
   const packages = readFileSync(join(ROOT, 'package-lock.json'), 'utf8');
   const name = `commit-${hashOf(commit.hash, releaseEntry(), packages)}.mjs`;

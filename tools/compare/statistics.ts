@@ -59,7 +59,8 @@ function isNoticeable({ kind, before, after }: Change): boolean {
 
 /**
  * The exact one-sided Mann-Whitney test, with ties. Returns the probability that `after` would rank at least this
- * high if the values were dealt to the two lists at random.
+ * high if the values were dealt to the two lists at random. It assumes no distribution, because waits often have two
+ * peaks, depending on whether a timeout fired.
  */
 export function rankTest(before: readonly number[], after: readonly number[]): number {
   const all = [...before, ...after];

@@ -1,6 +1,9 @@
 import type { Party } from './play/measures.ts';
 
-/** A cost that we have decided to accept. It excuses only the listed measures, for one party, in the listed cells. */
+/**
+ * A cost that we have decided to accept. It excuses only the listed measures, for one party, in the listed cells.
+ * Accepting a whole cell would hide the next regression in it.
+ */
 export interface TradeOff {
   /** The commit of the baseline release, as in tests/support/releases.ts. */
   readonly against: string;

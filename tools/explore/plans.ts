@@ -23,7 +23,10 @@ function planOf(rows: readonly Row[]): Bounds[] {
   });
 }
 
-/** The default bounds, which the gate runs. Cheap ones come first, so that most bugs are reported within seconds. */
+/**
+ * The default bounds, which the gate runs. Cheap ones come first, so that most bugs are reported within seconds.
+ * Reordering within a link multiplies the number of states, so the bounds trade it against members and operations.
+ */
 export const GATE = planOf([
   ['3', 2, ALL, 'ordered', BASIC],
   ['1 1+1 2', 2, ALL, 'unordered'],

@@ -8,7 +8,7 @@ const limit = ref(20);
 const problem = ref('');
 const status = useStatus(room);
 const shifts = useLive(room, (replaces) => actions.live({ prefix: 'shift/', limit: limit.value, replaces }));
-const reload = () => location.reload();
+const reload = () => location.reload(); // for guests, `reload` is the only advice that needs a button
 
 function take(key) {
   problem.value = '';

@@ -49,7 +49,8 @@ export interface RegisterTransferRequest extends Envelope {
 
 /**
  * A transfer whose `epoch` is `COPY_EPOCHS + n` is a copy: any member that is ready for epoch n responds, and seals
- * nothing.
+ * nothing. A copy reuses the handover's messages, because a member drops a frame with an unknown message, but merely
+ * ignores a request for an epoch for which it is not ready.
  */
 export const COPY_EPOCHS = 1_000_000_000;
 

@@ -82,7 +82,8 @@ export class Operations {
 
   /**
    * Continues all operations in the new epoch. A write that already has a tag keeps it, because with a new tag the
-   * write would appear to happen twice.
+   * write would appear to happen twice. For the same reason, a caller cannot retry an `unknown` write: only this node
+   * knows its tag. Reading the value back proves that the write happened, but any other result proves nothing.
    */
   moveTo(epoch: Epoch): void {
     this.#epoch = epoch;

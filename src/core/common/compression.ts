@@ -3,7 +3,9 @@ import { DecodeError, Writer, type Reader } from './bytes.ts';
 
 /**
  * Compresses large commands with DEFLATE. Everything here is synchronous, because a node that
- * applies its log cannot wait.
+ * applies its log cannot wait. That rules out `DecompressionStream`. The writing node compresses a command once, which
+ * benefits every link and disk. Snapshots are not compressed even in transit, because that would cost CPU time for each
+ * receiver.
  */
 
 /** Smaller commands are not compressed, because that would cost more CPU time than it saves across all tabs. */

@@ -44,7 +44,11 @@ export type Payload =
   /** `timeMs` is log time. It advances while a server leads, and never decreases along the log. */
   | { readonly kind: 'command'; readonly command: Uint8Array; readonly timeMs: number }
   | { readonly kind: 'configuration'; readonly configuration: Configuration }
-  /** Upgrades the cluster version. This entry and all later ones may use the features of that version. */
+  /**
+   * Upgrades the cluster version. This entry and all later ones may use the features of that version. It is not a
+   * command, because nodes skip undecodable commands in the first cluster version, whereas an unknown kind of entry
+   * stops them.
+   */
   | { readonly kind: 'level'; readonly level: number };
 
 /** `index` starts at 1. Index 0 with term 0 stands for the empty log. */

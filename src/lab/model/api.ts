@@ -160,7 +160,10 @@ export interface TestViolation {
   detail: string;
 }
 
-/** The result of a consistency test. `operations` counts all that ended, whatever their outcome. */
+/**
+ * The result of a consistency test. `operations` counts all that ended, whatever their outcome. Both it and `completed`
+ * exclude the library calls of the nemesis test.
+ */
 export interface TestReport {
   name: string;
   algorithm: string;
@@ -229,7 +232,10 @@ interface ReadOptions extends Timeout {
   consistency?: Consistency;
 }
 
-/** `raft.log`, `raft.states`, `node`, `faults` and `trace.recording` reject if this tab has no running node. */
+/**
+ * `raft.log`, `raft.states` and `trace.recording` reject if this tab has no running node. So do the `node` methods for
+ * this tab, except `restart` and `wipe`. The page holds the fault rules, so they can change after a crash.
+ */
 export interface Tabraft {
   ready(timeoutMs?: number): Promise<Status>;
   status(): Promise<Status>;
@@ -277,6 +283,8 @@ export interface Tabraft {
   /**
    * The quorum register. It needs a majority of the replicas, and no leader. In a write's result, `index` is the
    * tag's counter and `term` is the epoch.
+   *
+   * Replicas that have moved to a later epoch ignore a member's calls until its Raft log has caught up with that epoch.
    */
   abd: {
     get(key: string, o?: Timeout): Promise<ReadResult>;
@@ -365,7 +373,10 @@ export interface Tabraft {
      */
     finish(): Promise<CheckReport>;
   };
-  /** Consistency tests of this cluster, one at a time. */
+  /**
+   * Consistency tests of this cluster, one at a time. They check only the trace events from their own start, so they
+   * miss bugs that show only while the cluster forms, such as `own-write-not-awaited`. `tabraft client` catches those.
+   */
   tests: {
     list(): { name: string; about: string; algorithms: Algorithm[] }[];
     /** Rejects if the test cannot begin. A failed test resolves with a report that says so. */

@@ -17,7 +17,7 @@ export interface LessonScene {
   } | null;
 }
 
-/** The current state of the teacher's page, as sent to the students. */
+/** The current state of the teacher's page, as sent to the students. It has keys and values, but no messages. */
 export interface ClassScene {
   type: 'scene';
   leader: string | null;

@@ -124,7 +124,11 @@ export interface TestView {
   openWrites: readonly OpenWrite[];
 }
 
-/** The details that a story or lesson mentions, which the stage shows automatically. */
+/**
+ * The details that a story or lesson mentions, which the stage shows automatically.
+ *
+ * They are declared as data, because searching the captions would fail in other languages.
+ */
 export interface StageDetails {
   /** Whom each member has voted for. */
   readonly votes?: boolean;

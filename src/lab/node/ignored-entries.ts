@@ -2,7 +2,7 @@ import { DecodeError } from '../../core/common/bytes.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { decodeEnvelope, uncompressedLength } from '../../core/session/envelope.ts';
 
-/** Longer commands are not decoded for display, because that would slow down each write. */
+/** Longer commands are not decoded for display, because that would slow down each write. They have no label. */
 const MAX_COMMAND_BYTES = 16_384;
 
 /** A command's position in its session. */

@@ -4,7 +4,7 @@ import type { BriefChange, BriefEntry, KnownEntry } from './contract.ts';
 
 /** The maximum reported length of a key or value, in UTF-16 code units. The log diagram shows fewer. */
 export const MAX_TEXT_LENGTH = 32;
-/** The maximum length of a key whose value a page requests from the members. */
+/** The maximum length of a key whose value a page requests from the members. The stage shows no longer key. */
 export const MAX_KEY_LENGTH = 256;
 /** Two changes are enough, because a log cell shows only a transaction's first change and whether there are more. */
 export const MAX_CHANGES = 2;

@@ -43,7 +43,11 @@ const OF_REAL_TABS = {
 
 const reject = (): Promise<never> => Promise.reject(new Error(text.needsRealTabs));
 
-/** The controller for a simulated cluster. It does not use the DOM: the shell supplies frames and renders it. */
+/**
+ * The controller for a simulated cluster. It does not use the DOM: the shell supplies frames and renders it.
+ *
+ * It runs the node simulator, because the simulator of whole tabs lacks the core's mutants and per-step invariants.
+ */
 export class SimulatedController implements PageController {
   readonly carriedLink = null;
   readonly pairing = reject;

@@ -64,7 +64,8 @@ interface WaitingWrite {
  * Admits writes to the leader's log no faster than its links can replicate them. A large entry would block all later
  * entries, including lease renewals, until it had arrived. A write that would make a member lag is therefore preloaded:
  * its commands are sent to that member before it enters the log, and other sessions' writes can overtake it meanwhile.
- * Writes of the same session keep their order. Raft sees only a delayed request.
+ * Writes of the same session keep their order. Raft sees only a delayed request. Splitting a write into several entries
+ * instead would need a new cluster version, which excludes older tabs.
  */
 export class WriteAdmission {
   readonly #queues = new Map<string, Queue>();

@@ -16,6 +16,10 @@ interface BlockedHoldersDeps {
  * blocked. A lock is revoked only if another tab is waiting for it and its holder has taken its abort signal. Checking
  * that signal after the block would abort it, so keeping the lock would only delay the other tabs
  * (docs/decisions/time.md).
+ *
+ * The page cannot ask the worker for the lease instead, because a synchronous request needs cross-origin isolation.
+ * Ending the whole lease would also delete the tab's ephemeral keys. A holder that first takes its signal after the
+ * block looks like one that never does, so it can delay the other tabs and then still lose its lock.
  */
 export class BlockedHolders {
   /** The names of the locks whose holders have taken their signals, by request id. */

@@ -45,7 +45,8 @@ interface LocalReadsDeps extends Pick<Replica, 'raft' | 'driver'> {
 /**
  * Chooses the state for local reads and unconfirmed views, so that they never show less than the browser had. Until
  * the node has caught up with the browser's other replicas, they use the newest of those, or else wait for a leader
- * (docs/decisions/recovery.md).
+ * (docs/decisions/recovery.md). Running a removed member until the download ends would instead need two nodes in the
+ * tab, and would not help after a reload.
  */
 export class LocalReads {
   #isConfirming = false;

@@ -34,7 +34,8 @@ export function memberLock(clusterId: string, memberId: string): string {
  * The name of the lock that a page holds while its tab runs the member. It distinguishes a duplicated tab from a
  * reloaded one, which both inherit a preferred member. If the lock is held, the original tab is still open, so there is
  * no point in waiting for its member. After a reload it is free, because a page, unlike its worker, releases its locks
- * before the next page starts.
+ * before the next page starts. Unlike a message to the original tab, the lock also works while a dialog blocks that
+ * tab.
  */
 export function openTabLock(clusterId: string, memberId: string): string {
   return `open-tab/${memberLock(clusterId, memberId)}`;

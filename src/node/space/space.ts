@@ -32,7 +32,10 @@ export interface SpaceDeps {
   onQuota(quota: QuotaState): void;
 }
 
-/** The delay before the reserve is first created, so that short-lived nodes, such as those in tests, skip it. */
+/**
+ * The delay before the reserve is first created, so that short-lived nodes, such as those in tests, skip it.
+ * A new tab can therefore write to disk once after its room has become idle.
+ */
 const FIRST_CHECK_MS = 10_000;
 const PERIOD_MS = 30_000;
 const SHORT_PERIOD_MS = 10_000;

@@ -41,7 +41,10 @@ export async function hasDatabase(name: string): Promise<boolean> {
   return false;
 }
 
-/** Call this after aborting the creation of a database. WebKit would keep it, and list it with version 0. */
+/**
+ * Call this after aborting the creation of a database. WebKit would keep it, and list it with version 0. This deletes
+ * no data, because `open()` has just shown that there is none, and member ids are never reused.
+ */
 export async function removeUncreated(name: string): Promise<void> {
   await deleteDB(name).catch((error: unknown) => {
     throw databaseError(error);

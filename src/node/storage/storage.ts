@@ -30,7 +30,8 @@ export interface WriteBatch {
   readonly snapshot: HeldSnapshot | null;
   /**
    * True if the snapshot and `compactTo` may be skipped on a full disk, because the stored log and `entries` contain
-   * everything that the snapshot covers.
+   * everything that the snapshot covers. An initial, received or adopted snapshot is the only copy of its data, so it
+   * is never optional. A store cannot infer this from the other fields, because merging batches changes them.
    */
   readonly isSnapshotOptional?: true;
   /**

@@ -89,6 +89,8 @@ const byRoom = new WeakMap<AnyRoom, Devtools>();
  * - Keys are shown 100 per page, as text, JSON or hexadecimal bytes, and edits must pass your codec and schemas. Search
  *   matches keys and values. If a key changes while you edit it, you can revert or overwrite. Very large or deeply
  *   nested JSON is not indented.
+ * - In the executor, Errors also lists guests' failed actions with the guest's ID, including calls whose arguments
+ *   `args` rejects.
  * - Faults apply in both directions, even between tabs of one browser. The signaling server stays connected, so an
  *   offline tab reports that the others do not respond. A guest's dropped messages are retransmitted, so they arrive
  *   late.

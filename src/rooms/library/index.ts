@@ -46,7 +46,10 @@ export async function createCluster(options: unknown): Promise<unknown> {
   return open(options, 'createCluster');
 }
 
-/** Lists the app's clusters that this browser has created or joined, most recently opened first. */
+/**
+ * Lists the app's clusters that this browser has created or joined, most recently opened first. A cluster appears only
+ * once creating or joining it has succeeded, so a mistyped link is never listed.
+ */
 export async function listClusters(options: { readonly app: string }): Promise<KnownCluster[]> {
   return list(options);
 }

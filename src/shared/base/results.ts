@@ -1,6 +1,8 @@
 /**
  * A node's response to an unsuccessful call. A `failed` call has not taken effect and never will, whereas an `unknown`
  * one may have. `code` is for programs, and `reason` is for people.
+ *
+ * A write that ends with the code `unreadable` is always `unknown`.
  */
 export interface Failure {
   outcome: 'failed' | 'unknown';

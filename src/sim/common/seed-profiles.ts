@@ -15,7 +15,8 @@ export type RoomChoice = (typeof ROOM_CHOICES)[number];
 
 /**
  * Chooses a seed's profile. Whole-tab runs never use `lab`, and register runs never use `room`, because only the lab
- * has registers.
+ * has registers. The profile is a separate parameter, because reserving a range of seeds for each profile would change
+ * the runs of those seeds.
  */
 export function profileOf(seed: number, algorithm: SimAlgorithm, wanted: SweepProfile): ProfileName {
   if (isOfTabs(algorithm)) return 'room';

@@ -392,6 +392,7 @@ export interface PredictingView<V, K extends string = string> {
 export interface Presence<V> extends LiveView<V> {
   /**
    * The key of this tab's entry. A member's key survives reloads. A guest's key starts with `name/` and its `self.id`.
+   * Its suffix changes on reload.
    */
   readonly key: string;
   /**
@@ -451,6 +452,10 @@ export interface Shared<V = string, S extends Schemas = NoSchemas> {
    * conditions and changes in total.
    *
    * An empty transaction throws `invalid`.
+   *
+   * For bulk writes, several concurrent transactions that are filled to the limit are faster than individual `put`
+   * calls. A follower must upload a whole transaction before the leader can replicate it, so on a slow uplink, keep
+   * each to about 100 KB.
    */
   transact(
     transaction: Transaction<Writable<ValueAt<V, S, string>>>,

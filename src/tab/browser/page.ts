@@ -25,7 +25,10 @@ export function hasServiceWorker(): boolean {
   }
 }
 
-/** iOS suspends hidden pages without a `freeze` event. That cannot be feature-detected, so check the user agent. */
+/**
+ * iOS suspends hidden pages without a `freeze` event. That cannot be feature-detected, so check the user agent. Desktop
+ * Firefox and Safari lack `onfreeze` too.
+ */
 function suspendsHiddenPages(): boolean {
   if ('onfreeze' in document) return false;
   const { userAgent, maxTouchPoints } = navigator;

@@ -88,7 +88,11 @@ const ROUTINE_REFUSALS: ReadonlySet<RefusalCode> = new Set([
   'relay-server-rate',
 ]);
 
-/** Keeps this page in its room. It reconnects with backoff whenever the socket closes. */
+/**
+ * Keeps this page in its room. It reconnects with backoff whenever the socket closes.
+ *
+ * The socket can stay in the page, because browsers do not throttle a hidden page's message events.
+ */
 export class SignalingClient {
   #socket: WebSocket | null = null;
   /** When this page joined the signaling room, or null if it is not in the room. */

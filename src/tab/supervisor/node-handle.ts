@@ -55,7 +55,10 @@ export interface HandleOptions<C extends NodeConfig> extends RunOptions {
   readonly config: C;
   readonly network: PageNetworkOptions;
   readonly features?: LinkFeatures;
-  /** If true, the worker ignores `isSameMember` when the preferred member was removed or is running in another tab. */
+  /**
+   * If true, the worker ignores `isSameMember` when the preferred member was removed or is running in another tab. The
+   * lab leaves this off and stops instead, because its user follows members by name.
+   */
   readonly isReplaceable?: boolean;
   onChange(): void;
   onNotice(notice: NodeNotice): void;

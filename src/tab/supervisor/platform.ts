@@ -8,7 +8,11 @@ import type { Web } from '../net/web.ts';
 import type { StopAdvice } from './stop-advice.ts';
 import type { TabLimits } from './tab-limits.ts';
 
-/** Everything that the page side needs from its environment. The browser is one platform, and the simulator another. */
+/**
+ * Everything that the page side needs from its environment. The browser is one platform, and the simulator another.
+ *
+ * It is an argument, because many simulated tabs share one process, and so cannot each replace the globals.
+ */
 export interface Platform {
   readonly clock: DeviceClock;
   readonly limits: TabLimits;

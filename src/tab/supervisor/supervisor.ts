@@ -25,7 +25,8 @@ export interface SupervisorDeps<R extends Supervised> {
   readonly memoryKey: TabKey;
   /**
    * If true, a removed member stays stored until another node has downloaded the data, and a corrupt one is kept and
-   * skipped. Otherwise a removed member is wiped at once, and a corrupt one stops the tab.
+   * skipped. Otherwise a removed member is wiped at once, and a corrupt one stops the tab. Saving a removed member as a
+   * rollback instead would lose its invitations, and displace other rollbacks.
    */
   readonly keepsRemoved?: boolean;
   /**

@@ -62,7 +62,10 @@ export function noteCandidate(types: string[], signal: object): void {
   if (type !== undefined && !types.includes(type)) types.push(type);
 }
 
-/** Whether a signal has a candidate with an IP address, rather than an mDNS name. */
+/**
+ * Whether a signal has a candidate with an IP address, rather than an mDNS name. Tabs on one network resolve such names
+ * by multicast, so they use the relay if the network isolates its devices, as guest Wi-Fi does.
+ */
 export function hasIpAddress(signal: object): boolean {
   return / [\da-f.:]+ \d+ typ /i.test(JSON.stringify(signal));
 }

@@ -39,7 +39,10 @@ export interface Task<Args extends unknown[] = unknown[], Result = unknown> {
   /** What cannot happen if a result stalls. */
   readonly liveness: string;
   readonly searches: readonly Search[];
-  /** The scenarios in real tabs that provoke a mistake in this rule. */
+  /**
+   * The scenarios in real tabs that provoke a mistake in this rule. No scenario changes the membership, so the rules of
+   * that stage have none.
+   */
   readonly scenarios: readonly TestName[];
   /** The tests in tests/paper that concern this rule, and that every correct version of it passes. */
   readonly claims: { readonly file: string; readonly titles: RegExp };

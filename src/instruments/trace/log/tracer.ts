@@ -33,7 +33,10 @@ export interface TracerDeps {
   onFailure(reason: string): void;
 }
 
-/** Numbers the events of one node and keeps its vector clock (Fidge 1988, Mattern 1989). */
+/**
+ * Numbers the events of one node and keeps its vector clock (Fidge 1988, Mattern 1989). Recording avoids allocation,
+ * which is expensive in hidden tabs, with their small heaps and unoptimized code.
+ */
 export class Tracer {
   readonly operations: OperationTrace;
   readonly #log: TraceLog;

@@ -109,7 +109,8 @@ const delayOf = ({ sentAt, receivedAt }: Passage): number => receivedAt - sentAt
 
 /**
  * Estimates the offsets between the clocks of all nodes, from the messages in their traces. `clock-offset.ts` explains
- * the method. Each stretch between two sleeps counts as a separate clock, with its own offset.
+ * the method. Each stretch between two sleeps counts as a separate clock, with its own offset. Events just after a
+ * sleep may appear too early, until a message establishes their order.
  */
 export class ClockOffsets {
   readonly #processes = new Map<MemberId, Map<number, Process>>();

@@ -251,6 +251,7 @@ export class Recording {
     maxBytes: number,
     time: number,
   ) {
+    // The cores share `trace.inputBytes` evenly, so Raft gets only half even if the registers are unused.
     this.#raft = new CoreRecording('raft', () => ofRaft(raft), maxBytes / 2, time);
     this.#abd = registers && new CoreRecording('abd', () => ofRegisters(registers), maxBytes / 2, time);
   }

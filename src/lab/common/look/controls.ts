@@ -1,6 +1,10 @@
 import { css } from 'lit';
 
-/** Shared styles, based on theme.css: native controls that match Web Awesome's, and a few common patterns. */
+/**
+ * Shared styles, based on theme.css: native controls that match Web Awesome's, and a few common patterns.
+ *
+ * Selects, checkboxes, radio buttons, dialogs and disclosures are native, which is smaller and works well on phones.
+ */
 export const controls = css`
   :host {
     display: block;

@@ -38,6 +38,8 @@ export interface Shown {
 /**
  * Replays one write in slow motion, because real tabs complete it in milliseconds. A step is shown only after the
  * members have reported it and its causes have been shown, so the animation never invents an event.
+ *
+ * Stretching the trace would not work, because it is sampled under load, and clock skew exceeds message latency.
  */
 export class FollowedWrite {
   /** The time at which each step is shown. Steps that have not happened yet are absent. */

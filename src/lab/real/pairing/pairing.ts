@@ -48,6 +48,8 @@ interface Offer {
 /**
  * Connects two devices without a signaling server. The first shows an offer, the second shows an answer, and the user
  * enters that answer on the first. The two pages then introduce their other tabs to each other.
+ *
+ * One code is not enough, because browsers offer neither fixed certificates nor fixed ports.
  */
 export class Pairing implements CodeExchange {
   #offer: Promise<Offer | null> | null = null;

@@ -309,6 +309,7 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
     }
   }
 
+  /** Other devices stay in the old cluster while the signaling server is down, and so do sleeping tabs. */
   startOthersOver(secret: string): void {
     for (const { page } of this.#findablePeers) this.mesh?.send(page, { type: 'start-over', secret });
   }

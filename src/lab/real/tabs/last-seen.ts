@@ -22,7 +22,12 @@ interface Seen {
   readonly entries: readonly BriefEntry[];
 }
 
-/** Keeps the nodes' last reports while the tab reloads or its node restarts. No node ever reads them. */
+/**
+ * Keeps the nodes' last reports while the tab reloads or its node restarts. No node ever reads them.
+ *
+ * They are in `sessionStorage`. `localStorage` would also inform new tabs, but would retain users' values after their
+ * tabs close.
+ */
 export class LastSeen {
   constructor(
     private readonly storage: Pick<Storage, 'getItem' | 'setItem'>,

@@ -86,7 +86,11 @@ const SceneSchema = v.object({
 
 const ToFollowerSchema = v.variant('type', [
   SceneSchema,
-  /** Tells a follower to leave the class and join its group's cluster, or to create it if `isFirst` is set. */
+  /**
+   * Tells a follower to leave the class and join its group's cluster, or to create it if `isFirst` is set.
+   *
+   * This is a message, because a link that creates the cluster would do so on every visit.
+   */
   v.object({
     type: v.literal('group'),
     secret: v.pipe(v.string(), v.regex(/^[\w-]{22}$/)),

@@ -8,7 +8,10 @@ import { TeacherKey, type Signed } from './signature.ts';
 const PAUSE_MS = 300;
 const GROUP_SIZE = 3;
 
-/** The teacher's side of a class. It broadcasts this page's scene to the followers, and counts their answers. */
+/**
+ * The teacher's side of a class. It broadcasts this page's scene to the followers, and counts their answers.
+ * Followers connect only to this page, so its connection limit, `MAX_PAGES`, is also the largest class.
+ */
 export class Teacher implements Classroom {
   #mesh: Mesh | null = null;
   #scene: ClassScene | null = null;

@@ -60,7 +60,10 @@ export function viewOf(section: string, isSimulated: boolean): View | undefined 
 
 const SIMULATED = 'simulated-';
 
-/** The value of `?view=`, or null for the default section, whose URL omits it. */
+/**
+ * The value of `?view=`, or null for the default section, whose URL omits it. The value is the section's id, which can
+ * differ from its label: *Metrics* is `curves`, and *Invariants* is `promises`.
+ */
 export function viewName({ isSimulated, place }: Destination): string | null {
   if (isSimulated) return SIMULATED + place;
   return place === firstPlace(false) ? null : place;

@@ -153,7 +153,9 @@ class IndexedDbStorage implements Storage {
 
   /**
    * Converts an unexplained close into a quota error if the last write ran out of space. On a full disk, Chromium
-   * rejects a write and then closes the database without giving a reason.
+   * rejects a write and then closes the database without giving a reason. A close alone is no evidence, because Safari
+   * closes databases for other reasons. Nor is a test write to OPFS, which can fail with `InvalidStateError` on a full
+   * disk.
    */
   #explain(error: StorageError): StorageError {
     return this.#lacksSpace && isTakenAway(error) ? noSpace({ cause: error }) : error;

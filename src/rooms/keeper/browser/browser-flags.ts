@@ -4,6 +4,8 @@ import { BROWSER_ARGS } from '../../../cli/common/system-browsers.mjs';
 /**
  * Chromium evicts sites, also those with durable storage, when less than 2 GB or 10 % of the disk is free, or when they
  * use over 80 % of it. These settings turn both rules off.
+ *
+ * They are not a stable interface, so the keeper also warns about low disk space.
  */
 const NO_EVICTION = '--enable-features=StorageQuotaSettings:ShouldRemainAvailableBytes/0/PoolSizeRatio/1';
 

@@ -156,6 +156,8 @@ function appended(lines: readonly string[], added: readonly string[]): string[] 
  * Overwrites a file in place. It first pads the file with newlines to the new length, so that a full disk cannot cut
  * the main write short. That write covers all of the old content, so a kill before the final truncation leaves only
  * extra empty lines.
+ *
+ * A power failure can still leave the write incomplete.
  */
 async function overwrite(path: string, bytes: Buffer): Promise<void> {
   const handle = await open(path, 'r+');

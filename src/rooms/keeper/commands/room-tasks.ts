@@ -238,6 +238,8 @@ function hasData(keeper: Keeper, id: string): boolean {
 /**
  * Backs up the replica that a restore replaces, which may be newer than every backup. Returns why it must not be
  * deleted, or null. A failure does not stop the restore, because the replica may be corrupt.
+ *
+ * The old room keeps serving until its link is replaced. Its writes after this backup are not saved.
  */
 async function saveNewerData(keeper: Keeper, link: RoomLink): Promise<string | null> {
   if (keeper.roomOf(link.id) === null) keeper.open(link, true);

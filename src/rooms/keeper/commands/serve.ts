@@ -74,6 +74,8 @@ export async function answer(
 /**
  * Whether all rooms are ready. Rooms that are still waiting for their first copy of the data are ignored, unless there
  * are no others.
+ *
+ * A new room whose host is away must not force restarts of a keeper that serves other rooms.
  */
 export function isHealthy(reports: readonly HealthReport[]): boolean {
   const others = reports.filter(({ awaitsHost }) => awaitsHost !== true);

@@ -163,6 +163,8 @@ export interface ActionsOptions<A> {
   /**
    * The action functions, by name. Each receives `tx`, followed by the caller's arguments. An action may run more than
    * once per call, so it must have no side effects outside `tx`.
+   *
+   * Actions are serializable with each other and with direct writes, even if they read ranges or throw.
    */
   readonly actions: A;
   /**

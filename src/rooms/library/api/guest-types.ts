@@ -27,6 +27,7 @@ export type GuestPhase = 'joining' | 'waiting' | 'no-quorum' | 'ready' | 'revoke
  * other. Disable your controls if a conflicting write is worse than downtime. The side that should move redirects its
  * guests, unless the other side lacks their link, is offline, has no majority, or came from a copied browser or a
  * backup. A guest that changes sides can lose its actions, or one can take effect on both sides.
+ * During a fork, guests are not rebalanced among members.
  *
  * After `startAnew`, guests also reveal a fork whose sides are open only in turns. The browser keeps proof of the last
  * side that served it, even without `cache`, and the next side reports the fork before the guest's views change. In

@@ -52,7 +52,12 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
    * true.
    */
   readonly relay?: boolean | undefined;
-  /** The location of the node's worker, if the bundler does not put it next to the library. */
+  /**
+   * The location of the node's worker, if the bundler does not put it next to the library.
+   *
+   * An inline classic script needs this option, because it has no URL from which to locate the worker. To load the
+   * worker from a CDN that allows CORS, use this option, Vite's `base` or webpack's `publicPath`.
+   */
   readonly worker?: WorkerSource | undefined;
   /**
    * Where this tab's member stores its data: `indexeddb`, the default, or `opfs`, which commits single writes faster
@@ -105,11 +110,18 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
    * trips and needs majorities of both the old and the new voters. If browsers close during it, more of them than usual
    * may have to return. Those that were open at the time are always enough.
    *
+   * Once three browsers vote in a `fixed` room, one can write alone only after the others have called `leave`. In a
+   * `dynamic` room, the last browser can write alone if the second-to-last called `close`.
+   *
    * A browser that has reconnected several times within two minutes waits up to 30 seconds for a vote, unless a voter
    * must be replaced.
    */
   readonly quorum?: Quorum | undefined;
-  /** The maximum number of voters: 3, the default, or 5. The tab that creates a cluster chooses this. */
+  /**
+   * The maximum number of voters: 3, the default, or 5. The tab that creates a cluster chooses this.
+   *
+   * Five voters tolerate the loss of two browsers only if at least five browsers have the room open.
+   */
   readonly voters?: 3 | 5 | undefined;
   /**
    * If true, this browser becomes a keeper (an always-on member) until it calls `leave`. While a room has keepers, only

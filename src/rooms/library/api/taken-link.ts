@@ -67,6 +67,7 @@ export function takeLink(): string {
   }
   const url = new URL(location.href);
   url.hash = withoutLinks(location.hash);
+  // Patching `history` would not keep the link out for good, because a router retains the URL that it has read.
   history.replaceState(history.state, '', url);
   return link;
 }

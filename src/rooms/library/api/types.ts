@@ -95,7 +95,10 @@ export interface InviteOptions extends Partial<Rights>, CallOptions {
   readonly update?: boolean | undefined;
   /** An app-defined label, visible to actions and to the guest. */
   readonly label?: string | undefined;
-  /** The expiry time, on the clock of the cluster's `now()`. By default, the invitation lasts until it is revoked. */
+  /**
+   * The expiry time, on the clock of the cluster's `now()`, and only as precise as that clock. By default, the
+   * invitation lasts until it is revoked.
+   */
   readonly expiresAt?: number | undefined;
 }
 
@@ -398,7 +401,7 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
    * A room becomes idle after five seconds without reads or writes. Its status then reports quorum loss or an
    * unreachable member within seven seconds, plus up to three round trips. Guests' statuses, timers and promotions can
    * be up to three seconds later than in an active room. If the leader has hung meanwhile, the next call waits for an
-   * election.
+   * election. A leader that closes or crashes is replaced as quickly as in an active room.
    */
   readonly status: ClusterStatus;
   /** This tab's state for a bug report. It takes at most a second and never rejects, even after `close`. */

@@ -161,6 +161,8 @@ export class TabRoom {
   /**
    * Looks up a room's secret in the catalog. Returns null unless exactly one room has the id. Room ids are short enough
    * for an attacker to create a collision, so choosing among several matches would be unsafe.
+   *
+   * A tab remembers its room's id instead of the secret, so it cannot get stuck trying to rejoin a deleted room.
    */
   async #findSecret(roomId: string | null): Promise<string | null> {
     if (roomId === null) return null;

@@ -1,6 +1,9 @@
 /**
  * The entry point `tabraft/react` (docs/frameworks.md). It imports only types from `tabraft/actions`, so that the
  * add-on is bundled only if the app imports it.
+ *
+ * The optional peer dependency accepts any React version, so that apps on React 17 or earlier can use the other entry
+ * points.
  */
 
 import type { ReactNode } from 'react';

@@ -18,7 +18,9 @@ interface SeenHistory {
 
 /**
  * Records how far this browser has followed the histories that may share revision numbers with another: successors, and
- * replicas that it has abandoned (docs/decisions/recovery.md).
+ * replicas that it has abandoned (docs/decisions/recovery.md). A saved revision does not name its history. A watch
+ * therefore starts over if the browser has reached that revision in another branch, even if the app saved it in this
+ * one.
  */
 export class SeenHistories {
   constructor(

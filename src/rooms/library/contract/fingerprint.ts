@@ -10,7 +10,10 @@ export const REVISION_GAP = 2 ** 24;
 
 /** Summarizes a replica's user data at one moment: its keys, timers, invitations and revocations (see `isUserData`). */
 export interface Content {
-  /** A SHA-256 hash of the user data. */
+  /**
+   * A SHA-256 hash of the user data. A match lets recovery discard a replica, so a sum of CRCs, which can collide,
+   * would not do.
+   */
   readonly digest: string;
   /** An upper bound on the index of the last log entry that changed the user data. */
   readonly lastWrite: number;

@@ -21,6 +21,9 @@ type LockPlatform = Pick<RoomPlatform, 'clock' | 'holdLock' | 'heldLocks' | 'has
  * Keeps a room's nodes from starting while the room is being deleted (docs/decisions/storage.md). Each side takes its own
  * lock and then looks for the other's, so at least one of them sees the other. All these locks are shared, so that a
  * frozen tab never keeps another from deleting, and a starting tab never delays another.
+ *
+ * A tab that freezes while deleting does block the affected rooms. Opening them would show the previous user's data,
+ * and lose the next user's writes.
  */
 export class DeletionLocks {
   readonly #prefix: string;

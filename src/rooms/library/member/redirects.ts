@@ -7,6 +7,7 @@ import { readSeenWrite } from './seen-writes.ts';
  * (docs/decisions/recovery.md). A redirect makes the old room's replicas inaccessible, so they are checked for missing
  * writes before it is stored. However, another tab may keep running one of them, regain a quorum and write more.
  * `SeenWrites` records every write before the app sees it, so this class can detect that case and undo the redirect.
+ * Redirecting only after all tabs have moved would leave a reloaded tab in the dead room.
  */
 export class Redirects {
   constructor(

@@ -9,6 +9,8 @@ import type { HintStorage } from '../../../tab/supervisor/platform.ts';
  *
  * The node persists its commit index only after a delay. If the tab closes first, the write looks uncommitted, and a
  * leader in a copied or reverted browser profile could overwrite it unnoticed (docs/decisions/recovery.md).
+ *
+ * Treating every overwritten entry as a fork instead would raise alarms after ordinary leader crashes.
  */
 export class SeenWrites {
   /** The member whose writes are recorded. Null before `open` and after `close`. */

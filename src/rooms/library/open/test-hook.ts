@@ -6,7 +6,8 @@ import type { RoomPlatform } from '../common/room-platform.ts';
 /**
  * The global hook through which `tabraft/testing` and `tabraft/playwright` attach to the library
  * (docs/decisions/lab.md). Only a script in this page can set the hook. Increase the version suffix when a test kit
- * becomes incompatible with pages of an earlier release.
+ * becomes incompatible with pages of an earlier release. A build option instead of the hook would test something other
+ * than the shipped build.
  */
 export const TEST_HOOK = Symbol.for('tabraft/test-hook/1');
 

@@ -18,6 +18,9 @@ import { listRelatives } from './relatives.ts';
  * Reapplies the invitation revocations and guest removals that this browser has seen or saved in rollbacks, in case
  * recovery has lost them. Revocation is permanent, so any tab can safely do this any number of times. The rights
  * that lost updates had removed are removed again, too.
+ *
+ * This does not bind a hostile member, who can undo revocations without modifying the page, by calling `startAnew()` on
+ * an earlier copy in a browser that has no record of them.
  */
 export async function repeatRevocations<V>(tab: RoomTab<V>, run: AppHandle): Promise<void> {
   if (run.status?.hasGuestKeys !== true) return;

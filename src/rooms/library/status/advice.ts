@@ -2,7 +2,7 @@
  * The one thing that a tab's user can do about `status.message`.
  *
  * - `wait`: nothing. The problem ends by itself, or another user is asked to act.
- * - `reload`: reload the page.
+ * - `reload`: reload the page. No successful write is lost.
  * - `follow-message`: do on this device what the message says, such as freeing space or closing the site's tabs.
  * - `ask-owner`: tell the owner of the site or of the room. The message says what they must do.
  * - `start-anew`: call `startAnew()`, if the missing tabs will not return.

@@ -10,7 +10,8 @@ export interface Outage {
    *
    * - `election`: enough voters are reachable, and writes will soon work again.
    * - `stalled`: enough voters are reachable, but several elections have produced no leader.
-   * - `leader-unreachable`: other tabs have a leader, but this tab cannot reach it.
+   * - `leader-unreachable`: other tabs have a leader, but this tab cannot reach it. It takes six election
+   *   timeouts to report this.
    * - `cut-off`: this tab cannot reach any other browser, although voters may be open there.
    * - `others-left`: too many voters have left.
    * - `needs-reload`: this page cannot start the workers that stand in for this browser's closed tabs.

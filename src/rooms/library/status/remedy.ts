@@ -70,6 +70,8 @@ const earlierPages = new WeakMap<object, Map<string, EarlierPages>>();
  * Returns the advice for an outdated page, or null if the page is up to date. Call it whenever the page learns of a
  * version, including its own, because it records the highest one. If the tab had already seen that version before this
  * page loaded, reloading has failed to help, and the advice escalates.
+ *
+ * Knowing that the page was reloaded would not be enough, because the reload may precede the deploy.
  */
 export function remedyFor(
   platform: RemedyPlatform,

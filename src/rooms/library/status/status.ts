@@ -47,7 +47,8 @@ export interface ClusterMember extends MemberView {
  * A split brain: the room has two independent sides, which cannot be merged.
  *
  * The sides must be online together to detect a fork, unless a guest visits both. A report expires after a week without
- * contact. A sleeping device counts as open for as long as the signaling server lists it.
+ * contact. A sleeping device counts as open for as long as the signaling server lists it. A fork is
+ * detected however long ago it began.
  *
  * Tabs compare their replicas when they connect, so no replica or view mixes two histories, even if a browser profile
  * was copied or reverted. A tab that has acknowledged or displayed a write either keeps it or reports a fork.

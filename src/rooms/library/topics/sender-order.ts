@@ -11,6 +11,9 @@ const MAX_STREAMS = 4096;
 /**
  * Drops late and duplicate channel values that a guest sends or receives. When a guest switches members, both may
  * forward its values (docs/decisions/guests.md). Order matters only within a stream: one tab's values on one channel.
+ *
+ * Channels are ordered separately, because a cursor position does not supersede a chat message. A tab that opens during
+ * a stall may receive old values first, but never after newer ones.
  */
 export class SenderOrder {
   /** The `count` of each stream's last value, least recently active stream first. */

@@ -22,7 +22,10 @@ interface PageFaultsDeps {
   onHit(rule: string): void;
 }
 
-/** Applies the fault rules to the messages that one opening sends to other pages. */
+/**
+ * Applies the fault rules to the messages that one opening sends to other pages. Injecting faults at the data channels
+ * would miss the traffic within a browser, and could not select message types.
+ */
 export class PageFaults {
   #view = NO_FAULTS;
   readonly #proxy: MessageProxy<Routed>;

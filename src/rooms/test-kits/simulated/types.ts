@@ -117,6 +117,7 @@ export interface TestBrowser {
    * Replaces the browser's storage. A backup of another browser makes this one its copy. Throws while a tab is open.
    *
    * While a browser and its copy share a member identity, message faults treat both as the tab that opened last.
+   * A restore can undo acknowledged writes, so `verify` may reject the history as not linearizable.
    */
   restore(backup: BrowserBackup): void;
   /**

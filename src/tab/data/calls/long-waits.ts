@@ -1,6 +1,9 @@
 import type { Clock } from '../../../shared/base/clock.ts';
 
-/** A call counts as slow after waiting this long. The status reports it within `PERIOD_MS` (docs/guarantees.md). */
+/**
+ * A call counts as slow after waiting this long. The status reports it within `PERIOD_MS` (docs/library-reference.md).
+ * The delay does not scale with the round trip, because users are no more patient on a slow network.
+ */
 const LONG_MS = 1500;
 const PERIOD_MS = 250;
 

@@ -7,7 +7,7 @@ export const MAX_MESSAGE_CHARS = 4 * 1024 * 1024;
 
 /**
  * Splits a message. Parts are small to let consensus traffic through: while a browser sends one message, it sends
- * nothing else over the connection.
+ * nothing else over the connection. An oversized message would also close the data channel.
  */
 export function* splitMessage(text: string): Generator<Part> {
   for (let start = 0; start < text.length; start += PART_CHARS) yield partOf(text, start, PART_CHARS);

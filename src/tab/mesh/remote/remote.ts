@@ -127,7 +127,7 @@ export class Remote {
   /**
    * Whether the open connection seems dead: the member is silent, and either ICE gets no responses or this device has
    * changed networks. Neither sign suffices alone: a busy or frozen tab is silent while ICE still responds, and brief
-   * packet loss disturbs ICE.
+   * packet loss disturbs ICE. The page then dials a new connection, because simple-peer offers no ICE restart.
    */
   get isDoubted(): boolean {
     const { link = null, isDisturbed = false } = this.#connection ?? {};

@@ -20,7 +20,11 @@ function createLayer(className: string): HTMLElement {
 /** How often cards and rows are updated during playback or slow motion, in milliseconds. */
 const RENEW_MS = 60;
 
-/** Animates messages along the links. Requests frames only while a message is in flight and the stage is visible. */
+/**
+ * Animates messages along the links. Requests frames only while a message is in flight and the stage is visible.
+ *
+ * Messages are small elements instead of a canvas, which limits repaints.
+ */
 export class Traffic implements ReactiveController {
   /** Small shapes pass beneath the cards, and labels above them. */
   readonly layers = { beneath: createLayer('layer'), above: createLayer('layer raised') };

@@ -7,6 +7,8 @@ const REPORT_MS = 3 * TICK_MS;
 /**
  * The default timeouts of a tab's action calls. While the executor has the calls, only its transfers extend them.
  * Before and after that, they wait for this tab's own transfers, such as the download of their receipt.
+ *
+ * Sending a request does not extend them, or resending would prevent any timeout.
  */
 export class CallTimeouts {
   readonly #progress: TransferProgress;

@@ -135,6 +135,8 @@ export class ActionCaller {
   /**
    * Asks the executor for a response, and resends the calls if they seem to be lost. Call it each tick while the tab
    * waits.
+   *
+   * The poll overtakes large requests, so an upload does not look like a blocked executor.
    */
   ask(): void {
     this.#timeouts.onTick();

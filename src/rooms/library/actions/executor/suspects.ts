@@ -30,7 +30,11 @@ export type TimerStanding = 'trusted' | 'suspect' | 'on-trial' | 'guilty';
 export class TimerSuspects {
   /** Timers due up to this cluster time are suspects, because a previous executor may have started them. */
   #upTo = 0;
-  /** The cluster time up to which the current executor may have started due timers. */
+  /**
+   * The cluster time up to which the current executor may have started due timers.
+   *
+   * It advances only while the executor is reachable, so timers that come due in a closed room are not suspects.
+   */
   #dueUnderExecutor = 0;
   /**
    * The number of timers that this executor may still run in isolation. It is limited because such trials are slow and

@@ -59,7 +59,11 @@ export interface HooksConfig<V, S extends Schemas, A, C extends Schemas, K exten
 export interface BoundProviderProps extends ProviderSettings {
   /** Added to the options of `createHooks`, as in `{ invitation }`. */
   readonly options?: Partial<Omit<ClusterOptions & CreateOptions, 'codec' | 'schemas'>>;
-  /** A cluster or a guest that the app has opened with the options of `createHooks`, and will close. */
+  /**
+   * A cluster or a guest that the app has opened with the options of `createHooks`, and will close.
+   *
+   * With this prop, the provider ignores both its own `options` and those of `createHooks`.
+   */
   readonly cluster?: Pick<Client, 'status'>;
 }
 

@@ -7,7 +7,11 @@ export interface CachedView {
   readonly items: readonly ItemView[];
 }
 
-/** Persists the entries of views across page loads. */
+/**
+ * Persists the entries of views across page loads.
+ *
+ * A cached view's next watch starts from the full state, so forks and restores need no special handling.
+ */
 export interface ViewCache {
   /** Returns the cached view of this scope, or null. */
   load(scope: WindowScope): CachedView | null;

@@ -67,6 +67,7 @@ class GuestWire extends SecureWire {
     this.begin(ciphers);
     const [bits = 0] = ciphers.payload;
     // Do not await after `begin`, which releases the `hello`: early requests must be older than the admission's read.
+    // With `relay: false`, they wait for the direct path, because they reveal key names.
     if ((bits & EARLY_DATA_BIT) !== 0 && this.route.carrier.allowsData) this.onEarlyData();
   }
 

@@ -17,7 +17,8 @@ type Fields = Partial<Record<string, unknown>>;
 
 /**
  * Computes an order-independent checksum of the invitation data. It detects corruption that would pass validation but
- * could break a guest link or readmit a removed guest.
+ * could break a guest link or readmit a removed guest. It does not authenticate the invitations: anyone who edits the
+ * file can recompute it.
  */
 export function checksumOfInvitations(items: ReadonlyMap<string, string>): number {
   const encoder = new TextEncoder();

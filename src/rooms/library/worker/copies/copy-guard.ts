@@ -39,6 +39,8 @@ interface GuardDeps extends Pick<Replica, 'raft' | 'driver' | 'values'> {
  * Nodes exchange summaries, which list their marks (each leader's first entry). A node sends a summary before its first
  * message on a link, and again before the next message whenever its marks change. Links preserve order, so the receiver
  * knows which history each message belongs to. Every `id` parameter identifies a peer link.
+ *
+ * Divergence cannot be prevented, because a sole voter must work offline.
  */
 export class CopyGuard {
   readonly own: OwnHistory;

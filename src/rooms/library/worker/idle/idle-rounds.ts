@@ -31,7 +31,12 @@ interface Round {
   readonly leases: Map<MemberId, number>;
 }
 
-/** The leader's ping rounds, which start and maintain quiescence (docs/decisions/time.md). */
+/**
+ * The leader's ping rounds, which start and maintain quiescence (docs/decisions/time.md).
+ *
+ * The members delay their pongs, because a pause at the leader would need a third message to tell lease holders about
+ * the majority. A command that renews all leases would need a new cluster version.
+ */
 export class IdleRounds {
   #round: Round | null = null;
   /** The number of the newest round. */

@@ -156,7 +156,11 @@ export class Roster {
     return this.#known.get(member)?.announcement?.wish ?? null;
   }
 
-  /** Whether the member's tab has the `keeper` option and is neither closing nor leaving. */
+  /**
+   * Whether the member's tab has the `keeper` option and is neither closing nor leaving.
+   *
+   * The request counts only while its page is connected, so that a crashed tab cannot reinstate the role.
+   */
   asksToKeep(member: string): boolean {
     const announcement = this.#known.get(member)?.announcement;
     return announcement?.isKeeper === true && announcement.wish === 'stay';
