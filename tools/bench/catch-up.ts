@@ -11,6 +11,10 @@ const IN_FLIGHT = 8;
 const RUNS = 3;
 const READY_TIMEOUT_MS = 120_000;
 
+/**
+ * The baseline only transfers the bytes. A member also verifies, decodes and stores them, and Chromium stores IndexedDB
+ * records over 64 KiB, such as a snapshot's chunks, as blobs.
+ */
 export const catchUp: Benchmark = {
   name: 'catch-up',
   about: `time until a wiped member votes again, with ${STATE_BYTES / 1e6} MB of state`,

@@ -34,6 +34,8 @@ export class Adoption {
    * Stores the fetched copy as `newMember`, and only then deletes or overwrites the old member `own`, so that a crash
    * never leaves the browser without a replica. `newMember` is null for a stand-in, because no tab would run a new
    * member.
+   *
+   * The browser briefly needs space for two replicas, or for three while a needed voter is overwritten.
    */
   async replaceOwn(own: MemberId, newMember: MemberId | null): Promise<void> {
     const { stored, copy, guard } = this;
