@@ -970,6 +970,9 @@ describe('the test panel', () => {
       .element(page.getByRole('row', { name: /write, 64 in flight/ }))
       .toHaveTextContent(/1,000\s*1,316\s*44.1 ms\s*102 ms/);
     expect(tests().getByText('is linearizable').query()).toBeNull();
+    await page.viewport(390, 900);
+    const row = page.getByRole('row', { name: /write, 64 in flight/ });
+    await expect.poll(() => row.element().getBoundingClientRect().right).toBeLessThan(390);
   });
 });
 

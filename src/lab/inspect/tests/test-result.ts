@@ -37,18 +37,20 @@ export class TestResultCard extends LitElement {
       }
       th,
       td {
-        padding: var(--gap-1) var(--gap-3);
+        padding: var(--gap-1) min(var(--gap-3), 1vw);
         text-align: end;
         border-block-end: 1px solid var(--line);
         white-space: nowrap;
       }
       th {
+        white-space: normal;
         font-weight: 500;
         color: var(--ink-soft);
       }
       th:first-child,
       td:first-child {
         text-align: start;
+        white-space: normal;
       }
     `,
   ];
