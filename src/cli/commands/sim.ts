@@ -151,7 +151,9 @@ async function main(workloads: Workloads): Promise<number> {
     throw new UsageError('--keep names the faults of one seed, and cannot be used with more seeds');
   const mutant = workloads.mutants.find(({ name }) => name === flags.mutant) ?? null;
   if (flags.mutant !== undefined && mutant === null)
-    throw new UsageError(`--mutant: there is no "${flags.mutant}"; "--mutant list" prints all names`);
+    throw new UsageError(
+      `--mutant: there is no "${flags.mutant}"; "--mutant list" prints all names, which include those of whole tabs only in a checkout`,
+    );
   const workload = flags.algorithm ?? (mutant === null ? 'raft' : algorithmOfMutant(mutant));
   const algorithm = workload === 'both' ? null : workload;
   if (isOfTabs(algorithm) && record !== null)
