@@ -58,6 +58,8 @@ export class TransferMonitor {
   readonly #reported = new WeakMap<Link, ByteCounts>();
   readonly #usedLinks = new WeakSet<Link>();
   readonly #attempts = new Map<MemberId, Attempts>();
+  /** Each session's `respondedIndex` at the last report. */
+  #respondedIndexes: readonly number[] = [];
   /** The commit index that a transfer has last delayed, since when, and when the followers are told next. */
   #blocked = { commitIndex: -1, since: 0, reportAt: 0 };
 
@@ -80,13 +82,14 @@ export class TransferMonitor {
     const { raft, driver, pinger } = this.deps;
     this.#cancel = null;
     let oldest = Infinity;
+    const isQueued = this.#isQueuedAtLeader();
     for (const member of raft.membership.linked) {
       const link = this.deps.linkTo(member);
       if (link === undefined) continue;
-      if (link.isTransferring && (pinger.silentMs(member) ?? Infinity) <= MAX_SILENCE_MS) {
-        if (link.isDelivering) driver.noteDelivering(member);
-        this.start();
-      }
+      const isLive = link.isTransferring && (pinger.silentMs(member) ?? Infinity) <= MAX_SILENCE_MS;
+      if ((isLive && link.isDelivering) || (isQueued && member === raft.leader))
+        driver.noteDelivering(member);
+      if (isLive) this.start();
       if (!this.#takeProgress(member, link)) continue;
       const since = this.#countAttempt(member, link);
       if (this.#delaysCommit(member)) this.#reportToFollowers(since);
@@ -95,6 +98,20 @@ export class TransferMonitor {
     }
     if (oldest < Infinity) this.deps.onProgress(oldest);
     this.#forgetFormerMembers();
+  }
+
+  /**
+   * Whether a session has bulk data in flight, and has had a response since the last report. Its other writes then wait
+   * in the leader's queue, perhaps for another member's link, and resending them would append them twice.
+   */
+  #isQueuedAtLeader(): boolean {
+    const { sessions } = this.deps;
+    const before = this.#respondedIndexes;
+    this.#respondedIndexes = sessions.map(({ respondedIndex }) => respondedIndex);
+    return sessions.some(
+      ({ sentBytes, respondedIndex }, at) =>
+        sentBytes > SMALL_FRAME_BYTES && respondedIndex > (before[at] ?? Infinity),
+    );
   }
 
   /** Whether bytes have reached a follower, or have passed between this node and its leader, since the last report. */

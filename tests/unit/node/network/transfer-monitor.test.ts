@@ -13,6 +13,7 @@ function monitor(self: string, peer: string) {
   cluster.input(self, { type: 'links', linked: [id(peer)] });
   const clock = new ManualClock();
   const reportProgress = vi.fn();
+  const noteDelivering = vi.fn();
   const node = {
     clock,
     raft: cluster.raft(self),
@@ -36,7 +37,7 @@ function monitor(self: string, peer: string) {
   let extendedSince: number;
   const transfers = new TransferMonitor({
     ...node,
-    driver: { noteDelivering: () => undefined },
+    driver: { noteDelivering },
     pinger: { silentMs: () => 0, isReachable: () => node.isReachable },
     linkTo: () => node.link,
     onMemberProgress: () => false,
@@ -50,7 +51,7 @@ function monitor(self: string, peer: string) {
     clock.advance(1000);
     return extendedSince <= startedAt;
   };
-  return { node, transfers, isExtended, cluster, reportProgress };
+  return { node, transfers, isExtended, cluster, reportProgress, noteDelivering };
 }
 
 type MonitoredNode = ReturnType<typeof monitor>['node'];
@@ -59,6 +60,19 @@ it('queued data extends a follower’s call timeouts only while the leader ackno
   const { isExtended } = monitor('B', 'A');
   expect([isExtended(0), isExtended(1000), isExtended(0)]).toEqual([false, true, false]);
   expect(monitor('B', 'C').isExtended(1000)).toBe(false);
+});
+
+it.each([
+  ['postpones its retries once for each response to a session with bulk data', 'A', 1, 1],
+  ['postpones no retry for a response to a session with little in flight', 'A', 0, 0],
+  ['postpones no retry to a member that does not lead', 'C', 1, 0],
+] as const)('a follower that has sent all its writes %s', (_, peer, session, count) => {
+  const { node, noteDelivering } = monitor('B', peer);
+  node.link.isDelivering = false;
+  node.clock.advance(1000);
+  node.sessions[session].respondedIndex = 7;
+  node.clock.advance(1000);
+  expect(noteDelivering).toHaveBeenCalledTimes(count);
 });
 
 it('a follower waits while a reachable leader preloads its write', () => {
