@@ -259,11 +259,16 @@ describe('saved results', () => {
     await save(directory, resultsOf('another', row('idle', 5)), BENCHMARKS);
     await save(
       directory,
-      resultsOf('this', row('commit', 7), row('commit', 3, 'library: p50'), row('read', 8, 'guest')),
+      resultsOf(
+        'this',
+        row('etcd', 7),
+        row('etcd', 3, 'one write: p50, against bare replication'),
+        row('read', 8, 'guest'),
+      ),
       BENCHMARKS,
     );
     expect(page(PAGE).match(/^.* \| \d.*/gm)).toEqual([
-      '| Write latency on the leader | 3 ms | 1 ms (bare) |',
+      '| Write latency on the leader | 3 ms | 1 ms (bare) | 3.00 (3.00–3.00) |',
     ]);
     expect(page(PAGE)).toContain('| Read latency on a follower | not measured |');
     expect(page(PAGE).match(/^\w.*/gm)).toEqual([
