@@ -15,6 +15,7 @@ import * as views from '../../texts/views.ts';
 import { stateOf, type PageView, type TestView } from '../../model/view.ts';
 import * as text from '../../texts/tests.ts';
 import './scripts.ts';
+import './code-block.ts';
 import { commandOf, playwrightTestOf } from './scripts.ts';
 import './test-result.ts';
 import { testTable, testTableStyles, TONES } from './test-table.ts';
