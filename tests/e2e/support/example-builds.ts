@@ -24,7 +24,7 @@ const PACKAGES = [
   'lit',
   'zod',
   'lean-qr',
-].concat(['vitest', 'jsdom', '@testing-library', '@playwright', '.bin']);
+].concat(['vitest', 'jsdom', '@testing-library', '@playwright', 'playwright', '.bin']);
 
 /**
  * Copies an example into a new project that has the installed package. Returns its folder. `reactFrom`: the project whose
@@ -85,7 +85,8 @@ export const BUILDS: Readonly<Record<string, (project: string, out: string) => P
   /** The page imports the library's own file. */
   async 'no bundler'(project, out) {
     await copyPage(project, out);
-    for (const file of ['main.js', 'seats.js']) await copyFile(join(project, file), join(out, file));
+    for (const file of ['main.js', 'recovery.js', 'seats.js'])
+      await copyFile(join(project, file), join(out, file));
     await cp(join(project, 'node_modules/tabraft/lib'), join(out, 'tabraft'), { recursive: true });
     const page = join(out, 'index.html');
     const map = '<script type="importmap">{ "imports": { "tabraft": "./tabraft/index.js" } }</script>';
