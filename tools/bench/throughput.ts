@@ -119,7 +119,7 @@ async function performanceTestRow(context: BenchContext, lab: ClusterTabs): Prom
   const writes = {
     ...load(context, 'put', Math.round(TEST_IN_FLIGHT / lab.pages.length)),
     bytes: 10,
-    keys: 10,
+    keys: TEST_IN_FLIGHT,
   };
   const leader = await lab.leader();
   const { baselines, values } = await interleave(

@@ -4,7 +4,7 @@ import type { Algorithm, Tabraft } from '../../model/api.ts';
 export interface Load {
   readonly operation: 'ping' | 'put' | 'get';
   readonly algorithm: Algorithm;
-  /** The members to ping, or the keys, which the operations use in turn. */
+  /** The members to ping in turn, or one key for each operation in flight. */
   readonly targets: readonly string[];
   readonly inFlight: number;
   /** No operation starts after `count` have started, or after `durationMs`. */
@@ -26,8 +26,8 @@ export type LoadTarget = Pick<Tabraft, 'ping'> & Record<Algorithm, Pick<Tabraft[
 /** Runs a load in this tab as a script would, so that the figures do not include the way to the test's tab. */
 export async function runLoad(lab: LoadTarget, load: Load): Promise<LoadResult> {
   const { operation, algorithm, targets, inFlight, count, durationMs, timeoutMs } = load;
-  const succeeds = async (number: number): Promise<boolean> => {
-    const target = targets[number % targets.length] ?? '';
+  const succeeds = async (slot: number, number: number): Promise<boolean> => {
+    const target = targets[operation === 'ping' ? number % targets.length : slot] ?? '';
     if (operation === 'ping') return (await lab.ping(target)).ok;
     const { outcome } = await (operation === 'get'
       ? lab[algorithm].get(target, { timeoutMs })
@@ -38,14 +38,14 @@ export async function runLoad(lab: LoadTarget, load: Load): Promise<LoadResult> 
   let started = 0;
   let failed = 0;
   const start = performance.now();
-  const client = async (): Promise<void> => {
+  const client = async (slot: number): Promise<void> => {
     while (started < count && performance.now() - start < durationMs) {
       started += 1;
       const before = performance.now();
-      if (!(await succeeds(started))) failed += 1;
+      if (!(await succeeds(slot, started))) failed += 1;
       latenciesUs.push(Math.round(1000 * (performance.now() - before)));
     }
   };
-  await Promise.all(Array.from({ length: inFlight }, client));
+  await Promise.all(Array.from({ length: inFlight }, (_, slot) => client(slot)));
   return { latenciesUs, failed, elapsedMs: performance.now() - start };
 }

@@ -5,7 +5,6 @@ import { reasonOf } from '../words.ts';
 import type { Load, LoadResult } from './load.ts';
 
 const IN_FLIGHT = 64;
-const KEYS = 10;
 /** How many operations all tabs make together, one at a time and concurrently. Their latencies must fit in a message. */
 const COUNT = { sequential: 100, concurrent: 3000 };
 /** How long a tab starts operations at most. A load cannot be cancelled, so it must be short. */
@@ -16,17 +15,19 @@ const TIMEOUT_MS = 10_000;
 interface Kind {
   readonly name: string;
   readonly operation: Load['operation'];
-  targets(member: string): readonly string[];
+  targets(member: string, inFlight: number): readonly string[];
 }
 
 /** Measures operations at all nodes, with no-op calls as a baseline. */
 export async function performanceFigures(run: TestRun): Promise<void> {
-  const keys = Array.from({ length: KEYS }, (_, number) => run.key(`number-${number}`));
+  // Operations that competed for a key could starve each other in a user's algorithm.
+  const keys = (member: string, length: number): string[] =>
+    Array.from({ length }, (_, slot) => run.key(`number-${run.members.indexOf(member)}-${slot}`));
   const kinds: readonly Kind[] = [
     { name: 'call to a node, which does nothing', operation: 'ping', targets: (member) => [member] },
     { name: 'ping from node to node', operation: 'ping', targets: (member) => othersOf(run, member) },
-    { name: 'write', operation: 'put', targets: () => keys },
-    { name: 'read', operation: 'get', targets: () => keys },
+    { name: 'write', operation: 'put', targets: keys },
+    { name: 'read', operation: 'get', targets: keys },
   ];
   let done = 0;
   for (const measure of [inSequence, concurrently]) {
@@ -62,7 +63,7 @@ async function concurrently(run: TestRun, kind: Kind): Promise<void> {
   const results = await Promise.all(loads);
   const all = joined(results, Math.max(...results.map(({ elapsedMs }) => elapsedMs)));
   const { length: count } = all.latenciesUs;
-  // Concurrent operations of a user's algorithm may compete for a key, and need not all succeed.
+  // Concurrent operations of a user's algorithm may overload it, and need not all succeed.
   const mayFail = run.module === null ? 0 : count - 1;
   run.need(all.failed <= mayFail, `${what}: ${all.failed} of ${count} did not succeed`);
   report(run, what, all);
@@ -77,11 +78,12 @@ async function loadAt(
 ): Promise<LoadResult> {
   const { members, options } = run;
   const shareOf = (all: number): number => Math.floor((all + members.indexOf(member)) / members.length);
+  const inFlight = total.inFlight === 1 ? 1 : shareOf(total.inFlight);
   const load: Load = {
     operation: kind.operation,
     algorithm: options.algorithm,
-    targets: kind.targets(member),
-    inFlight: total.inFlight === 1 ? 1 : shareOf(total.inFlight),
+    targets: kind.targets(member, inFlight),
+    inFlight,
     count: shareOf(total.count),
     durationMs: LOAD_MS,
     timeoutMs: TIMEOUT_MS,

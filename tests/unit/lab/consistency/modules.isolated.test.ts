@@ -143,6 +143,22 @@ it('a read that outlasts its test does not blame the module for the deletion of 
   });
 });
 
+it('no two operations of the performance test compete for a key', async () => {
+  const cluster = new ModuleCluster(REGISTER);
+  const call = cluster.call.bind(cluster);
+  const busy: unknown[] = [];
+  let mostBusy = 0;
+  let shared = 0;
+  cluster.call = (member, method, args) => {
+    if (method !== 'custom.put') return call(member, method, args);
+    if (busy.includes(args[0])) shared += 1;
+    mostBusy = Math.max(mostBusy, busy.push(args[0]));
+    return call(member, method, args).finally(() => busy.splice(busy.indexOf(args[0]), 1));
+  };
+  expect((await run('performance', cluster)).passed).toBe(true);
+  expect([mostBusy, shared]).toEqual([64, 0]);
+});
+
 it('the performance test names a tab that cannot run its load', async () => {
   const cluster = new ModuleCluster(REGISTER);
   const call = cluster.call.bind(cluster);
