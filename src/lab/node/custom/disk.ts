@@ -34,15 +34,48 @@ export async function openDisk(identity: StoredIdentity, instance: string): Prom
   });
   const last = (await db.get('instance', 'last')) ?? instance;
   await db.put('instance', instance, 'last');
+  const batches = new Batches(async (rows) => {
+    const { store, done } = db.transaction('values', 'readwrite', { durability: 'strict' });
+    await Promise.all([...Array.from(rows, (row) => store.put(row, [instance, row[0]])), done]);
+  });
   return {
     rows: await db.getAll('values', rangeOf(instance)),
     replaces: last !== instance && (await db.count('values', rangeOf(last))) > 0 ? last : null,
-    async write(key, json) {
-      const { store, done } = db.transaction('values', 'readwrite', { durability: 'strict' });
-      await Promise.all([store.put([key, json], [instance, key]), done]);
+    write: (key, json) => batches.add(key, json),
+    close() {
+      batches.close();
+      db.close();
     },
-    close: () => db.close(),
   };
+}
+
+/** Joins the writes that arrive during a commit, because each commit waits for the disk. */
+class Batches {
+  #last: Promise<unknown> = Promise.resolve();
+  #next: { readonly rows: Map<string, string>; readonly done: Promise<void> } | null = null;
+  #isClosed = false;
+
+  constructor(private readonly commit: (rows: ReadonlyMap<string, string>) => Promise<void>) {}
+
+  add(key: string, json: string): Promise<void> {
+    if (this.#next === null) {
+      const rows = new Map<string, string>();
+      const done = this.#last.then(() => {
+        this.#next = null;
+        return this.#isClosed ? new Promise<void>(() => undefined) : this.commit(rows);
+      });
+      // The writes of a failed batch get its error.
+      this.#last = done.catch(() => undefined);
+      this.#next = { rows, done };
+    }
+    this.#next.rows.set(key, json);
+    return this.#next.done;
+  }
+
+  /** Writes that have not begun are lost and never settle, as in a crash. */
+  close(): void {
+    this.#isClosed = true;
+  }
 }
 
 /** The disk of a member with `storage.kind` `memory`, which never restarts. */

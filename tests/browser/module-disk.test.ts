@@ -1,0 +1,35 @@
+import { expect, it, onTestFinished, vi } from 'vitest';
+import { deleteDisk, openDisk } from '../../src/lab/node/custom/disk.ts';
+import type { StoredIdentity } from '../../src/node/platform/stores.ts';
+
+function newIdentity(): StoredIdentity {
+  const identity = { clusterId: crypto.randomUUID(), memberId: 'A' } as StoredIdentity;
+  onTestFinished(() => deleteDisk(identity));
+  return identity;
+}
+
+it('writes that arrive during a commit share the next one, and take effect in order', async () => {
+  const identity = newIdentity();
+  const disk = await openDisk(identity, 'one');
+  const transactions = vi.spyOn(IDBDatabase.prototype, 'transaction');
+  onTestFinished(() => transactions.mockRestore());
+  const first = disk.write('x', '1');
+  await Promise.resolve();
+  await Promise.all([first, disk.write('x', '2'), disk.write('y', '3'), disk.write('x', '4')]);
+  expect(transactions).toHaveBeenCalledTimes(2);
+  disk.close();
+  expect(Object.fromEntries((await openDisk(identity, 'one')).rows)).toEqual({ x: '4', y: '3' });
+});
+
+it('a write that has not begun when the disk closes is neither stored nor settled', async () => {
+  const identity = newIdentity();
+  const disk = await openDisk(identity, 'one');
+  const first = disk.write('x', '1');
+  await Promise.resolve();
+  const settled = vi.fn();
+  disk.write('x', '2').then(settled, settled);
+  disk.close();
+  await first;
+  expect((await openDisk(identity, 'one')).rows).toEqual([['x', '1']]);
+  expect(settled).not.toHaveBeenCalled();
+});
