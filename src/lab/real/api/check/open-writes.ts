@@ -60,7 +60,7 @@ export class OpenWrites {
   /** Saves the writes that began before the page had its current member. */
   onChange(): void {
     const { clusterId, memberId } = this.owner();
-    if (this.#inFlight.size === 0 || memberId === null) return;
+    if (this.#inFlight.size + this.#unknown.length === 0 || memberId === null) return;
     if (this.#added.key !== STORAGE_KEYS.labOpenWrites.key(clusterId, memberId)) this.save();
   }
 

@@ -85,6 +85,14 @@ it('saves a write that began before the page had a member, once it has one', asy
   expect(recorder.openWrites.saved('first', 'A')).toEqual(['raft:x']);
 });
 
+it('saves a write that ended as unknown while the page had no member, once it has one', async () => {
+  const { recorder, become } = await openPage();
+  await recorder.unrecorded(['raft:x'], () => Promise.resolve({ outcome: 'unknown' }));
+  await nextTask();
+  become('A');
+  expect(recorder.openWrites.saved('first', 'A')).toEqual(['raft:x']);
+});
+
 it('leaves malformed arguments of `cluster` to the library', async () => {
   const { recorder } = await openPage();
   const refuse = () => Promise.reject(new Error('from the library'));
