@@ -23,8 +23,8 @@ export type LinkChannel = 'worker' | 'relay' | 'local';
  * 1. Add it to `PathKind`, which is visible to apps.
  * 2. For members, extend this class, following `circuit.ts`. Select it in `remote.ts`, and pass its Raft link to the
  *    worker there.
- * 3. For guests, implement `PayloadCarrier`, following `server-carrier.ts`. Create it in `wire-router.ts`, select it in
- *    the `search.ts` beside that file, and decide in `member-wire.ts` whether it upgrades to WebRTC.
+ * 3. For guests, implement `PayloadCarrier`, following `server-carrier.ts`. Create it in `wire-router.ts`, and select
+ *    it in `guests/network/search.ts`. `member-wire.ts` decides whether the connection then switches to WebRTC.
  * 4. Get browser objects from `Web` or `MeshWeb`, and fake them in `src/rooms/simulated-browser/web`.
  */
 export abstract class Path {

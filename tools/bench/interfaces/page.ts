@@ -15,7 +15,7 @@ const OPTIONS = { app: 'interfaces', signaling: '/signaling' };
 let member: Subject<Cluster> | null = null;
 
 const api = {
-  /** Resolves with the member link. Without one, this tab founds the room. */
+  /** Joins the room, or creates one if `invitation` is empty. Resolves with the room's member link. */
   async join(invitation: string): Promise<string> {
     const room = await openCluster({ ...OPTIONS, invitation });
     member = { room, actions: actionsOf(room) };

@@ -84,7 +84,7 @@ export interface LiveDeps {
 /**
  * Collects the state and events of all nodes while this page watches them. The visible page polls the nodes, because
  * timers are throttled in hidden pages. Nothing is sent while no page is watching, because polls from hidden tabs
- * would keep an unwatched cluster busy. An idle cluster is polled less often, without losing events.
+ * would keep an unwatched cluster busy. An idle cluster is polled less often. Only its heartbeats may be sampled.
  */
 export class LiveFeed {
   #nodes = new Map<string, LiveNode>();
