@@ -170,16 +170,16 @@ export class TestRun extends ScriptDriver<void> {
   /** Creates a client that sends requests to the members in `options.at`, or by default to any open member. */
   client(
     name: string,
-    options: { at?: readonly string[]; isRecorded?: boolean; retryPolicy?: Partial<RetryPolicy> } = {},
+    options: { at?: readonly string[]; retryPolicy?: Partial<RetryPolicy> } = {},
   ): TestClient {
-    const { at, isRecorded = true, retryPolicy = {} } = options;
+    const { at, retryPolicy = {} } = options;
     const client = new TestClient({
       name,
       algorithm: this.options.algorithm,
       port: this.deps.port,
       random: this.random,
       members: () => at ?? this.members,
-      history: isRecorded ? this.history : null,
+      history: this.history,
       openWrites: this.openWrites,
       signal: this.signal,
       retryPolicy: { ...(this.module !== null && { totalMs: MODULE_TIMEOUT_MS }), ...retryPolicy },
