@@ -57,13 +57,14 @@ link to its moment in the lab.`;
 const MUTANT_DEFAULTS = { sweeps: 5, maxSeeds: 3000 };
 
 function commandOf(workloads: Workloads) {
+  const hasTabs = 'tabs' in workloads.descriptions;
   return toolCommand('sim', DESCRIPTION, notesOf(workloads))
     .option('--seeds <n>', 'the number of runs (default: 100)', integer(1))
     .option('--from <n>', 'the first seed', integer(1), 1)
     .option('--keep <list>', 'run one seed with only these of its faults, such as 2,5, or "none"')
     .option(
       '--nodes <3|5>',
-      'the number of voters at the start (default: the seed chooses); for whole tabs, their limit',
+      `the number of voters at the start (default: the seed chooses)${hasTabs ? '; for whole tabs, their limit' : ''}`,
       oneOf(['3', '5']),
     )
     .option('--algorithm <name>', 'one of the workloads below (default: raft)', (text) =>
@@ -71,9 +72,7 @@ function commandOf(workloads: Workloads) {
     )
     .option('--profile <name>', 'the protocol options: one of the profiles below', oneOf(SWEEP_PROFILES))
     .addOption(
-      new Option('--rooms <name>', 'one of the kinds of room below')
-        .choices(ROOM_CHOICES)
-        .hideHelp(!('tabs' in workloads.descriptions)),
+      new Option('--rooms <name>', 'one of the kinds of room below').choices(ROOM_CHOICES).hideHelp(!hasTabs),
     )
     .option('--mutant <name>', 'run a mutant, which has a deliberate bug; "--mutant list" prints all names')
     .option('--trace', 'run one seed and print everything that happens')

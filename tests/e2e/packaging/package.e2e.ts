@@ -120,7 +120,7 @@ test.describe('the tools of the installed tarball', () => {
     for (const tool of ['check', 'sim', 'client', 'monitor', 'replay', 'keep']) {
       const { status, out } = await tabraft(profile, `${tool} --help`);
       expect([status, out]).toEqual([0, expect.stringMatching(`^Usage: npx --no-install tabraft ${tool} `)]);
-      expect(out).not.toMatch(/npm (run|start)/);
+      expect(out).not.toMatch(/npm (run|start)|whole tabs/);
     }
     const { status, err } = await tabraft(profile, 'sim --nodes 4', { npm_command: 'run-script' });
     expect([status, err]).toEqual([2, expect.stringContaining('\nSee tabraft sim --help\n')]);
