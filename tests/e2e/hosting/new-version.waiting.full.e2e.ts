@@ -141,16 +141,16 @@ test('the page’s reload button waits for an operation in flight, and preserves
   profile,
 }) => {
   const configFile = join(profile, 'config.json');
-  await writeFile(configFile, '{}');
+  await writeFile(configFile, '{"timing":{"requestTimeoutMs":100000}}');
   const server = new TestServer(configFile);
   await server.start();
   try {
-    const [other, tab] = await openCluster(context, `${server.url}?requestTimeoutMs=100000`, 2);
+    const [other, tab] = await openCluster(context, server.url, 2);
     if (other === undefined || tab === undefined) throw new Error('two tabs');
     await tab.show();
     const { page } = tab;
     await server.stop();
-    await writeFile(configFile, '{"timing":{"heartbeatMs":90}}');
+    await writeFile(configFile, '{"timing":{"requestTimeoutMs":100000,"heartbeatMs":90}}');
     await server.start();
     const reload = page.locator('tabraft-banner-list').getByRole('button', { name: 'Reload this tab' });
     await expect(reload).toBeVisible();
