@@ -101,16 +101,19 @@ export class TransferMonitor {
   }
 
   /**
-   * Whether a session has bulk data in flight, and has had a response since the last report. Its other writes then wait
-   * in the leader's queue, perhaps for another member's link, and resending them would append them twice.
+   * Whether bulk data is in flight, and each session that waits has had a response since the last report. The other
+   * writes then wait in the leader's queue, perhaps for another member's link, and resending them would append them
+   * twice. A session without a response may have lost its request, so the other session must not postpone its retry.
    */
   #isQueuedAtLeader(): boolean {
     const { sessions } = this.deps;
     const before = this.#respondedIndexes;
     this.#respondedIndexes = sessions.map(({ respondedIndex }) => respondedIndex);
-    return sessions.some(
-      ({ sentBytes, respondedIndex }, at) =>
-        sentBytes > SMALL_FRAME_BYTES && respondedIndex > (before[at] ?? Infinity),
+    return (
+      sessions.some(({ sentBytes }) => sentBytes > SMALL_FRAME_BYTES) &&
+      sessions.every(
+        ({ sentBytes, respondedIndex }, at) => sentBytes === 0 || respondedIndex > (before[at] ?? Infinity),
+      )
     );
   }
 

@@ -75,6 +75,16 @@ it.each([
   expect(noteDelivering).toHaveBeenCalledTimes(count);
 });
 
+it('a follower postpones no retry while its other session waits without a response', () => {
+  const { node, noteDelivering } = monitor('B', 'A');
+  node.link.isDelivering = false;
+  node.sessions[0].sentBytes = 10;
+  node.clock.advance(1000);
+  node.sessions[1].respondedIndex = 7;
+  node.clock.advance(1000);
+  expect(noteDelivering).not.toHaveBeenCalled();
+});
+
 it('a follower waits while a reachable leader preloads its write', () => {
   const { node, isExtended } = monitor('B', 'A');
   node.link.isPreloadingOwn = true;
