@@ -67,7 +67,8 @@ export interface Progress {
    */
   roundEndIndex: number;
   roundBeganAtTick: number;
-  hasFinishedRound: boolean;
+  /** Whether this leader has added the member, and the member has not finished its first round. */
+  isJoining: boolean;
   /** Whether the last round took no longer than the shortest election timeout. */
   isCaughtUp: boolean;
 }
@@ -93,7 +94,7 @@ export function createProgress(nextIndex: number, tick: number): Progress {
     askedAtTick: null,
     roundEndIndex: nextIndex,
     roundBeganAtTick: tick,
-    hasFinishedRound: false,
+    isJoining: false,
     isCaughtUp: false,
   };
 }
@@ -232,7 +233,7 @@ export function recordRound(
   maxRoundTicks: number,
 ): void {
   if (progress.matchIndex < progress.roundEndIndex) return;
-  progress.hasFinishedRound = true;
+  progress.isJoining = false;
   progress.isCaughtUp = tick - progress.roundBeganAtTick <= maxRoundTicks;
   progress.roundEndIndex = lastIndex;
   progress.roundBeganAtTick = tick;

@@ -119,6 +119,7 @@ function progressOfMember(raft: Raft, leadership: Leadership, id: MemberId): Pro
   if (id === raft.id || findMember(configurationInForce(raft).configuration, id) === null) return null;
   // Start probing the member's log at the last entry, which is the configuration that adds it.
   const progress = createProgress(raft.log.lastIndex, raft.ticks);
+  progress.isJoining = true;
   leadership.progress.set(id, progress);
   return progress;
 }

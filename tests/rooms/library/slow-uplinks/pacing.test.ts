@@ -52,7 +52,56 @@ describe('sustained writes on a slow uplink', () => {
       expect(await timed(tabs, cluster.put('small', 'x'))).toBeLessThan(2000);
     }, NEARBY),
   );
+
+  it(
+    'stay paced after the writer is re-elected',
+    inTabs(
+      async (tabs) => {
+        const [writer, neighbour, , remote] = await tabs.gather('aaab');
+        const lead = async ({ tab }: OpenTab) => {
+          const { driver, raft } = tab.worker?.replica ?? expect.unreachable();
+          driver.request({ kind: 'transfer', to: raft.id }, 5000, () => undefined);
+          await tabs.until(() => raft.leadership !== null);
+        };
+        writer.tab.browser.uplink.limit = DSL;
+        await keepSaving(tabs, writer, 20_000, 20_000);
+        const saving = keepSaving(tabs, writer, 20_000, 8000);
+        await tabs.sleep(3000);
+        await lead(neighbour);
+        await tabs.sleep(300);
+        await lead(writer);
+        await saving;
+        expect(await timed(tabs, remote.cluster.put('small', 'x'))).toBeLessThan(2000);
+      },
+      { networkMs: [5, 10] },
+    ),
+  );
 });
+
+it(
+  'a follower that keeps saving resends the lost commit of an action',
+  inTabs(async (tabs) => {
+    const [leader, follower] = await tabs.openThree();
+    const actions = withActions(follower.cluster, {
+      version: 1,
+      actions: { note: (tx: ActionScope<string>) => tx.put('note', 'x') },
+    });
+    await actions.run('note');
+    const saving = keepSaving(tabs, follower, 5000, 8000);
+    await tabs.sleep(1000);
+    const { driver } = leader.tab.worker?.replica ?? expect.unreachable();
+    const receive = driver.receive.bind(driver);
+    let isLost = false;
+    driver.receive = (message) => {
+      const operation = message.type === 'forwardRequest' ? message.operation : null;
+      if (!isLost && operation?.kind === 'command' && operation.command.length < 5000) isLost = true;
+      else receive(message);
+    };
+    expect(await timed(tabs, actions.run('note'))).toBeLessThan(2000);
+    expect(isLost).toBe(true);
+    await saving;
+  }, NEARBY),
+);
 
 describe('a sole voter', () => {
   it(
