@@ -19,6 +19,8 @@ export class OpenWrites {
   /** The stored scopes that this page has added to those of the member's earlier pages. */
   #added = { key: '', scopes: new Set<string>() };
   #isSaveDue = false;
+  /** Whether the last change came while the page had no member. */
+  #isUnsaved = false;
 
   constructor(
     private readonly storage: Platform['browserStorage'],
@@ -57,16 +59,18 @@ export class OpenWrites {
     return this.#inFlight.size > MAX_SCOPES ? [ALL_KEYS] : union(this.#unknown, [...this.#inFlight.keys()]);
   }
 
-  /** Saves the writes that began before the page had its current member. */
+  /** Saves the changes that came while the page had no member, or another one. */
   onChange(): void {
     const { clusterId, memberId } = this.owner();
-    if (this.#inFlight.size + this.#unknown.length === 0 || memberId === null) return;
-    if (this.#added.key !== STORAGE_KEYS.labOpenWrites.key(clusterId, memberId)) this.save();
+    if (memberId === null) return;
+    const isNewMember = this.#added.key !== STORAGE_KEYS.labOpenWrites.key(clusterId, memberId);
+    if (this.#isUnsaved || (isNewMember && this.#inFlight.size + this.#unknown.length > 0)) this.save();
   }
 
   save(): void {
     this.#isSaveDue = false;
     const { clusterId, memberId } = this.owner();
+    this.#isUnsaved = memberId === null;
     if (memberId === null) return;
     const key = STORAGE_KEYS.labOpenWrites.key(clusterId, memberId);
     const isOwn = (scope: string): boolean => this.#added.key === key && this.#added.scopes.has(scope);

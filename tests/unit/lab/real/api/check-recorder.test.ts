@@ -52,7 +52,7 @@ async function openPage() {
       raft: { states },
       status: () => Promise.resolve({ clusterId, members: [] }),
     } as unknown as Tabraft);
-  const become = (memberId: string) => {
+  const become = (memberId: string | null) => {
     member = { isTakenOver: false, memberId };
     for (const listener of listeners) listener();
   };
@@ -91,6 +91,32 @@ it('saves a write that ended as unknown while the page had no member, once it ha
   await nextTask();
   become('A');
   expect(recorder.openWrites.saved('first', 'A')).toEqual(['raft:x']);
+});
+
+it('saves a write that began while its member restarted', async () => {
+  const { recorder, become } = await openPage();
+  become('A');
+  await recorder.unrecorded(['raft:earlier'], () => Promise.resolve({ outcome: 'ok' }));
+  await nextTask();
+  become(null);
+  void recorder.unrecorded(['raft:x'], () => new Promise<object>(() => undefined));
+  await nextTask();
+  become('A');
+  expect(recorder.openWrites.saved('first', 'A')).toEqual(['raft:x']);
+});
+
+it('forgets a write that failed while its member restarted', async () => {
+  const { recorder, become } = await openPage();
+  become('A');
+  await recorder.unrecorded(['raft:x'], async () => {
+    await nextTask();
+    expect(recorder.openWrites.saved('first', 'A')).toEqual(['raft:x']);
+    become(null);
+    return { outcome: 'failed' };
+  });
+  await nextTask();
+  become('A');
+  expect(recorder.openWrites.saved('first', 'A')).toEqual([]);
 });
 
 it('leaves malformed arguments of `cluster` to the library', async () => {
