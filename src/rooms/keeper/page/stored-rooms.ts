@@ -8,7 +8,7 @@ export async function listRooms(page: Page): Promise<string[]> {
   return rooms.map(({ invitation }) => invitation.slice('#c='.length));
 }
 
-/** Deletes a room together with its predecessors and successors, as `deleteCluster` does. */
+/** Deletes a room together with its predecessors and successors, and hands over no vote. */
 export function eraseRoom(page: Page, secret: string): Promise<void> {
   return page.evaluate((room) => tabraftKeeper.pendingOpening().erase(room), secret);
 }

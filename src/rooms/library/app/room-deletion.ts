@@ -46,7 +46,8 @@ interface Family {
  *
  * 1. Every opening and `listClusters` first waits for the recorded requests. Only a later call with the room's link
  *    reveals a hidden room. The notice closes the openings that began earlier, and empties their views.
- * 2. Only `giveUp` declares a room spare. Otherwise it is kept, and the call throws `not-handed-over`.
+ * 2. Only `giveUp` and a keeper's operator declare a room spare. Otherwise it is kept, and the call throws
+ *    `not-handed-over`.
  * 3. A room's catalog entry and state are erased last. Notified tabs and later openings finish hidden rooms too, except
  *    for kept ones, or each page load would start workers for members that may never return.
  * 4. No node starts between a request and the hiding of its rooms, and a page erases a room only while it is hidden and
@@ -173,7 +174,7 @@ export class RoomDeletion {
   /** Replaces a request by the rooms that it covers, and tells their tabs to close. The caller has locked all rooms. */
   async #hide(request: DeletionRequest): Promise<Family[]> {
     const { platform, app, record } = this;
-    const { secret, roomId, force } = request;
+    const { secret, roomId, force, skipsHandOver } = request;
     const isVoid = secret !== null && roomId !== undefined && roomId !== (await platform.roomIdOf(secret));
     // A room goes from unlisted to pending and then listed, so reading in that order cannot miss it.
     const unlisted = secret === null ? this.#unlistedRooms() : [];
@@ -189,7 +190,7 @@ export class RoomDeletion {
       // A room that was never listed has never had a leader with other members, so it needs no handover.
       const isUnused =
         !('secret' in head) && (record.stateOf(head.clusterId) === null || record.mayErase(head.clusterId));
-      const state = force || isUnused ? 'forced' : 'requested';
+      const state = skipsHandOver ? 'spare' : force || isUnused ? 'forced' : 'requested';
       if (!isDecided) for (const { clusterId } of family.rooms) record.setState(clusterId, state);
       await this.#hideFamily(family);
     }

@@ -20,8 +20,12 @@ export interface RoomOpening<V> {
    * Creates a new room from a backup. The returned instance serves no guests, so it cannot acknowledge guest writes.
    */
   restore(from: Blob): Promise<Cluster<V>>;
-  /** `list` and `erase` run `listClusters` and `deleteCluster` for this app. */
+  /** Runs `listClusters` for this app. */
   list(): Promise<KnownCluster[]>;
+  /**
+   * Deletes a closed room without a handover. With the keeper's vote, the other members would go on writing to a room
+   * whose link has leaked, or that a restore has replaced.
+   */
   erase(secret: string): Promise<void>;
 }
 
