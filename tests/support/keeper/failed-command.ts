@@ -7,7 +7,7 @@ import { roomIdOf } from '../../../src/rooms/keeper/links.ts';
 import { writePrivateFile } from '../../../src/rooms/keeper/private-file.ts';
 import { interruptEveryStep, type Attempt, type Interruptions } from '../interrupt.ts';
 import { StorageSteps } from '../interrupted/storage-steps.ts';
-import type { OpenTab, SimTabs } from '../sim-tabs.ts';
+import { votersIn, type OpenTab, type SimTabs } from '../sim-tabs.ts';
 import { MemoryFiles } from './memory-files.ts';
 import { BACKUPS, LINKS_FILE, SimKeeper } from './sim-keeper.ts';
 import { createWorld, KEYS, OLD_BACKUP, openIn, SETUPS, simulate, type Setup, type World } from './world.ts';
@@ -81,6 +81,7 @@ class OperationRun {
     await this.#openMembers(browsers);
     await this.#process.serve();
     expect(await this.#write(), 'the member could not write before').toBe('ok');
+    const hadVote = this.#hasVote();
     if (operation === 'relink') await this.#editLink('app.test/moved/');
     if (operation === 'move') await this.#editLink('moved.test/');
 
@@ -95,6 +96,8 @@ class OperationRun {
     // These commands end the room on purpose. Once they are in the journal, they only go forward.
     const isEnded = ['restore', 'forget'].includes(operation) && (await this.#hasTakenEffect(error));
     if (!isEnded) expect(await this.#write(), `the member cannot write (${error ?? 'no error'})`).toBe('ok');
+    else if (this.attempt.fault === null)
+      expect(this.#hasVote(), 'the keeper has handed over a room that it was told to end').toBe(hadVote);
     this.#process.crash();
   }
 
@@ -150,6 +153,10 @@ class OperationRun {
   async #openMembers(browsers: readonly SimBrowser[]): Promise<void> {
     const { tabs, world } = this;
     this.#members = await Promise.all(browsers.map((browser) => openIn(tabs, browser, world.invitation)));
+  }
+
+  #hasVote(): boolean {
+    return this.#members.some((member) => votersIn(member).includes(member.cluster.status.name ?? '?'));
   }
 
   /** Writes as the first member. Returns `ok`, or the error. */

@@ -44,3 +44,11 @@ test('releasing a room removes a running keeper’s replicas without reloading t
   // The last page only cleans up, after the room has been released.
   expect(steps).toEqual(['load a page', ...Array<string>(3).fill('delete a replica'), 'load a page']);
 });
+
+test.each(['forget', 'restore'] as const)(
+  '--%s hands the old room’s vote to no member',
+  async (operation) => {
+    const { steps } = await failOperation(operation, 'alone', [], (step) => step === 'forget a room');
+    expect(steps).toEqual(['forget a room']);
+  },
+);
