@@ -33,3 +33,18 @@ it('a write that has not begun when the disk closes is neither stored nor settle
   expect((await openDisk(identity, 'one')).rows).toEqual([['x', '1']]);
   expect(settled).not.toHaveBeenCalled();
 });
+
+it('a commit that aborts, as on a full disk, fails all its writes and no later one', async () => {
+  const identity = newIdentity();
+  const disk = await openDisk(identity, 'one');
+  const transactions = vi.spyOn(IDBDatabase.prototype, 'transaction');
+  onTestFinished(() => transactions.mockRestore());
+  const aborted = Promise.allSettled([disk.write('x', '1'), disk.write('y', '2')]);
+  await Promise.resolve();
+  const later = disk.write('z', '3');
+  (transactions.mock.results[0]?.value as IDBTransaction).abort();
+  expect((await aborted).map(({ status }) => status)).toEqual(['rejected', 'rejected']);
+  await later;
+  disk.close();
+  expect((await openDisk(identity, 'one')).rows).toEqual([['z', '3']]);
+});
