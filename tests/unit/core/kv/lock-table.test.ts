@@ -110,6 +110,25 @@ it('the lock table matches a plain list, even after a snapshot replaces its stat
   fc.assert(property, { numRuns: 40, endOnFailure: true });
 });
 
+it('the lock table reports a refused request, so that its tab learns of the refusal', () => {
+  const table = new LockTable();
+  table.request('a', PLAIN, 1);
+  expect([table.request('a', { ...PLAIN, ifAvailable: true }, 2), table.find('a', 2)]).toEqual([
+    [2],
+    undefined,
+  ]);
+});
+
+it('the lock table finds a transaction’s second request for a lock until it is released', () => {
+  const table = new LockTable();
+  table.request('a', PLAIN, 1);
+  table.request('a', PLAIN, 1);
+  table.request('a', { ...PLAIN, steal: true }, 2);
+  expect(table.find('a', 1)).toMatchObject({ id: 1, token: null });
+  table.release('a', 1, 3);
+  expect([table.find('a', 1), table.queueOf('a').map(({ id }) => id)]).toEqual([undefined, [2]]);
+});
+
 it('the lock table is full at 65,536 requests, even after a restore', () => {
   const table = new LockTable();
   for (let id = 1; id < 65_536; id += 1) table.request(`lock ${id}`, PLAIN, id);

@@ -358,6 +358,17 @@ describe('the leader in an app’s room', () => {
     expect(offered(cluster)).toEqual(['B4', 'C4']);
   });
 
+  it.each([
+    ['that a follower reports', 'B', 'A'],
+    ['to a tab that is not a member', 'A', 'Z'],
+  ])('ignores a queue %s', (_, self, member) => {
+    const cluster = ledInApp();
+    write(cluster, 'A');
+    cluster.input(self, { type: 'delivering', member: id(member) });
+    persist(cluster, 'A');
+    expect(offered(cluster)).toEqual(['B4', 'C4']);
+  });
+
   it('offers no entry that it has committed', () => {
     const cluster = ledInApp();
     cluster.request('A', command(7));

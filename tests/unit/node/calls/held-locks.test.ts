@@ -246,15 +246,38 @@ describe('a lock request in the node', () => {
     expect(types).toEqual(['granted,lost', 'queued,interrupted', 'interrupted']);
   });
 
-  it('whose lease has ended is released, unless it was already granted', () => {
+  it.each([false, true])(
+    'whose lease has ended is released, unless it was already granted (by snapshot: %s)',
+    (bySnapshot) => {
+      const rig = new Rig();
+      rig.request();
+      rig.request();
+      rig.apply(0);
+      rig.locks.onLeaseEnd(OWN);
+      rig.lease.id = OWN + 100;
+      rig.apply(1, bySnapshot);
+      expect(rig.unlocked).toEqual([12]);
+    },
+  );
+
+  it('that was waiting when its lease ended is released at the lock’s next change', () => {
     const rig = new Rig();
-    rig.request();
+    rig.other();
     rig.request();
     rig.apply(0);
     rig.locks.onLeaseEnd(OWN);
-    rig.lease.id = OWN + 100;
-    rig.apply(1);
+    rig.other();
     expect(rig.unlocked).toEqual([12]);
+  });
+
+  it('that waits is granted by a snapshot in which the holder has left', () => {
+    const rig = new Rig();
+    rig.other();
+    const { log } = rig.request();
+    rig.apply(0);
+    rig.values.locks.release('job', 11, (rig.values.revision += 1));
+    rig.locks.onLock(null, []);
+    expect(log).toEqual(['queued', 'granted 13']);
   });
 });
 
@@ -271,6 +294,7 @@ describe('a lock release', () => {
     rig.clock.advance(999);
     expect([log, rig.unlocked]).toEqual([['granted 11', 'released'], [11]]);
     rig.clock.advance(1);
+    expect(rig.unlocked).toEqual([11, 11]);
     rig.apply(2);
     rig.answer(2, 14);
     rig.clock.advance(5000);

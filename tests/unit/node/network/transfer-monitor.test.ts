@@ -1,4 +1,5 @@
 import { expect, it, vi } from 'vitest';
+import { SMALL_FRAME_BYTES } from '../../../../src/node/transport/bulk-queue.ts';
 import { TransferMonitor } from '../../../../src/node/network/transfer-monitor.ts';
 import type { SentPreloads } from '../../../../src/node/transport/preloads.ts';
 import { command, CoreCluster, id } from '../../../support/core-cluster.ts';
@@ -32,13 +33,14 @@ function monitor(self: string, peer: string) {
     ] as [Session, Session],
     admission: { hasOwnWrite: false },
     isReachable: true,
+    silentMs: 0,
   };
   const calledAt = clock.now();
   let extendedSince: number;
   const transfers = new TransferMonitor({
     ...node,
     driver: { noteDelivering },
-    pinger: { silentMs: () => 0, isReachable: () => node.isReachable },
+    pinger: { silentMs: () => node.silentMs, isReachable: () => node.isReachable },
     linkTo: () => node.link,
     onMemberProgress: () => false,
     onProgress: (since) => (extendedSince = since),
@@ -63,16 +65,27 @@ it('queued data extends a follower’s call timeouts only while the leader ackno
 });
 
 it.each([
-  ['postpones its retries once for each response to a session with bulk data', 'A', 1, 1],
-  ['postpones no retry for a response to a session with little in flight', 'A', 0, 0],
-  ['postpones no retry to a member that does not lead', 'C', 1, 0],
-] as const)('a follower that has sent all its writes %s', (_, peer, session, count) => {
+  ['postpones its retries once for each response to a session with bulk data', 'A', SMALL_FRAME_BYTES + 1, 1],
+  ['postpones no retry for a response to a session with little in flight', 'A', SMALL_FRAME_BYTES, 0],
+  ['postpones no retry to a member that does not lead', 'C', SMALL_FRAME_BYTES + 1, 0],
+])('a follower that has sent all its writes %s', (_, peer, sentBytes, count) => {
   const { node, noteDelivering } = monitor('B', peer);
   node.link.isDelivering = false;
+  node.sessions[1] = { resent: 0, respondedIndex: 6, sentBytes };
   node.clock.advance(1000);
-  node.sessions[session].respondedIndex = 7;
+  node.sessions[1].respondedIndex = 7;
   node.clock.advance(1000);
   expect(noteDelivering).toHaveBeenCalledTimes(count);
+});
+
+it.each([
+  [10_000, true],
+  [10_001, false],
+])('a link that still delivers, after %i ms of silence, postpones retries: %s', (silentMs, isPostponed) => {
+  const { node, noteDelivering } = monitor('B', 'A');
+  node.silentMs = silentMs;
+  node.clock.advance(1000);
+  expect(noteDelivering.mock.calls.length > 0).toBe(isPostponed);
 });
 
 it('a follower postpones no retry while its other session waits without a response', () => {

@@ -119,6 +119,28 @@ it('forgets a write that failed while its member restarted', async () => {
   expect(recorder.openWrites.saved('first', 'A')).toEqual([]);
 });
 
+it.each([
+  ['is in flight', () => new Promise<object>(() => undefined)],
+  ['ended as unknown', () => Promise.resolve({ outcome: 'unknown' })],
+])('saves a write that %s for the page’s next member too', async (_, write) => {
+  const { recorder, become } = await openPage();
+  become('A');
+  void recorder.unrecorded(['raft:x'], write);
+  await nextTask();
+  become('B');
+  expect(recorder.openWrites.saved('first', 'B')).toEqual(['raft:x']);
+});
+
+it('saves nothing when the status changes, but neither the member nor its writes', async () => {
+  const { recorder, become } = await openPage();
+  const save = vi.spyOn(recorder.openWrites, 'save');
+  become('A');
+  void recorder.unrecorded(['raft:x'], () => new Promise<object>(() => undefined));
+  await nextTask();
+  for (const member of ['A', null, 'A']) become(member);
+  expect(save).toHaveBeenCalledOnce();
+});
+
 it('leaves malformed arguments of `cluster` to the library', async () => {
   const { recorder } = await openPage();
   const refuse = () => Promise.reject(new Error('from the library'));
