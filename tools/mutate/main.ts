@@ -14,7 +14,9 @@ const STRYKER = join(import.meta.dirname, 'node_modules/@stryker-mutator/core/bi
 const INSTALL_COMMAND = 'npm ci --prefix tools/mutate';
 
 const DESCRIPTION = `Makes small edits with Stryker, and reports those that no test detects (docs/testing/mutants.md). The working tree does not change. Install Stryker first: ${INSTALL_COMMAND}`;
-const NOTES = `Exit status: 0 the tests detected all edits; 1 they missed one, or a test fails without an edit;
+const NOTES = `Stryker reports an edit as a survivor if it keeps a test file from loading, so try such edits yourself.
+
+Exit status: 0 the tests detected all edits; 1 they missed one, or a test fails without an edit;
 2 bad usage, or there are no changed lines.`;
 
 /** Turns a file or folder into a pattern below the checkout. `files` matches the names in a folder. */
