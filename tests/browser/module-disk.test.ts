@@ -42,7 +42,7 @@ it('a commit that aborts, as on a full disk, fails all its writes and no later o
   const aborted = Promise.allSettled([disk.write('x', '1'), disk.write('y', '2')]);
   await Promise.resolve();
   const later = disk.write('z', '3');
-  (transactions.mock.results[0]?.value as IDBTransaction).abort();
+  for (const { value } of transactions.mock.results) (value as IDBTransaction).abort();
   expect((await aborted).map(({ status }) => status)).toEqual(['rejected', 'rejected']);
   await later;
   disk.close();
