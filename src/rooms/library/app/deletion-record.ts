@@ -7,8 +7,6 @@ export interface DeletionRequest {
   /** If this names another room than `secret` does, the request is void. */
   readonly roomId?: string | undefined;
   readonly force: boolean;
-  /** Erases closed replicas without offering their votes to the other members. */
-  readonly skipsHandOver?: true;
 }
 
 /**
@@ -16,7 +14,7 @@ export interface DeletionRequest {
  *
  * - `requested`: its replicas must hand over first.
  * - `forced`: its replicas try to hand over, and are erased in any case.
- * - `spare`: its replicas may be erased, because no other browser needs them or the request skips the handover.
+ * - `spare`: no other browser needs its replicas, so they may be erased.
  * - `kept`: the handover has failed. Only another request repeats it.
  */
 export type DeletionState = 'requested' | 'forced' | 'spare' | 'kept';

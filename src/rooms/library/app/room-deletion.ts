@@ -7,6 +7,7 @@ import { DeletionLocks } from '../member/deletion-locks.ts';
 import { giveUp, giveUpStored } from '../member/give-up.ts';
 import { PendingRooms } from '../member/pending-rooms.ts';
 import { UnlistedRooms } from '../member/unlisted-rooms.ts';
+import { keeperHook } from '../open/keeper-hook.ts';
 import type { ClusterKeys } from '../../../tab/net/secret.ts';
 import type { RunOptions } from '../../../tab/supervisor/node-handle.ts';
 import { lastSuccessor, type CatalogEntry } from '../../../tab/supervisor/platform.ts';
@@ -46,8 +47,7 @@ interface Family {
  *
  * 1. Every opening and `listClusters` first waits for the recorded requests. Only a later call with the room's link
  *    reveals a hidden room. The notice closes the openings that began earlier, and empties their views.
- * 2. Only `giveUp` and a keeper's operator declare a room spare. Otherwise it is kept, and the call throws
- *    `not-handed-over`.
+ * 2. Only `giveUp` declares a room spare. Otherwise it is kept, and the call throws `not-handed-over`.
  * 3. A room's catalog entry and state are erased last. Notified tabs and later openings finish hidden rooms too, except
  *    for kept ones, or each page load would start workers for members that may never return.
  * 4. No node starts between a request and the hiding of its rooms, and a page erases a room only while it is hidden and
@@ -58,6 +58,11 @@ export class RoomDeletion {
   readonly locks: DeletionLocks;
   readonly eraser: RoomEraser;
   readonly record: DeletionRecord;
+  /**
+   * A keeper's browser hands over only through `leave()`. With its vote, the members would go on writing to a room whose
+   * link has leaked, or that a restore has replaced. A flag in the request would not do, because a crash can lose it.
+   */
+  readonly #mayHandOver = keeperHook() === undefined;
 
   /** `createRun` creates a node for a stored member, which only hands over. */
   constructor(
@@ -150,7 +155,7 @@ export class RoomDeletion {
       await this.hideRequested();
       const isDue = (await this.#hiddenFamilyOf(keys)) !== null;
       // The status of a run without a worker is outdated, because another worker may have run its member since.
-      if (!run.hasNode || (!isDue && run.status?.hasQuorum !== true)) return;
+      if (!this.#mayHandOver || !run.hasNode || (!isDue && run.status?.hasQuorum !== true)) return;
       const verdict = await giveUp([run], await this.platform.listReplicas(clusterId));
       if (isDue && verdict !== null && !this.locks.isLost) this.record.settle(clusterId, verdict);
     });
@@ -174,7 +179,7 @@ export class RoomDeletion {
   /** Replaces a request by the rooms that it covers, and tells their tabs to close. The caller has locked all rooms. */
   async #hide(request: DeletionRequest): Promise<Family[]> {
     const { platform, app, record } = this;
-    const { secret, roomId, force, skipsHandOver } = request;
+    const { secret, roomId, force } = request;
     const isVoid = secret !== null && roomId !== undefined && roomId !== (await platform.roomIdOf(secret));
     // A room goes from unlisted to pending and then listed, so reading in that order cannot miss it.
     const unlisted = secret === null ? this.#unlistedRooms() : [];
@@ -190,7 +195,7 @@ export class RoomDeletion {
       // A room that was never listed has never had a leader with other members, so it needs no handover.
       const isUnused =
         !('secret' in head) && (record.stateOf(head.clusterId) === null || record.mayErase(head.clusterId));
-      const state = skipsHandOver ? 'spare' : force || isUnused ? 'forced' : 'requested';
+      const state = force || isUnused ? 'forced' : 'requested';
       if (!isDecided) for (const { clusterId } of family.rooms) record.setState(clusterId, state);
       await this.#hideFamily(family);
     }
@@ -272,7 +277,7 @@ export class RoomDeletion {
     const { platform, record, eraser } = this;
     const { clusterId } = keys;
     const isSettled = (): boolean => ['spare', 'kept'].includes(record.stateOf(clusterId) ?? '');
-    if (isSettled() || !(await platform.hasReplica(clusterId))) return false;
+    if (!this.#mayHandOver || isSettled() || !(await platform.hasReplica(clusterId))) return false;
     let isSpare = false;
     const handOver = async (): Promise<void> => {
       const stored = await platform.listReplicas(clusterId);

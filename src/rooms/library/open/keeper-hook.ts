@@ -22,10 +22,7 @@ export interface RoomOpening<V> {
   restore(from: Blob): Promise<Cluster<V>>;
   /** Runs `listClusters` for this app. */
   list(): Promise<KnownCluster[]>;
-  /**
-   * Deletes a closed room without a handover. With the keeper's vote, the other members would go on writing to a room
-   * whose link has leaked, or that a restore has replaced.
-   */
+  /** Deletes a room without handing over its votes. */
   erase(secret: string): Promise<void>;
 }
 

@@ -150,7 +150,7 @@ async function openPrepared<V>({
         guestNetwork: undefined,
       }),
     list: () => listRooms(platform, parsed.app),
-    erase: (other) => deletion.delete({ secret: other, force: true, skipsHandOver: true }),
+    erase: (other) => deletion.delete({ secret: other, force: true }),
   };
   const cluster = await (keeperHook()?.open(opening) ?? opening.asAsked());
   if (isNew) onRoomCreated(platform.tabStorage, parsed.app);
