@@ -159,3 +159,17 @@ describe.each(SEEDS)('with seed %i', (seed) => {
       expect(seen).toEqual([1, 'gone', 1]);
     }));
 });
+
+it('a guest’s presence needs no reconnection long after its host has changed its lease', () =>
+  inRoom(1, {}, async (tabs, { host, guest }) => {
+    const presence = guest.presence('cursors');
+    await presence.set(1);
+    // The host gives up its lease, as after a late renewal. The cluster keeps it for some more seconds.
+    host.tab.worker?.replica?.lease.onExpired();
+    await presence.set(2);
+    await tabs.sleep(30_000);
+    const phases: string[] = [];
+    guest.addEventListener('change', () => phases.push(guest.status.phase));
+    await presence.set(3);
+    expect(phases).not.toContain('joining');
+  }));

@@ -61,6 +61,7 @@ export class FakeData {
   readonly ownTimeoutMs = OWN_TIMEOUT_MS;
   failure: Error | null = null;
   roundTripMs = 0;
+  leaseId = 1;
   readonly startOwnTimeout = () => OWN_TIMEOUT_MS;
   readonly startTimeout = (options?: { timeoutMs?: number }) => options?.timeoutMs ?? 9000;
   readonly withOwnTimeout = <T>(call: (timeoutMs: number) => T) => call(OWN_TIMEOUT_MS);

@@ -50,8 +50,13 @@ export class ConnectionFence {
    */
   beforeWrite(): Instruction[] {
     const { key } = this.marker;
-    if (this.#hasWritten) return [{ op: 'ASSERT', key, val: '' }];
+    if (this.#hasWritten) return [this.#hasMarker()];
     return [...this.withoutMarker(), writeOfEntry(key, '')];
+  }
+
+  /** Returns the transaction that gives the marker to the member's current lease, unless the marker is gone. */
+  renewal(): Instruction[] {
+    return [this.#hasMarker(), writeOfEntry(this.marker.key, '')];
   }
 
   /** Returns the instructions of a first write, except the one that needs space. They leave the tab without a marker. */
@@ -62,5 +67,9 @@ export class ConnectionFence {
   /** Call this when the instructions of `beforeWrite` have been applied, before the guest is told. */
   onWritten(): void {
     this.#hasWritten = true;
+  }
+
+  #hasMarker(): Instruction {
+    return { op: 'ASSERT', key: this.marker.key, val: '' };
   }
 }

@@ -28,6 +28,8 @@ export class PresenceHandler<V> {
   readonly #lastWrites = new Map<string, LastWrite>();
   /** The rate limit of each presence key. */
   readonly #rates = new Map<string, Budget>();
+  /** The member's lease at the last successful write. */
+  #leaseId: number | null = null;
 
   constructor(
     private readonly session: SessionContext<V>,
@@ -103,11 +105,25 @@ export class PresenceHandler<V> {
       await session.send({ type: 'failed', id, code: 'too-large', message });
     } else if (result.applied) {
       await session.send({ type: 'result', id, items: [], revision: result.revision });
+      await this.#followLease();
     } else {
       // The grant has ended, or the connection is fenced. A guest that still uses it reconnects and repeats the write.
       await session.confirmGrant();
       session.end();
     }
+  }
+
+  /**
+   * Moves the marker to a new lease that has stored an entry. It would otherwise expire unnoticed with the former lease,
+   * and some later write would have to wait for a reconnection.
+   */
+  async #followLease(): Promise<void> {
+    const { fence, session } = this;
+    const former = this.#leaseId;
+    this.#leaseId = session.member.data.leaseId;
+    if (former === null || former === this.#leaseId) return;
+    const { applied } = await this.#commit(fence.marker.key, fence.renewal());
+    if (!applied) session.end();
   }
 
   /**

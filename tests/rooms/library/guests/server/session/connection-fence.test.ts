@@ -54,6 +54,35 @@ test('a replaced connection stays fenced after its successor has left', async ()
   expect(entry()).toBeUndefined();
 });
 
+test('the marker is stored again only after the first write under a new lease', async () => {
+  const { data, guest } = await open();
+  const commitsOfWrite = async () => {
+    data.commit.mockClear();
+    await guest.say(write('1'));
+    await data.pass(1000);
+    return data.commit.mock.calls.map(([instructions]) =>
+      instructions.at(-1)?.key.startsWith(CONNECTIONS_PREFIX),
+    );
+  };
+  expect([await commitsOfWrite(), await commitsOfWrite()]).toEqual([[false], [false]]);
+  data.leaseId += 1;
+  expect([await commitsOfWrite(), await commitsOfWrite()]).toEqual([[false, true], [false]]);
+  expect(guest.isClosed).toBe(false);
+});
+
+test('a marker that expires before it can move to a new lease stays deleted, and ends the session', async () => {
+  const { data, guest, markers } = await open();
+  await guest.say(write('1'));
+  data.leaseId += 1;
+  data.commit.mockImplementationOnce((instructions) => {
+    const result = data.apply(instructions);
+    data.apply(markers().map((key) => writeOfEntry(key, null)));
+    return Promise.resolve(result);
+  });
+  await guest.say(write('2'));
+  expect([guest.responses.length, guest.isClosed, markers()]).toEqual([2, true, []]);
+});
+
 test('a replaced connection’s removal is fenced even if there is no space for a marker', async () => {
   const { data, guest, writeElsewhere, entry } = await open();
   writeElsewhere('2');
