@@ -57,8 +57,8 @@ export interface TestClientParts {
   readonly random: Random;
   /** The members that the client may use. It picks one per attempt, and avoids those that failed recently. */
   members(): readonly string[];
-  /** The history in which the client records its operations, or null to disable recording. */
-  readonly history: HistoryEvent[] | null;
+  /** The history in which the client records its operations. */
+  readonly history: HistoryEvent[];
   /** Collects the recorded writes whose outcome is unknown. */
   readonly openWrites?: OpenWrite[];
   readonly signal: AbortSignal;
@@ -88,14 +88,14 @@ export class TestClient {
   ended = 0;
   completed = 0;
   #retryPolicy: RetryPolicy;
-  readonly #recorder: Recorder | null;
+  readonly #recorder: Recorder;
   #session: ClientSession | null = null;
   readonly #avoidedUntil = new Map<string, number>();
 
   constructor(private readonly parts: TestClientParts) {
     this.#retryPolicy = { ...DEFAULT_RETRY_POLICY, ...parts.retryPolicy };
     const { name, history } = parts;
-    this.#recorder = history === null ? null : new Recorder(name, history, () => performance.now());
+    this.#recorder = new Recorder(name, history, () => performance.now());
   }
 
   setAttemptTimeout(attemptMs: number): void {
@@ -167,15 +167,15 @@ export class TestClient {
     run: (attempts: Attempts) => Promise<WriteResult>,
   ): Promise<WriteResult> {
     const recorder = this.#recorder;
-    const call = recorder?.record('invoke', asked);
+    const call = recorder.record('invoke', asked);
     const attempts: Attempts = { tries: [], digest: null };
     const result = await run(attempts);
     const isOther = result.outcome === 'failed' && result.code === 'assertion';
-    if (isOther) recorder?.record('ok', asked, { applied: false });
-    else if (result.outcome === 'ok') recorder?.record('ok', asked);
-    else recorder?.fail(asked, result.outcome);
+    if (isOther) recorder.record('ok', asked, { applied: false });
+    else if (result.outcome === 'ok') recorder.record('ok', asked);
+    else recorder.fail(asked, result.outcome);
     const { tries, digest } = attempts;
-    if (result.outcome === 'unknown' && call !== undefined)
+    if (result.outcome === 'unknown')
       this.parts.openWrites?.push({ call, tries, digest: digest?.() ?? null });
     return this.#ended(result);
   }
