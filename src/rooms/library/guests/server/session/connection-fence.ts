@@ -50,13 +50,13 @@ export class ConnectionFence {
    */
   beforeWrite(): Instruction[] {
     const { key } = this.marker;
-    if (this.#hasWritten) return [this.#hasMarker()];
+    if (this.#hasWritten) return [this.#markerCondition()];
     return [...this.withoutMarker(), writeOfEntry(key, '')];
   }
 
   /** Returns the transaction that gives the marker to the member's current lease, unless the marker is gone. */
   renewal(): Instruction[] {
-    return [this.#hasMarker(), writeOfEntry(this.marker.key, '')];
+    return [this.#markerCondition(), writeOfEntry(this.marker.key, '')];
   }
 
   /** Returns the instructions of a first write, except the one that needs space. They leave the tab without a marker. */
@@ -69,7 +69,7 @@ export class ConnectionFence {
     this.#hasWritten = true;
   }
 
-  #hasMarker(): Instruction {
+  #markerCondition(): Instruction {
     return { op: 'ASSERT', key: this.marker.key, val: '' };
   }
 }
