@@ -151,6 +151,8 @@ describe.each(SEEDS)('with seed %i', (seed) => {
     inRoom(seed, {}, async (tabs, { host, watcher, guest }) => {
       const seen = follow(watcher.presence('cursors'));
       await guest.presence('cursors').set(1);
+      // With the marker's renewal in flight, the guest would move to another member before the lease expires.
+      await tabs.sleep(1000);
       const worker = host.tab.worker?.thread ?? expect.unreachable();
       worker.freeze();
       await tabs.until(() => seen.length > 1);

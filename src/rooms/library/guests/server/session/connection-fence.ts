@@ -30,7 +30,8 @@ export class ConnectionFence {
   readonly marker: Marker;
   /** The prefix of the tab's markers. A tab id contains no slash, so it covers no other tab. */
   readonly #prefix: string;
-  #hasWritten = false;
+  /** Null until the marker is stored. It then belongs to this lease, or to one that opened while it was being stored. */
+  #stored: { readonly leaseId: number | null } | null = null;
 
   constructor(tab: string, connectionNumber: number) {
     this.#prefix = `${CONNECTIONS_PREFIX}${tab}/`;
@@ -50,12 +51,17 @@ export class ConnectionFence {
    */
   beforeWrite(): Instruction[] {
     const { key } = this.marker;
-    if (this.#hasWritten) return [this.#markerCondition()];
+    if (this.#stored !== null) return [this.#markerCondition()];
     return [...this.withoutMarker(), writeOfEntry(key, '')];
   }
 
-  /** Returns the transaction that gives the marker to the member's current lease, unless the marker is gone. */
-  renewal(): Instruction[] {
+  /**
+   * Returns the transaction that gives the marker to the member's current lease, once for each new lease, and otherwise
+   * null. The transaction fails if the marker is gone.
+   */
+  takeRenewal(leaseId: number | null): Instruction[] | null {
+    if (this.#stored === null || this.#stored.leaseId === leaseId) return null;
+    this.#stored = { leaseId };
     return [this.#markerCondition(), writeOfEntry(this.marker.key, '')];
   }
 
@@ -64,9 +70,12 @@ export class ConnectionFence {
     return [...this.notReplaced(), { op: 'DELETE_PREFIX', key: this.#prefix }];
   }
 
-  /** Call this when the instructions of `beforeWrite` have been applied, before the guest is told. */
-  onWritten(): void {
-    this.#hasWritten = true;
+  /**
+   * Call this when the instructions of `beforeWrite` have been applied, before the guest is told. `leaseId` is the
+   * member's lease from before they were sent.
+   */
+  onWritten(leaseId: number | null): void {
+    this.#stored ??= { leaseId };
   }
 
   #markerCondition(): Instruction {

@@ -28,8 +28,6 @@ export class PresenceHandler<V> {
   readonly #lastWrites = new Map<string, LastWrite>();
   /** The rate limit of each presence key. */
   readonly #rates = new Map<string, Budget>();
-  /** The member's lease at the last successful write. */
-  #leaseId: number | null = null;
 
   constructor(
     private readonly session: SessionContext<V>,
@@ -83,9 +81,10 @@ export class PresenceHandler<V> {
     const { fence, session } = this;
     const commitAfter = (fencing: readonly Instruction[]): Promise<TransactionResult> =>
       this.#commit(key, [...conditionsOfGrant(session.grant), ...fencing, writeOfEntry(key, text)]);
+    const { leaseId } = session.member.data;
     try {
       const result = await commitAfter(fence.beforeWrite());
-      if (result.applied) fence.onWritten();
+      if (result.applied) fence.onWritten(leaseId);
       return result;
     } catch (error) {
       if (text !== null || !isFull(error)) throw error;
@@ -96,10 +95,7 @@ export class PresenceHandler<V> {
   /** Reports a full cluster to the guest, since switching members would not help. Other failures end the session. */
   async #respond(id: number, commit: Promise<TransactionResult>): Promise<void> {
     const { session } = this;
-    const result = await commit.catch((error: unknown) => {
-      if (isFull(error)) return null;
-      throw error;
-    });
+    const result = await commit.catch(nullIfFull);
     if (result === null) {
       const message = 'The cluster’s data has reached its limit.';
       await session.send({ type: 'failed', id, code: 'too-large', message });
@@ -119,11 +115,11 @@ export class PresenceHandler<V> {
    */
   async #followLease(): Promise<void> {
     const { fence, session } = this;
-    const former = this.#leaseId;
-    this.#leaseId = session.member.data.leaseId;
-    if (former === null || former === this.#leaseId) return;
-    const { applied } = await this.#commit(fence.marker.key, fence.renewal());
-    if (!applied) session.end();
+    const renewal = fence.takeRenewal(session.member.data.leaseId);
+    if (renewal === null) return;
+    // The renewal needs space only if the marker is gone.
+    const result = await this.#commit(fence.marker.key, renewal).catch(nullIfFull);
+    if (result?.applied !== true) session.end();
   }
 
   /**
@@ -201,6 +197,11 @@ export class PresenceHandler<V> {
       }
     }
   }
+}
+
+function nullIfFull(error: unknown): null {
+  if (isFull(error)) return null;
+  throw error;
 }
 
 function isFull(error: unknown): boolean {

@@ -6,6 +6,8 @@ import { ClusterError } from '../../../../../../src/tab/api/cluster-error.ts';
 import { ownNextRead } from '../fake-data.ts';
 import { keyOf, refusal, withInvitation } from '../fake-member.ts';
 
+const FULL = new ClusterError('too-large', 'failed', 'No space.');
+
 const write = (text: string | null, name = 'people') => ({ type: 'presence', id: 1, name, text });
 
 /** A member that serves the connection with this number. */
@@ -83,10 +85,42 @@ test('a marker that expires before it can move to a new lease stays deleted, and
   expect([guest.responses.length, guest.isClosed, markers()]).toEqual([2, true, []]);
 });
 
+test('the marker is stored again if the lease changes during the first write', async () => {
+  const { data, guest, markers } = await open();
+  data.commit.mockClear().mockImplementationOnce((instructions) => {
+    data.leaseId += 1;
+    return Promise.resolve(data.apply(instructions));
+  });
+  await guest.say(write('1'));
+  expect(markers().map((key) => data.stored.get(key)?.version)).toEqual([2]);
+});
+
+test('a connection that had no space for a marker outlasts a change of the lease', async () => {
+  const { data, guest, markers } = await open();
+  for (const leaseId of [1, 2]) {
+    data.leaseId = leaseId;
+    data.commit.mockRejectedValueOnce(FULL);
+    await guest.say(write(null));
+    await data.pass(1000);
+  }
+  expect([guest.responses.length, guest.isClosed, markers()]).toEqual([2, false, []]);
+});
+
+test('a guest whose marker expires in a full room is not told that its host has no quorum', async () => {
+  const { data, guest } = await open();
+  await guest.say(write('1'));
+  data.leaseId += 1;
+  data.commit
+    .mockImplementationOnce((instructions) => Promise.resolve(data.apply(instructions)))
+    .mockRejectedValueOnce(FULL);
+  await guest.say(write('2'));
+  expect([guest.responses.map(({ type }) => type), guest.isClosed]).toEqual([['result', 'result'], true]);
+});
+
 test('a replaced connection’s removal is fenced even if there is no space for a marker', async () => {
   const { data, guest, writeElsewhere, entry } = await open();
   writeElsewhere('2');
-  data.commit.mockRejectedValueOnce(new ClusterError('too-large', 'failed', 'No space.'));
+  data.commit.mockRejectedValueOnce(FULL);
   await guest.say(write(null));
   expect([entry(), guest.isClosed]).toEqual(['2', true]);
 });
