@@ -35,6 +35,10 @@ test('devices with clocks hours apart agree on the time, and a looping action bl
   };
   const tabs = await gather([await device(3), await device(-5), await device(11)]);
   const [founder, caller, third] = tabs;
+  // Tabs start on the relay, whose frames pass through the page that this test blocks.
+  await founder.untilPaths({ B: 'direct', C: 'direct' });
+  await caller.untilPaths({ A: 'direct', C: 'direct' });
+  await third.untilPaths({ A: 'direct', B: 'direct' });
   for (const tab of tabs) await expectAhead(tab, 3 * HOUR_MS);
   await leap(third.page, HOUR_MS);
   await addActions(tabs);
