@@ -107,7 +107,7 @@ test('a list’s URL creates no room in another browser, and signing out removes
   await page.goto(page.url() + new URL(await home.link()).hash);
   await expect(elsewhere.title).toHaveValue('Home');
   expect(page.url()).toBe(home.page.url());
-  await page.evaluate(() => history.back());
+  await page.evaluate(() => void setTimeout(() => history.back()));
   await expect(elsewhere.title).toHaveValue('Work');
   await elsewhere.follow('Home');
   await expect(elsewhere.title).toHaveValue('Home');

@@ -158,6 +158,7 @@ test('markup in a link is shown as text, and a truncated link is rejected', asyn
   await button(page, 'Skip to the mistake').click();
   await expect(narration(page)).toContainText(`${markup} calls ${markup}(`);
   await expect(page.locator('img')).toHaveCount(0);
-  await page.evaluate((half) => (location.hash = half), fragment.slice(0, fragment.length / 2));
+  const half = fragment.slice(0, fragment.length / 2);
+  await page.evaluate((hash) => void setTimeout(() => (location.hash = hash)), half);
   await expect(page.getByRole('alert')).toContainText('The link is incomplete or damaged.');
 });

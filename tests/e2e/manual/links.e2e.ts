@@ -107,8 +107,9 @@ test('the guide’s page opens the right room after a pasted link, after Back, a
     return (await ready(page)).roomId;
   };
   const link = await host.evaluate(() => opened.invitation);
-  expect(await roomAfter(() => page.evaluate((hash) => (location.hash = hash), link))).toBe(theirs.roomId);
-  expect(await roomAfter(() => page.evaluate(() => history.back()))).toBe(own.roomId);
+  const paste = () => page.evaluate((hash) => void setTimeout(() => (location.hash = hash)), link);
+  expect(await roomAfter(paste)).toBe(theirs.roomId);
+  expect(await roomAfter(() => page.evaluate(() => void setTimeout(() => history.back())))).toBe(own.roomId);
   // The tab has not left the link's room, and this address names no other.
   expect(await roomAfter(() => page.goto(url))).toBe(theirs.roomId);
 });

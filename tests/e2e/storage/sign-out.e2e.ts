@@ -22,8 +22,11 @@ test('a sign-out whose page navigates at once hides the room, and a later page h
 
   await page.evaluate(async (path) => {
     const { deleteAllClusters } = (await import(path)) as typeof Library;
-    void deleteAllClusters({ app: 'test' });
-    location.search = '?signed-out';
+    // A script that starts a navigation before it returns can lose its reply.
+    setTimeout(() => {
+      void deleteAllClusters({ app: 'test' });
+      location.search = '?signed-out';
+    });
   }, LIBRARY);
   await page.waitForURL(/signed-out/);
   const found = await page.evaluate(async (path) => {
