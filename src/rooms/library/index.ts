@@ -63,7 +63,7 @@ export async function listClusters(options: { readonly app: string }): Promise<K
  * keep their copies.
  *
  * - `not-handed-over` means that this browser has a vote and no other member took it over. Members that were removed
- *   for their absence count too, if they were the last.
+ *   for their absence count too, if they were the last. Under `tabraft keep`, the call never hands over.
  * - `not-running` means that another tab is blocked, the worker did not start, or the browser did not delete the data.
  * - After an error, the copy stays hidden until you repeat the call or open the room's link.
  *
