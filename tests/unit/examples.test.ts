@@ -7,3 +7,8 @@ test.each(['game', 'auction'])('the %s has the same recovery component as the to
     readFileSync(new URL(`../../examples/${app}/recovery.tsx`, import.meta.url), 'utf8');
   expect(sourceOf(name)).toBe(sourceOf('todo'));
 });
+
+test('the data layer of the todo app has at most 30 lines', () => {
+  const text = readFileSync(new URL('../../examples/todo/data.ts', import.meta.url), 'utf8');
+  expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
+});

@@ -1,15 +1,8 @@
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { expect, ROOT } from '../support/fixtures.ts';
+import { expect } from '../support/fixtures.ts';
 import { slowDown } from '../support/slow-line.ts';
 import { test, TodoTab } from '../support/todo-app.ts';
 
 // `examples/todo`, with real keys and clicks. todo-seeds.full.e2e.ts works it at random.
-
-test('the data layer has at most 30 lines', async () => {
-  const text = await readFile(join(ROOT, 'examples/todo/data.ts'), 'utf8');
-  expect(text.trimEnd().split('\n').length).toBeLessThanOrEqual(30);
-});
 
 test('a second device edits the list without waiting for its 150 ms round trip, and two tabs stay in sync', async ({
   context,
