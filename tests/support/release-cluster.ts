@@ -12,20 +12,20 @@ import { createMemoryLink } from './memory-carrier.ts';
 import type { Carrier } from '../../src/node/transport/link.ts';
 import { MemberLink } from '../../src/node/transport/member-link.ts';
 import { WITHOUT_STAMPS } from '../../src/node/transport/stamps.ts';
-import * as v1_0_0 from '../fixtures/1.0.0/node.js';
+import { loadEarlierNode, type NodeCode } from './release-node.ts';
 import { id, options } from './core-cluster.ts';
 import { ManualClock } from './manual-clock.ts';
 import { decodeResult } from '../../src/core/kv/transaction.ts';
 import { rejectTooNew } from '../../src/node/calls/version-gate.ts';
 
-/** What a tab runs: release 1.0.0, or this one. A number is the cluster version that this one reads. */
-export type Release = '1.0.0' | number;
+/** What a tab runs: release 2.0.0, or this one. A number is the cluster version that this one reads. */
+export type Release = '2.0.0' | number;
 
-const versionOf = (release: Release): number => (release === '1.0.0' ? 6 : release);
-const codeOf = (release: Release) => (release === '1.0.0' ? v1_0_0 : { createReplica, MemberLink });
+const versionOf = (release: Release): number => (release === '2.0.0' ? 6 : release);
 
 interface Tab extends Pick<Replica, 'raft' | 'driver' | 'values' | 'session'> {
   readonly release: Release;
+  readonly Link: NodeCode['MemberLink'];
   /** Why the node has stopped. */
   stopped: string | null;
   readonly links: Map<MemberId, { send(message: Message): boolean; close(): void }>;
@@ -43,6 +43,7 @@ export class ReleaseCluster {
 
   /** Opens a tab, or reloads it. `founds`: it founds the cluster. */
   async open(name: string, release: Release, founds = false): Promise<void> {
+    const code = release === '2.0.0' ? await loadEarlierNode() : { createReplica, MemberLink };
     this.close(name);
     const disk = this.#disks.get(name) ?? new MemoryStorage();
     this.#disks.set(name, disk);
@@ -50,9 +51,10 @@ export class ReleaseCluster {
     const links: Tab['links'] = new Map();
     const tab: Tab = {
       release,
+      Link: code.MemberLink,
       links,
       stopped: null,
-      ...codeOf(release).createReplica({
+      ...code.createReplica({
         clock: this.clock,
         stored: await disk.load(),
         storage: lasting(disk),
@@ -161,8 +163,7 @@ export class ReleaseCluster {
       onRejected: () => undefined,
       onClose: () => undefined,
     };
-    const Link = codeOf(tab.release).MemberLink;
-    const link = new Link(carrier, { ...wiring, clock: this.clock, stamps: WITHOUT_STAMPS }, handlers);
+    const link = new tab.Link(carrier, { ...wiring, clock: this.clock, stamps: WITHOUT_STAMPS }, handlers);
     tab.links.set(id(other), link);
   }
 
@@ -174,19 +175,9 @@ export class ReleaseCluster {
   }
 }
 
-/** Every tab of 1.0.0 sets these options. The current core always acts that way, and ignores them. */
-const OPTIONS_OF_1_0_0 = {
-  commitsOnResponses: true,
-  offersCommit: true,
-  repeatsOnNewLink: true,
-  forwardsWithJoin: true,
-  retainsForTransfers: true,
-  storesIdleCommitIndex: true,
-};
-
 /** These nodes have no page, so the core has to place the votes. */
 const PROFILE: Profile = Object.fromEntries(
-  Object.entries({ ...OPTIONS_OF_1_0_0, ...PROFILES.room }).filter(([name]) => !(name in MOVING_VOTES)),
+  Object.entries(PROFILES.room).filter(([name]) => !(name in MOVING_VOTES)),
 );
 
 /** The disk stays open when the tab is closed. */

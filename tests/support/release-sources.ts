@@ -8,7 +8,7 @@ import { RELEASE_COMMITS, type Version } from './releases.ts';
 /** A copy of the repository without its history cannot build earlier releases. */
 export function hasReleases(): boolean {
   try {
-    execFileSync('git', ['cat-file', '-e', `${RELEASE_COMMITS['0.7.0']}^{commit}`], {
+    execFileSync('git', ['cat-file', '-e', `${RELEASE_COMMITS['0.9.0']}^{commit}`], {
       cwd: ROOT,
       stdio: 'ignore',
     });

@@ -1,8 +1,3 @@
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
-import { ROOT } from '../../scripts/setup/setup.mjs';
 import type { withActions } from '../../src/rooms/library/actions/index.ts';
 import type { openGuest } from '../../src/rooms/library/guest.ts';
 import type {
@@ -18,17 +13,16 @@ import type { GuestNetwork, guestNetworkOf, TestHook } from '../../src/rooms/lib
 import { roomPrefix } from '../../src/shared/base/storage-keys.ts';
 import { SimBrowser } from '../../src/rooms/simulated-browser/device/browser.ts';
 import { SimTab } from '../../src/rooms/simulated-browser/tab.ts';
-import { WITHOUT_WEBRTC } from '../../tools/compare/without-webrtc.ts';
-import { cachedBuild, type Builder } from './release-cache.ts';
+import { importRelease } from './release-import.ts';
 import type { Version } from './releases.ts';
 import type { SimTabs } from './sim-tabs.ts';
 
 const ENTRY = `
-  export * from './src/library/index.ts';
-  export { openGuest } from './src/library/guest.ts';
-  export { withActions } from './src/library/actions/index.ts';
-  export { guestNetworkOf, Mesh } from './src/library/platform.ts';
-  export { APP_NODE, createRoomWorker } from './src/library/worker/app-node.ts';`;
+  export * from './src/rooms/library/index.ts';
+  export { openGuest } from './src/rooms/library/guest.ts';
+  export { withActions } from './src/rooms/library/actions/index.ts';
+  export { guestNetworkOf, Mesh } from './src/rooms/library/platform.ts';
+  export { APP_NODE, createRoomWorker } from './src/rooms/library/worker/app-node.ts';`;
 
 const ENTRY_UP_TO_0_7_0 = `
   export * from './src/cluster/index.ts';
@@ -39,6 +33,11 @@ const ENTRY_UP_TO_0_7_0 = `
   export { APP_NODE } from './src/node/app-node.ts';
   import { WorkerMain } from './src/node/worker-main.ts';
   export const createRoomWorker = (platform, kind) => new WorkerMain(platform, kind, false).api;`;
+
+function entryOf(version: Version): string {
+  if (version < '0.8.0') return ENTRY_UP_TO_0_7_0;
+  return version < '2.0.0' ? ENTRY.replaceAll('src/rooms/', 'src/') : ENTRY;
+}
 
 export interface ReleaseCode {
   readonly openCluster: typeof openCluster;
@@ -56,18 +55,7 @@ export interface ReleaseCode {
 
 /** Builds the page's and the worker's code of a release from the repository's history. */
 export async function loadRelease(version: Version): Promise<ReleaseCode> {
-  const builder: Builder = (resolveDir, outDir) =>
-    build({
-      stdin: { contents: version < '0.8.0' ? ENTRY_UP_TO_0_7_0 : ENTRY, resolveDir },
-      plugins: [WITHOUT_WEBRTC],
-      bundle: true,
-      format: 'esm',
-      outfile: join(outDir, 'code.js'),
-    });
-  const recipeFiles = [fileURLToPath(import.meta.url), join(ROOT, 'tools/compare/without-webrtc.ts')];
-  const folder = await cachedBuild(version, { part: 'simulated', recipeFiles, builder });
-  const code = await readFile(join(folder, 'code.js'), 'base64');
-  return (await import(`data:text/javascript;base64,${code}`)) as ReleaseCode;
+  return (await importRelease(version, entryOf(version))) as ReleaseCode;
 }
 
 /** Its page, its mesh and its worker run an earlier release. */

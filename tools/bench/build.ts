@@ -3,7 +3,6 @@ import { pathToFileURL } from 'node:url';
 import { build } from 'vite';
 import { ROOT } from '../../scripts/setup/setup.mjs';
 import tabraft from '../../src/rooms/library/bindings/vite.ts';
-import { withPathsOf } from './earlier.ts';
 
 const HERE = join(ROOT, 'tools/bench');
 const ENTRIES = ['src/rooms/library/index.ts', 'src/rooms/library/actions/index.ts'];
@@ -23,7 +22,7 @@ export type BenchPage = 'baseline' | 'app' | 'uplink' | 'interfaces';
 export async function buildPage(root: string, page: BenchPage, outDir: string): Promise<void> {
   const alias = ENTRIES.map((path) => ({
     find: `../../../${path}`,
-    replacement: join(root, withPathsOf(root, path)),
+    replacement: join(root, path),
   }));
   await build({
     root: join(HERE, page),
@@ -44,7 +43,7 @@ export async function buildPage(root: string, page: BenchPage, outDir: string): 
 /** The Vite plugin of the sources in `root`. */
 export async function pluginOf(root: string): Promise<ReturnType<typeof tabraft>> {
   if (root === ROOT) return tabraft();
-  const url = pathToFileURL(join(root, withPathsOf(root, 'src/rooms/library/bindings/vite.ts'))).href;
+  const url = pathToFileURL(join(root, 'src/rooms/library/bindings/vite.ts')).href;
   return ((await import(url)) as { default: typeof tabraft }).default();
 }
 

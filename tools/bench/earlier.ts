@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
+import { mkdirSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { ROOT } from '../../scripts/setup/setup.mjs';
 import { UsageError } from '../../src/cli/common/usage-error.mjs';
@@ -12,7 +12,7 @@ export interface Commit {
 }
 
 /** The previous release, which is the oldest commit that can be a baseline. */
-export const RELEASE = { name: 'release 1.0.0', commit: '2df6dd4e' };
+export const RELEASE = { name: 'release 2.0.0', commit: '913113a3f' };
 
 export const SERVER_ENTRY = 'signaling/http.ts';
 
@@ -39,14 +39,6 @@ export function extract({ hash }: Commit, directory: string): void {
   git(['read-tree', hash], env);
   git(['checkout-index', '--all', `--prefix=${directory}/`], env);
   symlinkSync(join(ROOT, 'node_modules'), join(directory, 'node_modules'), 'junction');
-}
-
-/** Adapts the source paths in a text to the sources in `root`. Release 1.0.0 has no `src/rooms`. */
-export function withPathsOf(root: string, text: string): string {
-  if (existsSync(join(root, 'src/rooms'))) return text;
-  return text
-    .replaceAll('src/rooms/simulated-browser/', 'src/sim/platform/')
-    .replaceAll('src/rooms/', 'src/');
 }
 
 /** The folder in which git keeps the history. All worktrees of a repository share it. */

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { build, type BuildOptions } from 'esbuild';
 import { ROOT } from '../../scripts/setup/setup.mjs';
 import { messageOf } from '../../src/core/common/error-text.ts';
-import { extract, withPathsOf, type Commit } from '../bench/earlier.ts';
+import { extract, type Commit } from '../bench/earlier.ts';
 import { hashOf, type Cache } from './cache.ts';
 import { WITHOUT_WEBRTC } from './without-webrtc.ts';
 
@@ -57,8 +57,7 @@ function releaseEntry(): string {
 }
 
 function bundleRelease(root: string): Promise<string> {
-  const contents = withPathsOf(root, releaseEntry());
-  return bundle(root, { stdin: { contents, resolveDir: root }, plugins: [WITHOUT_WEBRTC] });
+  return bundle(root, { stdin: { contents: releaseEntry(), resolveDir: root }, plugins: [WITHOUT_WEBRTC] });
 }
 
 async function bundle(root: string, options: BuildOptions): Promise<string> {

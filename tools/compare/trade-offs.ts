@@ -17,15 +17,7 @@ export interface TradeOff {
 }
 
 /** See docs/testing/comparison.md. */
-export const TRADE_OFFS: readonly TradeOff[] = [
-  {
-    against: '2df6dd4e',
-    cells: ['import/three/long-absence'],
-    whoPays: 'troubled',
-    measures: ['watch starts'],
-    why: 'A watch waits for a majority however long that takes, instead of starting with keys that have been deleted.',
-  },
-];
+export const TRADE_OFFS: readonly TradeOff[] = [];
 
 /** The trade-offs that apply to a cell when the baseline is the commit `hash`. */
 export function tradeOffsFor(cell: string, hash: string, all = TRADE_OFFS): TradeOff[] {

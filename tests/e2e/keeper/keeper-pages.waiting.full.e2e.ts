@@ -179,7 +179,7 @@ test('a keeper keeps running actions through broken deploys and a good one', asy
   });
 });
 
-for (const release of ['this release', '1.0.0'] as const)
+for (const release of ['this release', '2.0.0'] as const)
   test(`a page of ${release} lists its rooms and rollbacks, and erases a room`, async ({
     otherBrowser,
     profile,

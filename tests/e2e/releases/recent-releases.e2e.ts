@@ -7,18 +7,18 @@ import { expectRollingUpgrade } from '../support/rolling-upgrade.ts';
 
 test.skip(!hasReleases(), 'this copy of the repository has no history');
 
-appTest('tabs of 1.0.0 keep working while each is upgraded in turn', async ({ otherBrowser, site }) => {
-  await expectRollingUpgrade('1.0.0', { otherBrowser, site });
+appTest('tabs of 2.0.0 keep working while each is upgraded in turn', async ({ otherBrowser, site }) => {
+  await expectRollingUpgrade('2.0.0', { otherBrowser, site });
 });
 
-test('the labs of 1.0.0 and of this release share a cluster', async ({ context, profile }) => {
-  await expectLabsToCooperate('1.0.0', context, profile);
+test('the labs of 2.0.0 and of this release share a cluster', async ({ context, profile }) => {
+  await expectLabsToCooperate('2.0.0', context, profile);
 });
 
-appTest('a guest of 1.0.0 visits a member of this release', async ({ otherBrowser, site }) => {
-  await expectGuestToVisit('1.0.0', 'guest', { otherBrowser, site });
+appTest('a guest of 2.0.0 visits a member of this release', async ({ otherBrowser, site }) => {
+  await expectGuestToVisit('2.0.0', 'guest', { otherBrowser, site });
 });
 
-appTest('a guest of this release visits a member of 1.0.0', async ({ otherBrowser, site }) => {
-  await expectGuestToVisit('1.0.0', 'member', { otherBrowser, site });
+appTest('a guest of this release visits a member of 2.0.0', async ({ otherBrowser, site }) => {
+  await expectGuestToVisit('2.0.0', 'member', { otherBrowser, site });
 });

@@ -8,7 +8,7 @@ import { buildReleaseLibrary, hasReleases } from '../support/release-builds.ts';
 
 // After a deploy or a rollback, an earlier release and this one use the same browser's storage.
 
-const release = '1.0.0';
+const release = '2.0.0';
 const OLD = '/old/index.js';
 const NEW = '/lib/index.js';
 

@@ -15,7 +15,8 @@ import type { MemberId } from '../../../src/core/common/ids.ts';
 import { decodeMessage, enableCustomMessages, encodeMessage } from '../../../src/core/message-codec.ts';
 import { MemberLink } from '../../../src/node/transport/member-link.ts';
 import { WITHOUT_STAMPS } from '../../../src/node/transport/stamps.ts';
-import * as v1_0_0 from '../../fixtures/1.0.0/node.js';
+import { loadEarlierNode } from '../../support/release-node.ts';
+import { hasReleases } from '../../support/release-sources.ts';
 import { bytes, id } from '../../support/core-cluster.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { createMemoryLink } from '../../support/memory-carrier.ts';
@@ -262,9 +263,10 @@ describe('message encoding', () => {
     );
   });
 
-  it.each(MESSAGE_TYPES.filter((name) => name !== 'custom'))(
-    'a %s has the same encoding as in release 1.0.0',
-    (name) => {
+  it.runIf(hasReleases()).each(MESSAGE_TYPES.filter((name) => name !== 'custom'))(
+    'a %s has the same encoding as in release 2.0.0',
+    async (name) => {
+      const earlier = await loadEarlierNode();
       const clock = new ManualClock();
       const carriers = createMemoryLink((callback) => clock.soon(callback));
       const received: Message[] = [];
@@ -277,7 +279,7 @@ describe('message encoding', () => {
       };
       const wiring = { clusterId: 'cluster', stamps: WITHOUT_STAMPS, clock, after: () => ignore };
       const now = new MemberLink(carriers[0], { ...wiring, self: id('A') }, handlers);
-      const old = new v1_0_0.MemberLink(carriers[1], { ...wiring, self: id('B') }, handlers);
+      const old = new earlier.MemberLink(carriers[1], { ...wiring, self: id('B') }, handlers);
       clock.advance(0);
       fc.assert(
         fc.property(MESSAGES[name], (message: Message) => {

@@ -1,6 +1,6 @@
 /**
  * The parts of a release that the comparison uses. `builds.ts` bundles this file against the sources of each release,
- * so every name must exist in all releases that are compared. `withPathsOf` knows the files that have moved.
+ * so every name must exist in all releases that are compared.
  */
 
 export { withActions } from '../../../src/rooms/library/actions/index.ts';

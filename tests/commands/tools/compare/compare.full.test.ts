@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -8,7 +8,24 @@ import { ROOT } from '../../../../scripts/setup/setup.mjs';
 import { hasReleases } from '../../../support/release-sources.ts';
 import { RELEASE_COMMITS } from '../../../support/releases.ts';
 
-const BACK_TO_1_0_0 = ['--against', 'HEAD', '--candidate', RELEASE_COMMITS['1.0.0']];
+const RELEASE = RELEASE_COMMITS['2.0.0'];
+
+/** Commits the last release with slower elections. The commit is on no branch, and is the same in every run. */
+function commitSlowElections(indexFile: string): string {
+  const path = 'src/shared/config/node-config.ts';
+  const identity = { NAME: 'test', EMAIL: 'test@example.org', DATE: '2000-01-01T00:00:00Z' };
+  const env: NodeJS.ProcessEnv = { ...process.env, GIT_INDEX_FILE: indexFile };
+  for (const [name, value] of Object.entries(identity))
+    for (const role of ['AUTHOR', 'COMMITTER']) env[`GIT_${role}_${name}`] = value;
+  const git = (args: string[], input = ''): string =>
+    execFileSync('git', args, { cwd: ROOT, env, input, encoding: 'utf8' }).trim();
+
+  const source = git(['show', `${RELEASE}:${path}`]).replace('[1000, 2000]', '[4000, 8000]');
+  const blob = git(['hash-object', '-w', '--stdin'], source);
+  git(['read-tree', RELEASE]);
+  git(['update-index', '--cacheinfo', `100644,${blob},${path}`]);
+  return git(['commit-tree', '-p', RELEASE, '-m', 'Slow down elections', git(['write-tree'])]);
+}
 
 describe.skipIf(!hasReleases())('npm run compare', { timeout: 3_600_000 }, () => {
   const cache = mkdtempSync(join(tmpdir(), 'tabraft-compare-'));
@@ -28,16 +45,16 @@ describe.skipIf(!hasReleases())('npm run compare', { timeout: 3_600_000 }, () =>
     expect(status, text).toBe(0);
   });
 
-  it('reports a bug that has been fixed since 1.0.0', async ({ signal }) => {
-    const { status, text } = await compare(signal, ...BACK_TO_1_0_0, 'import/three/long-absence');
-    expect(text).toContain('import/three/long-absence: worse');
-    expect(text).toContain('"watch yields a deleted key"');
+  it('reports a regression', async ({ signal }) => {
+    const candidate = commitSlowElections(join(cache, 'index'));
+    const { status, text } = await compare(signal, '--candidate', candidate, 'light/three/stall');
+    expect(text).toContain('light/three/stall: worse');
     expect(status).toBe(1);
   });
 
   it('plays nothing again that it has played before', async ({ signal }) => {
-    await compare(signal, ...BACK_TO_1_0_0, 'light/two/calm');
-    const { status, text } = await compare(signal, ...BACK_TO_1_0_0, 'light/two/calm');
+    await compare(signal, '--candidate', RELEASE, 'light/two/calm');
+    const { status, text } = await compare(signal, '--candidate', RELEASE, 'light/two/calm');
     expect(text).toContain('CPU time: 0.0 s for the baseline, 0.0 s for the candidate.');
     expect(status).toBe(0);
   });
@@ -45,7 +62,7 @@ describe.skipIf(!hasReleases())('npm run compare', { timeout: 3_600_000 }, () =>
   it.for([
     [['--against', 'no-such-commit'], '--against: there is no commit "no-such-commit"'],
     [['--candidate', 'no-such-commit'], '--candidate: there is no commit "no-such-commit"'],
-    [['--against', RELEASE_COMMITS['0.9.0']], 'The oldest baseline is release 1.0.0'],
+    [['--against', RELEASE_COMMITS['1.0.0']], 'The oldest baseline is release 2.0.0'],
   ] as const)('exits with 2 for %j', async ([args, message], { signal }) => {
     const { status, text } = await compare(signal, ...args);
     expect(text).toContain(message);

@@ -8,7 +8,7 @@ import { inTabs } from '../../../support/sim-tabs.ts';
 
 const OPTIONS = { app: 'test', signaling: '/signaling' };
 
-const addOnOf1_0_0 = async (): Promise<typeof withActions> => (await loadRelease('1.0.0')).withActions;
+const earlierAddOn = async (): Promise<typeof withActions> => (await loadRelease('2.0.0')).withActions;
 
 it('the add-on rejects a cluster object from an earlier release', () => {
   expect(() => withActions({ [SEAM]: { kind: 'member' } } as never, COUNTER as never)).toThrow(
@@ -17,9 +17,9 @@ it('the add-on rejects a cluster object from an earlier release', () => {
 });
 
 it.runIf(hasReleases())(
-  'the 1.0.0 add-on calls and executes actions alongside the current one, and keeps its views',
+  'the 2.0.0 add-on calls and executes actions alongside the current one, and keeps its views',
   async () => {
-    const earlier = await addOnOf1_0_0();
+    const earlier = await earlierAddOn();
     for (const [first, second] of [
       [earlier, withActions],
       [withActions, earlier],
@@ -38,8 +38,8 @@ it.runIf(hasReleases())(
   },
 );
 
-it.runIf(hasReleases())('a 1.0.0 executor waits for the retry of a failed timer, and fires it', async () => {
-  const earlier = await addOnOf1_0_0();
+it.runIf(hasReleases())('a 2.0.0 executor waits for the retry of a failed timer, and fires it', async () => {
+  const earlier = await earlierAddOn();
   await inTabs(async (tabs) => {
     let failures = 0;
     const appOf = (ring: (tx: ActionScope<string>, key: string) => unknown) => ({

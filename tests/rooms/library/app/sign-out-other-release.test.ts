@@ -6,10 +6,10 @@ import { hasReleases } from '../../../support/release-sources.ts';
 import { loadRelease, ReleaseTab, type ReleaseCode } from '../../../support/release-tabs.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
-describe.runIf(hasReleases())('in a browser that also has a tab of release 1.0.0', () => {
+describe.runIf(hasReleases())('in a browser that also has a tab of release 2.0.0', () => {
   let code: ReleaseCode;
   beforeAll(async () => {
-    code = await loadRelease('1.0.0');
+    code = await loadRelease('2.0.0');
   }, 120_000);
 
   function openTabs(tabs: SimTabs): Record<'old' | 'new', SimTab> {

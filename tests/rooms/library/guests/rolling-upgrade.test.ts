@@ -28,7 +28,7 @@ function callsIn(entry: { readonly value: string } | null | undefined): string[]
   return entry?.value.split(',') ?? [];
 }
 
-type Release = '1.0.0' | 'current';
+type Release = '2.0.0' | 'current';
 
 let earlier: ReleaseCode;
 
@@ -50,7 +50,7 @@ class Client {
     private readonly room: Cluster | Guest,
     release: Release,
   ) {
-    this.#actions = (release === '1.0.0' ? earlier.withActions : withActions)(room, APP);
+    this.#actions = (release === '2.0.0' ? earlier.withActions : withActions)(room, APP);
     this.#view = room.live({ key: 'calls' });
     this.#view.subscribe(() => this.seen.push(this.shown));
   }
@@ -83,7 +83,7 @@ class Client {
   }
 }
 
-/** Three members and four guests. The members start on 1.0.0, and two guests stay on it. */
+/** Three members and four guests. The members start on 2.0.0, and two guests stay on it. */
 class MixedRoom {
   readonly members: OpenTab[] = [];
   readonly guests: Client[] = [];
@@ -97,10 +97,10 @@ class MixedRoom {
 
   async open(): Promise<void> {
     const { tabs } = this;
-    for (let at = 0; at < 3; at += 1) await this.#openMember(at, this.#openTab('1.0.0'));
+    for (let at = 0; at < 3; at += 1) await this.#openMember(at, this.#openTab('2.0.0'));
     await tabs.until(() => this.members.every((member) => votersIn(member).length === 3));
     const invitation = await this.#member(0).cluster.invite({ read: ['calls'], actions: ['append'] });
-    for (const release of ['1.0.0', 'current', '1.0.0', 'current'] as const) {
+    for (const release of ['2.0.0', 'current', '2.0.0', 'current'] as const) {
       const tab = this.#openTab(release);
       const guest = await tab.openGuest({ app: 'test', signaling: '/signaling', invitation });
       this.guests.push(this.#start(tab, guest));
@@ -166,7 +166,7 @@ class MixedRoom {
 
   #openTab(release: Release, browser?: SimBrowser): SimTab {
     const tab =
-      release === '1.0.0' ? new ReleaseTab(earlier, this.tabs, browser) : this.tabs.openTab(browser);
+      release === '2.0.0' ? new ReleaseTab(earlier, this.tabs, browser) : this.tabs.openTab(browser);
     this.#releases.set(tab, release);
     return tab;
   }
@@ -197,9 +197,9 @@ class MixedRoom {
   }
 }
 
-describe.runIf(hasReleases())('while the members are upgraded from 1.0.0 in turn, under faults', () => {
+describe.runIf(hasReleases())('while the members are upgraded from 2.0.0 in turn, under faults', () => {
   beforeAll(async () => {
-    earlier = await loadRelease('1.0.0');
+    earlier = await loadRelease('2.0.0');
   }, 60_000);
 
   async function play(tabs: SimTabs): Promise<void> {

@@ -30,9 +30,9 @@ const TABS: Record<string, (tabs: SimTabs) => SimTab> = {
   worker: (tabs) => new EarlierWorkerTab(tabs, new SimBrowser(tabs.time, tabs.options.diskMs)),
 };
 
-describe.skipIf(!hasReleases()).each(Object.entries(TABS))('if only the %s runs 1.0.0', (_, createTab) => {
+describe.skipIf(!hasReleases()).each(Object.entries(TABS))('if only the %s runs 2.0.0', (_, createTab) => {
   beforeAll(async () => {
-    earlier = await loadRelease('1.0.0');
+    earlier = await loadRelease('2.0.0');
   }, 60_000);
 
   it(
@@ -91,8 +91,8 @@ describe.skipIf(!hasReleases()).each(Object.entries(TABS))('if only the %s runs 
   );
 });
 
-it.runIf(hasReleases())('a page executes actions through a worker running 1.0.0', async () => {
-  earlier = await loadRelease('1.0.0');
+it.runIf(hasReleases())('a page executes actions through a worker running 2.0.0', async () => {
+  earlier = await loadRelease('2.0.0');
   await inTabs(async (tabs) => {
     const { cluster } = await tabs.open(TABS['worker']?.(tabs));
     const { run } = withActions(cluster, { version: 1, actions: { answer: () => 42 } });

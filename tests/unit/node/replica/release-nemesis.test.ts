@@ -5,6 +5,7 @@ import { createRandom, nextInteger } from '../../../../src/core/common/random.ts
 import type { CommandResult } from '../../../../src/node/session/session.ts';
 import { id, nameOf } from '../../../support/core-cluster.ts';
 import { ReleaseCluster, type Release } from '../../../support/release-cluster.ts';
+import { hasReleases } from '../../../support/release-sources.ts';
 
 const NAMES = ['A', 'B', 'C'];
 
@@ -15,12 +16,12 @@ interface Write {
   result?: CommandResult;
 }
 
-it.each([1, 2, 3, 4])(
-  'tabs of 1.0.0 and of this release write in bursts under a nemesis, with seed %i',
+it.runIf(hasReleases()).each([1, 2, 3, 4])(
+  'tabs of 2.0.0 and of this release write in bursts under a nemesis, with seed %i',
   async (seed) => {
     const random = createRandom(seed);
     const draw = (max: number): number => nextInteger(random, 0, max);
-    const releases: Record<string, Release> = { A: '1.0.0', B: CLUSTER_VERSION, C: CLUSTER_VERSION };
+    const releases: Record<string, Release> = { A: '2.0.0', B: CLUSTER_VERSION, C: CLUSTER_VERSION };
     const cluster = new ReleaseCluster();
     const voters = () =>
       cluster

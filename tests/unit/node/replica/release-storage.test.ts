@@ -8,14 +8,12 @@ import { loadState } from '../../../../src/node/replica/load-state.ts';
 import { createReplica, type Replica } from '../../../../src/node/replica/replica.ts';
 import { FakeFile, fakeFiles } from '../../../../src/sim/disk/fake-files.ts';
 import { openLogStorage } from '../../../../src/node/storage/wal/storage.ts';
-import * as v1_0_0 from '../../../fixtures/1.0.0/node.js';
+import { loadEarlierNode } from '../../../support/release-node.ts';
+import { hasReleases } from '../../../support/release-sources.ts';
 import { id, options } from '../../../support/core-cluster.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
-const RELEASES = {
-  '1.0.0': v1_0_0,
-  current: { loadState, createReplica, openLogStorage },
-};
+const CURRENT = { loadState, createReplica, openLogStorage };
 const identity = { clusterId: 'cluster-of-releases', memberId: id('A') };
 const LARGE = 'x'.repeat(20_000);
 
@@ -28,8 +26,8 @@ class Member {
 
   constructor(private readonly form: string) {}
 
-  async start(version: keyof typeof RELEASES): Promise<Replica> {
-    const release = RELEASES[version];
+  async start(version: '2.0.0' | 'current'): Promise<Replica> {
+    const release = version === 'current' ? CURRENT : await loadEarlierNode();
     this.#files = fakeFiles(this.#files.map(({ bytes }) => bytes));
     this.#endFile = new FakeFile(this.#endFile.bytes);
     const storage = release.openLogStorage([...this.#files, this.#endFile], {
@@ -108,15 +106,17 @@ class Member {
 const itemsOf = ({ values }: Replica): unknown[] =>
   Array.from(values.view().items(), ([key, read]) => [key, { ...read() }]);
 
-describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage with %s', (form) => {
+const FORMS = ['a log', 'a whole snapshot', 'a snapshot in chunks'];
+
+describe.runIf(hasReleases()).each(FORMS)('storage with %s', (form) => {
   const create: Instruction[] = [
     { op: 'ASSERT', key: 'large', val: null },
     { op: 'SET', key: 'large', val: LARGE },
   ];
 
   it.each([
-    ['1.0.0', 'current'],
-    ['current', '1.0.0'],
+    ['2.0.0', 'current'],
+    ['current', '2.0.0'],
   ] as const)('from release %s opens in release %s with its values and revisions', async (writer, reader) => {
     const member = new Member(form);
     const first = await member.start(writer);
@@ -131,14 +131,5 @@ describe.each(['a log', 'a whole snapshot', 'a snapshot in chunks'])('storage wi
     });
     expect(itemsOf(node)).toEqual(itemsOf(first));
     expect(await member.transact(node, create, [{ op: 'SET', key: 'new', val: '' }])).toEqual([false, true]);
-  });
-
-  it('opens in 1.0.0 after this release has added to a file of an older format version', async () => {
-    const member = new Member(form);
-    await (await member.start('1.0.0')).driver.close('closed');
-    const node = await member.start('current');
-    await member.transact(node, create);
-    await member.stop(node);
-    expect(itemsOf(await member.start('1.0.0'))).toEqual(itemsOf(node));
   });
 });

@@ -3,12 +3,13 @@ import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts'
 import { versionInForce } from '../../../../src/core/raft/cluster-versions.ts';
 import type { Member } from '../../../../src/core/raft/log-entry.ts';
 import { ReleaseCluster, type Release } from '../../../support/release-cluster.ts';
+import { hasReleases } from '../../../support/release-sources.ts';
 import { NODE_DEFAULTS } from '../../../../src/shared/config/node-config.ts';
 import { JSON_CODEC } from '../../../../src/tab/api/codec.ts';
 import { instructionsOf } from '../../../../src/tab/data/writes/instructions.ts';
 import { encodeTransaction, type Instruction } from '../../../../src/core/kv/instruction.ts';
 
-const OLD = '1.0.0';
+const OLD = '2.0.0';
 
 /** Opens A, B, C, … one after the other. Three of them all vote. */
 async function clusterOf(...releases: Release[]): Promise<ReleaseCluster> {
@@ -48,7 +49,7 @@ const swap = (from: unknown, to: unknown): Instruction[] =>
     NODE_DEFAULTS.limits,
   );
 
-describe('a follower whose leader runs release 1.0.0', () => {
+describe.runIf(hasReleases())('a follower whose leader runs release 2.0.0', () => {
   it('keeps the order of its writes when one is lost', async () => {
     const cluster = await clusterOf(OLD, CLUSTER_VERSION, CLUSTER_VERSION);
     expect(await cluster.put('B', 'k', '0')).toBe('ok');
@@ -81,7 +82,7 @@ describe('a follower whose leader runs release 1.0.0', () => {
   });
 });
 
-describe('tabs of release 1.0.0 and of this one', () => {
+describe.runIf(hasReleases())('tabs of release 2.0.0 and of this one', () => {
   it('write in one cluster, and nothing is lost while each is reloaded in turn', async () => {
     const cluster = await clusterOf(OLD, OLD, OLD);
     const written: Record<string, string> = {};
@@ -132,18 +133,21 @@ describe('tabs of release 1.0.0 and of this one', () => {
   });
 });
 
-it('a 1.0.0 voter uses a commit offer to commit the leader’s write and complete a read', async () => {
-  const cluster = await clusterOf(CLUSTER_VERSION, OLD, OLD);
-  await cluster.put('A', 'key', 'first');
-  cluster.isLost = ({ type }) => type === 'appendResponse';
-  const command = encodeTransaction([{ op: 'SET', key: 'key', val: 'second' }]);
-  cluster.tab('A').session.command(command, 5000, () => undefined);
-  await cluster.pass(100);
-  const read: unknown[] = [];
-  cluster
-    .tab('B')
-    .driver.request({ kind: 'read' }, 5000, ({ outcome }) => read.push(outcome, contents(cluster, 'B')));
-  await cluster.pass(100);
-  expect(read).toEqual(['ok', { key: 'second' }]);
-  expect(contents(cluster, 'A')).toEqual({ key: 'first' });
-});
+it.runIf(hasReleases())(
+  'a 2.0.0 voter uses a commit offer to commit the leader’s write and complete a read',
+  async () => {
+    const cluster = await clusterOf(CLUSTER_VERSION, OLD, OLD);
+    await cluster.put('A', 'key', 'first');
+    cluster.isLost = ({ type }) => type === 'appendResponse';
+    const command = encodeTransaction([{ op: 'SET', key: 'key', val: 'second' }]);
+    cluster.tab('A').session.command(command, 5000, () => undefined);
+    await cluster.pass(100);
+    const read: unknown[] = [];
+    cluster
+      .tab('B')
+      .driver.request({ kind: 'read' }, 5000, ({ outcome }) => read.push(outcome, contents(cluster, 'B')));
+    await cluster.pass(100);
+    expect(read).toEqual(['ok', { key: 'second' }]);
+    expect(contents(cluster, 'A')).toEqual({ key: 'first' });
+  },
+);

@@ -222,11 +222,11 @@ it.each(SEEDS)('every range snapshot matches the stored data at its revision (se
   runSeed(seed, (tabs) => tabs.openTab()),
 );
 
-describe.skipIf(!hasReleases())('with 1.0.0', () => {
+describe.skipIf(!hasReleases())('with 2.0.0', () => {
   let earlier: ReleaseCode;
 
   beforeAll(async () => {
-    earlier = await loadRelease('1.0.0');
+    earlier = await loadRelease('2.0.0');
   }, 60_000);
 
   class AlternatingTab extends SimTab {

@@ -53,9 +53,9 @@ it.each(['the revoking member', 'another member'])(
 );
 
 it.runIf(hasReleases()).each(['serves', 'sends'])(
-  'values reach a guest if a member of 1.0.0 %s',
+  'values reach a guest if a member of 2.0.0 %s',
   async (role) => {
-    const release = await loadRelease('1.0.0');
+    const release = await loadRelease('2.0.0');
     await inTabs(async (tabs) => {
       const server = await tabs.open(role === 'serves' ? new ReleaseTab(release, tabs) : undefined);
       const { received } = await listen(tabs, server);

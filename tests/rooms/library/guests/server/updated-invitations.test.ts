@@ -207,8 +207,8 @@ describe('a lost update', () => {
   );
 });
 
-it.runIf(hasReleases())('a guest of 1.0.0 loses only the pending calls of a removed action', async () => {
-  const release = await loadRelease('1.0.0');
+it.runIf(hasReleases())('a guest of 2.0.0 loses only the pending calls of a removed action', async () => {
+  const release = await loadRelease('2.0.0');
   await inTabs(async (tabs) => {
     const host = await openWith(tabs, APP);
     const invitation = await host.cluster.invite({ ...NAMED, actions: ['add', 'other'] });

@@ -5,8 +5,8 @@ import { loadRelease, ReleaseTab } from '../../../../support/release-tabs.ts';
 import { inTabs, type OpenTab } from '../../../../support/sim-tabs.ts';
 import { expectPaced } from '../../../../support/sustained-writes.ts';
 
-it.runIf(hasReleases()).each([0, 1])('large writes reach all tabs if tab %i runs 1.0.0', async (oldAt) => {
-  const earlier = await loadRelease('1.0.0');
+it.runIf(hasReleases()).each([0, 1])('large writes reach all tabs if tab %i runs 2.0.0', async (oldAt) => {
+  const earlier = await loadRelease('2.0.0');
   await inTabs(async (tabs) => {
     const all: OpenTab[] = [];
     for (let at = 0; at < 5; at += 1) {
@@ -21,8 +21,8 @@ it.runIf(hasReleases()).each([0, 1])('large writes reach all tabs if tab %i runs
   })();
 });
 
-it.runIf(hasReleases())('a sole voter paces its writes for a 1.0.0 member', async () => {
-  const earlier = await loadRelease('1.0.0');
+it.runIf(hasReleases())('a sole voter paces its writes for a 2.0.0 member', async () => {
+  const earlier = await loadRelease('2.0.0');
   await inTabs(async (tabs) => {
     const [writer] = await tabs.gather('a');
     const partner = await tabs.open(new ReleaseTab(earlier, tabs));

@@ -11,7 +11,8 @@ import {
   fakeFiles,
 } from '../../../../../src/sim/disk/fake-files.ts';
 import { batch, entries, snapshotAt } from '../../../../contracts/storage-suite.ts';
-import * as v1_0_0 from '../../../../fixtures/1.0.0/node.js';
+import { loadEarlierNode } from '../../../../support/release-node.ts';
+import { hasReleases } from '../../../../support/release-sources.ts';
 
 const identity = { clusterId: 'cluster-of-tests', memberId: 'member-A00000000' };
 const NEW: LogOptions = { identity, mustExist: false, maxDeadBytes: Infinity };
@@ -140,10 +141,12 @@ it('a log that has no end file opens with a torn write, and is protected from th
   expect(() => reopen([log.slice(0, -3), ...others])).toThrow(CORRUPT);
 });
 
-it.each([
-  ['release 1.0.0', 'this release', v1_0_0.openLogStorage, openLogStorage],
-  ['this release', 'release 1.0.0', openLogStorage, v1_0_0.openLogStorage],
-])('the end file of %s tells %s that the log has lost its tail', async (_, __, write, read) => {
+it.runIf(hasReleases()).each([
+  ['release 2.0.0', 'this release'],
+  ['this release', 'release 2.0.0'],
+])('the end file of %s tells %s that the log has lost its tail', async (writer) => {
+  const earlier = (await loadEarlierNode()).openLogStorage;
+  const [write, read] = writer === 'this release' ? [openLogStorage, earlier] : [earlier, openLogStorage];
   const files = filesOf();
   const storage = write(files, NEW);
   for (const change of SCRIPT) await storage.write(change);
