@@ -38,7 +38,8 @@ import { WORKER_LIMITS, type WorkerLimits } from '../../node/platform/worker-lim
 import type { Replica } from '../../node/replica/replica.ts';
 import { APP_NODE, type AppKind, createRoomWorker } from '../library/worker/app-node.ts';
 import { BroadcastNetwork } from '../../node/transport/broadcast.ts';
-import { hintStorage, type SimBrowser } from './device/browser.ts';
+import type { SimBrowser } from './device/browser.ts';
+import type { SimWebStorage } from './device/web-storage.ts';
 import { createChannel } from '../../sim/threads/port.ts';
 import type { Taps } from './taps.ts';
 import { Thread } from '../../sim/threads/thread.ts';
@@ -50,6 +51,8 @@ export interface SimTabOptions {
   readonly config: NodeConfig;
   /** The delay of each message between page and worker. */
   readonly portMs: DurationRange;
+  /** How long a page takes to see another page's change to `localStorage`. Defaults to 0. */
+  readonly storageLagMs?: number;
   /** Overrides for the platform limits that a real browser uses. */
   readonly limits?: Partial<PageLimits & WorkerLimits>;
   /** Called for each node that starts. */
@@ -95,7 +98,7 @@ export class SimTab {
   readonly #workers = new Set<SimWorker>();
   #ports = 0;
   #stall: { readonly untilMs: number; readonly isStalled: IsStalled } | null = null;
-  readonly sessionStorage = new Map<string, string>();
+  readonly sessionStorage: SimWebStorage;
   readonly #listeners = new Set<(event: PageEvent) => void>();
   readonly #usedKeys = new Set<string>();
 
@@ -105,6 +108,8 @@ export class SimTab {
   ) {
     this.time = world.time;
     this.page = new Thread(world.time, browser);
+    this.sessionStorage = browser.createSessionStorage();
+    browser.localStorage.lagMs = world.options.storageLagMs ?? 0;
     this.portMs = world.options.portMs;
     this.pageLimits = { ...PAGE_LIMITS, ...world.options.limits };
   }
@@ -288,6 +293,7 @@ export class SimTab {
     const { time, browser } = this;
     const { links, taps } = this.world;
     const web = links.webOf(page, browser);
+    const localStorage = browser.localStorage.of(page);
     return {
       clock: page,
       limits: this.pageLimits,
@@ -305,9 +311,9 @@ export class SimTab {
       claimSelfId: (clusterId, id) => Promise.resolve(browser.claimSelfId(clusterId, id)),
       openCatalog: (app) => browser.openCatalog(page, app),
       rollbacks: browser.storage.rollbackStoreOf(page),
-      tabStorage: hintStorage(this.sessionStorage),
-      browserStorage: hintStorage(browser.localStorage),
-      storedKeys: () => [...browser.localStorage.keys()] as BrowserKey[],
+      tabStorage: this.sessionStorage.of(page),
+      browserStorage: localStorage,
+      storedKeys: () => localStorage.keys() as BrowserKey[],
       canShareHints: () => {
         const key = STORAGE_KEYS.probe.key();
         browser.localStorage.set(key, '');
@@ -325,7 +331,7 @@ export class SimTab {
       },
       hasReplica: (clusterId) => Promise.resolve(browser.storage.hasReplica(clusterId)),
       listReplicas: (clusterId) => Promise.resolve(browser.storage.replicasOf(clusterId)),
-      eraseRoom: (clusterId) => this.#eraseRoom(clusterId),
+      eraseRoom: (clusterId) => this.#eraseRoom(page, clusterId),
       onPageEvent: (listener) => {
         this.#listeners.add(listener);
         return () => this.#listeners.delete(listener);
@@ -333,12 +339,12 @@ export class SimTab {
     };
   }
 
-  #eraseRoom(clusterId: string): Promise<void> {
+  #eraseRoom(page: Thread, clusterId: string): Promise<void> {
     const { browser } = this;
     browser.storage.erase(clusterId);
     browser.selfIds.delete(clusterId);
-    for (const hints of [browser.localStorage, this.sessionStorage])
-      for (const key of hints.keys()) if (key.startsWith(roomPrefix(clusterId))) hints.delete(key);
+    for (const hints of [browser.localStorage.of(page), this.sessionStorage.of(page)])
+      for (const key of hints.keys()) if (key.startsWith(roomPrefix(clusterId))) hints.removeItem(key);
     return Promise.resolve();
   }
 

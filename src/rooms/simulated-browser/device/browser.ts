@@ -11,6 +11,7 @@ import { Uplink } from './uplink.ts';
 import type { DurationRange, VirtualTime } from '../../../sim/threads/virtual-time.ts';
 import type { SimBroadcast } from './broadcast.ts';
 import { WebLocks } from './web-locks.ts';
+import { MAX_UNSAVED_MS, SimWebStorage } from './web-storage.ts';
 
 export function hintStorage(items: Map<string, string>): HintStorage {
   return {
@@ -43,7 +44,7 @@ export class SimBrowser implements Device {
   /** The line from the internet, which queues data in the same way. */
   readonly downlink: Uplink;
   readonly locks = new WebLocks();
-  readonly localStorage = new Map<string, string>();
+  readonly localStorage: SimWebStorage;
   /** The browser's own id in each cluster, keyed by cluster id. */
   readonly selfIds = new Map<string, string>();
   /** The open `BroadcastChannel`s, by their names. */
@@ -67,6 +68,7 @@ export class SimBrowser implements Device {
   /** The clusters that each app knows. The most recent one is first. */
   readonly #catalogs = new Map<string | null, CatalogEntry[]>();
   readonly #listeners = new Set<WindowListener>();
+  readonly #sessionStorages: SimWebStorage[] = [];
   #isOffline = false;
   #sleptMs = 0;
   #sleep: { readonly since: number; readonly tasks: (() => void)[] } | null = null;
@@ -76,6 +78,7 @@ export class SimBrowser implements Device {
     diskMs: DurationRange,
   ) {
     this.storage = new SiteStorage(time, diskMs);
+    this.localStorage = new SimWebStorage(time);
     this.uplink = new Uplink(time);
     this.downlink = new Uplink(time);
     this.epochMs = 1e12 + time.draw([0, 3_600_000]);
@@ -146,9 +149,29 @@ export class SimBrowser implements Device {
     this.#sleep = null;
   }
 
+  createSessionStorage(): SimWebStorage {
+    const storage = new SimWebStorage(this.time);
+    this.#sessionStorages.push(storage);
+    return storage;
+  }
+
+  /**
+   * Call this after ending all pages, to simulate a killed browser. Its Web Storage, including that of restored tabs,
+   * returns to the state of `lostMs` ago.
+   */
+  onKilled(lostMs = this.time.draw([0, this.time.draw([0, 1]) === 0 ? 5000 : MAX_UNSAVED_MS])): void {
+    for (const storage of [this.localStorage, ...this.#sessionStorages]) storage.revert(lostMs);
+  }
+
+  /** Writes Web Storage to the disk, as a browser does from time to time, and when it quits normally. */
+  saveWebStorage(): void {
+    for (const storage of [this.localStorage, ...this.#sessionStorages]) storage.save();
+  }
+
   clearSiteData(): void {
     this.storage.clear();
     this.localStorage.clear();
+    this.localStorage.save();
     this.selfIds.clear();
     this.#catalogs.clear();
   }
@@ -171,6 +194,7 @@ export class SimBrowser implements Device {
     this.storage.restore(disks);
     this.storage.rollbacks = rollbacks;
     for (const [key, value] of localStorage) this.localStorage.set(key, value);
+    this.localStorage.save();
     for (const [clusterId, id] of selfIds) this.selfIds.set(clusterId, id);
     for (const [app, entries] of catalogs) this.#catalogs.set(app, entries);
   }
