@@ -43,6 +43,32 @@ it('a Vue ref is rejected, while reactive objects and instances with public fiel
   expect([(await room.get('k'))?.value, tab.warnings]).toEqual([[{ name: 'Ada' }, { cents: 100 }], []]);
 });
 
+it('a getter that throws for the instance’s data counts as state only if it reads a private field', async () => {
+  class Cart {
+    items: string[][] = [];
+    get firstName(): string {
+      return this.items.reduce((first) => first).join(' ');
+    }
+  }
+  // A compiler turns a private field into a `WeakMap`.
+  const hidden = new WeakMap<object, string[]>();
+  class CompiledCart {
+    owner = 'Ada';
+    constructor() {
+      hidden.set(this, []);
+    }
+    get firstName(): string {
+      const items = hidden.get(this);
+      if (items === undefined) throw new TypeError('Cannot read from private field');
+      return items.reduce((first) => first);
+    }
+  }
+  const { room } = await setUp();
+  await room.put('k', new Cart());
+  await expect(room.put('k', new CompiledCart())).rejects.toThrow('the accessor "firstName"');
+  expect((await room.get('k'))?.value).toEqual({ items: [] });
+});
+
 it.each<[string, (room: Cluster<Json>) => Promise<unknown>]>([
   ['a put', (room) => room.put('k', [new PrivateName()])],
   ['a transact', (room) => room.transact({ then: [{ put: 'k', value: [new BackedName()] }] })],
