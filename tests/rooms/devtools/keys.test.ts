@@ -188,7 +188,7 @@ it(
     const checker = new ValueChecker(targetOf(room), () => undefined);
     const problem = async () =>
       checker.problemOf((await editorOf(room, 'seat')).current ?? expect.unreachable());
-    expect(await problem()).toEqual({ kind: 'partial', detail: 'value.more' });
+    expect(await problem()).toEqual({ kind: 'dropped', detail: 'value.more' });
     expect(await save('seat', '{ "row": 1 }')).toBe('saved');
     expect(await problem()).toBeNull();
   }),

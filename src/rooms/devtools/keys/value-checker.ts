@@ -1,10 +1,11 @@
 import { messageOf } from '../../../core/common/error-text.ts';
+import type { ParseLoss } from '../../../tab/api/parse-loss.ts';
 import type { ItemView } from '../../library/addon.ts';
 import type { Target } from '../room/target.ts';
 
-/** Why the app cannot read a value (`invalid`), or cannot edit it because its schema strips a property (`partial`). */
+/** Why the app cannot read a value (`invalid`), or cannot edit it because its schema drops or replaces a part. */
 export interface ValueProblem {
-  readonly kind: 'invalid' | 'partial';
+  readonly kind: 'invalid' | ParseLoss['kind'];
   /** The error's message, or the property's path. */
   readonly detail: string;
 }
@@ -34,7 +35,7 @@ export class ValueChecker {
     const { data } = this.target;
     try {
       const read = data.edits.partialRead(key, value, data.decode(key, value));
-      return read && { kind: 'partial', detail: read.property.path };
+      return read && { kind: read.loss.kind, detail: read.loss.path };
     } catch (error) {
       return { kind: 'invalid', detail: messageOf((error as Error).cause ?? error) };
     }

@@ -105,6 +105,12 @@ export class EditorView {
     const detail = shortened(problem.detail);
     if (problem.kind === 'invalid')
       return notice('bad', `This tab’s codec or schema rejects the stored value (${detail}).`);
+    if (problem.kind === 'replaced')
+      return notice(
+        'doubt',
+        `This tab’s schema replaces ${detail} with another value, so the app’s edits of this key throw “outdated”. ` +
+          'If a newer deploy has stored the value, reload. If it is an old one, migrate it, or correct it here.',
+      );
     return notice(
       'doubt',
       `This tab’s schema does not return ${detail}, so the app’s edits of this key throw “outdated”. ` +

@@ -71,12 +71,12 @@ export class StatusModel<V> {
     // Defer these updates. They are triggered in the middle of call handling, which the app's `change` listeners could
     // reenter by making new calls.
     tab.data.waits.onChange = () => clock.soon(update);
-    tab.data.edits.onChange = () => {
+    tab.data.edits.listeners.add(() => {
       const { platform, app } = tab.setup;
       const { refused } = tab.data.edits;
-      this.#refusedEdit = refused && problemOfRefusedEdit(platform, app ?? '', refused.property.name);
+      this.#refusedEdit = refused && problemOfRefusedEdit(platform, app ?? '', refused.loss);
       clock.soon(update);
-    };
+    });
     actionsReport.onChange = () => clock.soon(update);
     deps.guests.listeners.add(() => {
       if (deps.guests.hasOwnGuests === this.#servesGuests) return;

@@ -1,9 +1,10 @@
 import type { Instruction } from '../../../core/kv/instruction.ts';
+import { isSameJson } from '../../../core/kv/json-equality.ts';
 import { changesKeys, OPS } from '../../../core/kv/ops.ts';
 import { ClusterError } from '../../api/cluster-error.ts';
-import type { Codec } from '../../api/codec.ts';
+import { JSON_CODEC, type Codec } from '../../api/codec.ts';
+import { encodeOutput, findLoss, type ParseLoss } from '../../api/parse-loss.ts';
 import { prefixOf, readValue, type Schemas } from '../../api/schemas.ts';
-import { findUnknownProperty, type UnknownProperty } from '../../api/unknown-properties.ts';
 
 /** A stored value and its numbers. A watch does not report the version. */
 export interface StoredValue {
@@ -13,25 +14,44 @@ export interface StoredValue {
   readonly version?: number;
 }
 
-/** A stored value that the app has seen only in part, because its schema stripped a property. */
+/** A stored value that the app has seen only in part, because its schema dropped or replaced something. */
 export interface PartialRead {
   readonly key: string;
   readonly text: string;
-  readonly property: UnknownProperty;
+  readonly loss: ParseLoss;
 }
 
-/** Refuses a read-modify-write that would erase a property unknown to this page's schemas (docs/decisions/actions.md). */
+/** A stored value that its schema has changed for the app, if only by adding a default. */
+interface ChangedRead {
+  readonly stored: StoredValue;
+  /** The encoded value that the app got, or null if it cannot be encoded. */
+  readonly shown: string | null;
+  readonly partial: PartialRead | null;
+}
+
+const REMEDIES: Readonly<Record<ParseLoss['kind'], (path: string) => string>> = {
+  dropped: (path) =>
+    `has a property that the schema does not return: ${path}. ` +
+    'If a newer version of the app has added it, reload the app’s tabs. ' +
+    'If the app no longer uses it, keep it in the schema as optional.',
+  replaced: (path) =>
+    `has a value that the schema replaces with another: ${path}. ` +
+    'If a newer version of the app has stored it, reload the app’s tabs. ' +
+    'If it is an old value, migrate it first: replace it with put, or let the schema accept it unchanged and convert it in an action.',
+};
+
+/** Refuses a read-modify-write that would erase what this page's schemas do not know (docs/decisions/actions.md). */
 export class EditGuard<V> {
   /** The read behind the last refusal, for the status. It is cleared once this page can edit that key. */
   refused: PartialRead | null = null;
-  /** Called after a change of `refused`. */
-  onChange: () => void = () => undefined;
+  /** The listeners are called after a change of `refused`. */
+  readonly listeners = new Set<() => void>();
   /**
-   * The keys whose newest value that the app has got is partial. A compare-and-swap may be based on it.
+   * The keys whose newest value that the app has got differs from the stored one. A compare-and-swap may be based on it.
    *
    * Reading the key inside `transact` instead would delay the write, and break the order of calls.
    */
-  readonly #newest = new Map<string, PartialRead & Omit<StoredValue, 'value'>>();
+  readonly #newest = new Map<string, ChangedRead>();
 
   constructor(
     private readonly codec: Codec<V>,
@@ -40,9 +60,7 @@ export class EditGuard<V> {
 
   /** Returns null if `output`, the value that the app gets for `text`, is complete. */
   partialRead(key: string, text: string, output: V): PartialRead | null {
-    if (prefixOf(this.schemas(), key) === undefined) return null;
-    const property = findUnknownProperty(text, output, this.codec);
-    return property && { key, text, property };
+    return this.#compare({ key, value: text, revision: 0 }, output)?.partial ?? null;
   }
 
   /** Call this before a callback's write to a key that it has read. `read` is the result of `partialRead`. */
@@ -50,37 +68,58 @@ export class EditGuard<V> {
     if (read === null && this.refused?.key !== key) return;
     this.#setRefused(read);
     if (read === null) return;
-    const message =
-      `Nothing was written, because the key "${key}" has a property that the schema does not return: ${read.property.path}. ` +
-      'If a newer version of the app has added it, reload the app’s tabs. ' +
-      'If the app no longer uses it, keep it in the schema as optional.';
+    const { kind, path } = read.loss;
+    const message = `Nothing was written, because the key "${key}" ${REMEDIES[kind](path)}`;
     throw new ClusterError('outdated', 'failed', message);
   }
 
   /** Like `partialRead`, for a value that the app gets together with its revision. */
-  noteRead({ key, value, revision, version }: StoredValue, output: V): PartialRead | null {
-    const read = this.partialRead(key, value, output);
+  noteRead(stored: StoredValue, output: V): PartialRead | null {
+    const { key, revision } = stored;
+    const read = this.#compare(stored, output);
     // Predictions and uncommitted writes have revision 0.
-    if (revision < (this.#newest.get(key)?.revision ?? 1)) return read;
-    if (read === null) this.#newest.delete(key);
-    else this.#newest.set(key, { ...read, revision, ...(version !== undefined && { version }) });
-    return read;
+    if (revision >= (this.#newest.get(key)?.stored.revision ?? 1)) {
+      if (read === null) this.#newest.delete(key);
+      else this.#newest.set(key, read);
+    }
+    return read?.partial ?? null;
   }
 
-  /** Checks a `transact` call that changes a key on the condition that it is still as the app has read it. */
-  checkSwap(instructions: readonly Instruction[]): void {
+  /** Notes a key's current state, which the library has read for itself. `stored` is undefined if the key is missing. */
+  noteCurrent(key: string, stored: StoredValue | undefined): void {
+    // Keep the read that the app has got, because a default may be different each time.
+    if (stored === undefined || stored.revision > (this.#newest.get(key)?.stored.revision ?? 0)) {
+      this.#newest.delete(key);
+      const read = stored === undefined ? null : this.#parse(stored);
+      if (read !== null) this.#newest.set(key, read);
+    }
+    if (this.refused?.key === key) this.#setRefused(this.#newest.get(key)?.partial ?? null);
+  }
+
+  /** Call this once this page's write has been applied at `revision`. What it has written reads back unchanged. */
+  noteWritten(instructions: readonly Instruction[], revision: number): void {
     if (this.#newest.size === 0) return;
-    const elseAt = instructions.findIndex(({ op }) => op === 'ELSE');
-    const changes = instructions.slice(0, elseAt === -1 ? undefined : elseAt).filter(changesKeys);
-    for (const condition of instructions) {
+    for (const { key } of changesOf(instructions))
+      if ((this.#newest.get(key)?.stored.revision ?? 0) < revision) this.#newest.delete(key);
+  }
+
+  /**
+   * Prepares a `transact` call. Throws if it changes a partly seen key on the condition that it is still as the app has
+   * read it. A condition on the value that the app has read is replaced by one on the stored text behind it.
+   */
+  prepareSwap(instructions: readonly Instruction[]): readonly Instruction[] {
+    if (this.#newest.size === 0) return instructions;
+    const changes = changesOf(instructions);
+    return instructions.map((condition) => {
       const { key } = condition;
       const read = this.#newest.get(key);
-      if (read === undefined || !expects(condition, read)) continue;
+      if (read === undefined || !expects(condition, read)) return condition;
       const isChanged = changes.some((change) =>
         OPS[change.op].target === 'prefix' ? key.startsWith(change.key) : key === change.key,
       );
-      if (isChanged) this.checkEdit(key, read);
-    }
+      if (isChanged) this.checkEdit(key, read.partial);
+      return 'val' in condition ? { ...condition, val: read.stored.value } : condition;
+    });
   }
 
   /** Call this after a move to another history, whose revisions may be lower. */
@@ -90,24 +129,56 @@ export class EditGuard<V> {
 
   /** Call this after the schemas have been replaced. */
   review(): void {
+    for (const [key, { stored }] of this.#newest) {
+      const read = this.#parse(stored);
+      if (read === null) this.#newest.delete(key);
+      else this.#newest.set(key, read);
+    }
     if (this.refused === null) return;
     const { key, text } = this.refused;
+    this.#setRefused(this.#parse({ key, value: text, revision: 0 })?.partial ?? null);
+  }
+
+  #parse(stored: StoredValue): ChangedRead | null {
     try {
-      this.#setRefused(this.partialRead(key, text, readValue(key, text, this.codec, this.schemas())));
+      return this.#compare(stored, readValue(stored.key, stored.value, this.codec, this.schemas()));
     } catch {
-      // The new schema rejects the value, which reads report as `undecodable`.
-      this.#setRefused(null);
+      // The schema rejects the value, which reads report as `undecodable`.
+      return null;
     }
+  }
+
+  /** Returns null if `output` is the stored value. */
+  #compare(stored: StoredValue, output: V): ChangedRead | null {
+    const { codec } = this;
+    const { key, value: text } = stored;
+    if (prefixOf(this.schemas(), key) === undefined) return null;
+    const shown = encodeOutput(output, codec);
+    if (shown === text) return null;
+    const loss = findLoss(text, output, codec, shown);
+    if (loss !== null) return { stored, shown, partial: { key, text, loss } };
+    if (shown === null) return null;
+    // A condition needs no help with the order of JSON properties, and cannot work if each encoding is different.
+    const isNeeded = codec === JSON_CODEC ? !isSameJson(text, shown) : encodeOutput(output, codec) === shown;
+    return isNeeded ? { stored, shown, partial: null } : null;
   }
 
   #setRefused(read: PartialRead | null): void {
     this.refused = read;
-    this.onChange();
+    for (const listener of this.listeners) listener();
   }
 }
 
-function expects(condition: Instruction, read: Pick<StoredValue, 'revision' | 'version'>): boolean {
-  if (condition.op === 'ASSERT_REVISION') return condition.revision === read.revision;
+/** Returns the changes that a transaction makes if its conditions hold. */
+function changesOf(instructions: readonly Instruction[]): Instruction[] {
+  const elseAt = instructions.findIndex(({ op }) => op === 'ELSE');
+  return instructions.slice(0, elseAt === -1 ? undefined : elseAt).filter(changesKeys);
+}
+
+function expects(condition: Instruction, { stored, shown }: ChangedRead): boolean {
+  if (condition.op === 'ASSERT_REVISION') return condition.revision === stored.revision;
+  if (condition.op === 'ASSERT_JSON') return shown !== null && isSameJson(condition.val, shown);
+  if (condition.op === 'ASSERT') return shown !== null && condition.val === shown;
   if (condition.op !== 'ASSERT_VERSION') return false;
-  return read.version === undefined ? condition.version > 0 : condition.version === read.version;
+  return stored.version === undefined ? condition.version > 0 : condition.version === stored.version;
 }

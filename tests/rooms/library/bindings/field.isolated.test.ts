@@ -169,6 +169,24 @@ test.each(['failed', 'unknown'] as const)(
   },
 );
 
+test('a field does not write back a value that its schema has replaced', async () => {
+  const { network, host, sleep, type, stored, show } = await setUp({ codec: 'json' });
+  const task = { title: 'Milk', state: 'archived' };
+  await host.put('task', task as never);
+  const schemas = { task: z.object({ title: z.string(), state: z.enum(['open']).catch('open') }) };
+  const { invitation } = host;
+  const cluster = await network.openTab().openCluster({ ...options, codec: 'json', schemas, invitation });
+  const { Probe, last } = probe(() => useField('task', { path: 'title' }));
+  show(h(ClusterProvider, { cluster }, h(Probe)));
+  await sleep(3000);
+  await type(last, 's');
+  await sleep(1000);
+  expect([await stored('task'), last()]).toMatchObject([
+    task,
+    { value: 'Milks', error: { code: 'outdated' } },
+  ]);
+});
+
 test.each(['outdated', 'forbidden', 'invalid'] as const)(
   'text that is refused as %s stays through other writes and a remount, and is not retried',
   async (code) => {

@@ -7,7 +7,7 @@ import type { Cluster, Json, Schemas } from '../../../../../src/rooms/library/in
 import { SEAM, type Seam } from '../../../../../src/rooms/library/seam/seam.ts';
 import { createTestNetwork } from '../../../../../src/rooms/test-kits/index.ts';
 import { JSON_CODEC, type Codec } from '../../../../../src/tab/api/codec.ts';
-import { findUnknownProperty } from '../../../../../src/tab/api/unknown-properties.ts';
+import { findLoss } from '../../../../../src/tab/api/parse-loss.ts';
 
 type Room = Cluster<Record<string, Json>>;
 type Tx = Parameters<Parameters<Room['runTransaction']>[0]>[0];
@@ -315,7 +315,7 @@ describe('the status after a refused edit', () => {
 
 describe('the search for an unknown property', () => {
   const pathIn = (stored: unknown, output: unknown, codec: Codec<unknown> = JSON_CODEC) =>
-    findUnknownProperty(codec.encode(stored), output, codec)?.path ?? null;
+    findLoss(codec.encode(stored), output, codec)?.path ?? null;
 
   class Money {
     readonly #cents: number;
@@ -329,22 +329,22 @@ describe('the search for an unknown property', () => {
 
   it.each<[unknown, unknown, string | null]>([
     [{ rows: [{ a: 1 }, { a: 2, b: null }] }, { rows: [{ a: 1 }, { a: 2 }] }, 'value.rows.1.b'],
-    [{ rows: [1, 2] }, { rows: [1] }, 'value.rows.1'],
-    [{ data: { a: 1 } }, { data: null }, 'value.data.a'],
+    [{ rows: [1, 2] }, { rows: [1] }, 'value.rows'],
+    [{ data: { a: 1 } }, { data: null }, 'value.data'],
     [{ constructor: 1 }, {}, 'value.constructor'],
     [JSON.parse('{"__proto__":1}'), {}, 'value.__proto__'],
     [{ old: { a: 1 }, b: 2 }, { old: undefined }, 'value.b'],
     [{ price: { cents: 5 } }, { price: new Money(5) }, null],
     [{ price: { cents: 5, tax: 1 } }, { price: new Money(5) }, 'value.price.tax'],
-    [{ count: '1', b: 2 }, { count: 1n }, 'value.b'],
-    [{ at: '1970-01-01' }, { at: new Date(0), added: 1 }, null],
+    [{ count: '1', b: 2 }, { count: '1', added: 1n }, 'value.b'],
+    [{ at: '1970-01-01T00:00:00.000Z' }, { at: new Date(0), added: 1 }, null],
   ])('compares %j with the schema’s output', (stored, output, path) => {
     expect(pathIn(stored, output)).toBe(path);
   });
 
   it('names the array whose element the schema has dropped', () => {
-    const found = findUnknownProperty('{"tags":[["a","a"]]}', { tags: [['a']] }, JSON_CODEC);
-    expect(found).toEqual({ name: 'tags', path: 'value.tags.0.1' });
+    const found = findLoss('{"tags":[["a","a"]]}', { tags: [['a']] }, JSON_CODEC);
+    expect(found).toEqual({ kind: 'replaced', name: 'tags', path: 'value.tags.0' });
   });
 
   it('visits each object of a cyclic value once', () => {
@@ -360,7 +360,7 @@ describe('the search for an unknown property', () => {
       stored.self = stored;
       return stored;
     };
-    expect(findUnknownProperty<unknown>('old', output, { encode: () => 'new', decode })).toBeNull();
+    expect(findLoss<unknown>('old', output, { encode: () => 'new', decode })).toBeNull();
     expect(visits).toBeLessThan(2);
   });
 
