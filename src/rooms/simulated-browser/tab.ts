@@ -311,6 +311,7 @@ export class SimTab {
       claimSelfId: (clusterId, id) => Promise.resolve(browser.claimSelfId(clusterId, id)),
       openCatalog: (app) => browser.openCatalog(page, app),
       rollbacks: browser.storage.rollbackStoreOf(page),
+      records: browser.storage.recordStoreOf(page),
       tabStorage: this.sessionStorage.of(page),
       browserStorage: localStorage,
       storedKeys: () => localStorage.keys() as BrowserKey[],

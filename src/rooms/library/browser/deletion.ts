@@ -2,6 +2,7 @@ import { deleteDB } from 'idb';
 import { roomPrefix } from '../../../shared/base/storage-keys.ts';
 import { listDatabases } from '../../../node/storage/databases.ts';
 import { deleteOpfsCluster, listOpfsMembers } from '../../../node/storage/opfs.ts';
+import { deleteRecords } from './record-database.ts';
 import { deleteSelfId } from './self-ids.ts';
 
 export async function listReplicas(clusterId: string): Promise<string[]> {
@@ -24,6 +25,8 @@ export async function eraseRoom(clusterId: string, beforeStep?: () => void): Pro
   }
   beforeStep?.();
   await deleteOpfsCluster(clusterId);
+  beforeStep?.();
+  await deleteRecords(clusterId);
   beforeStep?.();
   await deleteSelfId(clusterId);
   beforeStep?.();

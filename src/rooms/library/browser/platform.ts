@@ -9,6 +9,7 @@ import { canShareHints, storedKeys } from '../../../tab/browser/hint-storage.ts'
 import { hasServiceWorker } from '../../../tab/browser/page.ts';
 import { browserPlatform } from '../../../tab/browser/platform.ts';
 import { withEarlySocket } from './early-socket.ts';
+import { recordDatabase } from './record-database.ts';
 import { claimSelfId } from './self-ids.ts';
 
 export function browserRoomPlatform(...given: Parameters<typeof browserPlatform>): RoomPlatform {
@@ -20,6 +21,7 @@ export function browserRoomPlatform(...given: Parameters<typeof browserPlatform>
     roomIdOf,
     claimSelfId,
     rollbacks: rollbackDatabase,
+    records: recordDatabase,
     siteStorage: async () => ({
       ...(await estimateStorage()),
       isPersistent: await navigator.storage.persisted(),

@@ -1,6 +1,7 @@
 import type { BrowserKey } from '../../../shared/base/storage-keys.ts';
 import type { PageLimits } from '../contract/page-limits.ts';
 import type { RollbackStore } from '../rollbacks/rollbacks.ts';
+import type { RecordStore } from './room-records.ts';
 import type { Platform } from '../../../tab/supervisor/platform.ts';
 
 /** Extends `Platform` with the browser services that the library needs. */
@@ -12,6 +13,7 @@ export interface RoomPlatform extends Platform {
   holdLock(name: string): Promise<() => void>;
   roomIdOf(secret: string): Promise<string>;
   readonly rollbacks: RollbackStore;
+  readonly records: RecordStore;
   /** Stores `self.id` with the members' data, unless one is already stored. Returns the id to use. Never rejects. */
   claimSelfId(clusterId: string, id: string): Promise<string>;
   /** The browser's estimate of this site's storage. Absent: this platform has none. */
@@ -33,7 +35,7 @@ export interface RoomPlatform extends Platform {
   /** The ids of the cluster's members that the browser stores. */
   listReplicas(clusterId: string): Promise<string[]>;
   /**
-   * Deletes the cluster's replicas, its `self.id`, and its keys in `localStorage` and `sessionStorage`. It calls
+   * Deletes the cluster's replicas, its records, its `self.id`, and its keys in `localStorage` and `sessionStorage`. It calls
    * `beforeStep` after each wait, which can end the deletion by throwing.
    */
   eraseRoom(clusterId: string, beforeStep?: () => void): Promise<void>;

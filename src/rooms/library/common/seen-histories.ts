@@ -10,7 +10,7 @@ const ABANDONED = '!';
 /** The ids of a room's ancestors, oldest first, followed by its own. Related rooms have the same first id. */
 export type HistoryPath = readonly string[];
 
-interface SeenHistory {
+export interface SeenHistory {
   readonly path: HistoryPath;
   /** The highest revision that this browser has seen in the history. */
   readonly last: number;

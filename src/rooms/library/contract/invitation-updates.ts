@@ -21,6 +21,14 @@ export function isNewer(one: DatedTerms, other: DatedTerms | undefined): boolean
   return (one.updatedAt ?? 0) > (other?.updatedAt ?? 0);
 }
 
+/** The latest update of each invitation, newest first and without tokens. Omits those that were never updated. */
+export function newestOf(invitations: readonly DatedTerms[]): DatedTerms[] {
+  const byId = new Map<string, DatedTerms>();
+  for (const { terms, updatedAt } of invitations)
+    if (isNewer({ terms, updatedAt }, byId.get(terms.id))) byId.set(terms.id, { terms, updatedAt });
+  return [...byId.values()].sort((one, other) => (other.updatedAt ?? 0) - (one.updatedAt ?? 0));
+}
+
 /**
  * Applies the restrictions of an update that `stored` has missed. The result allows only what both allow, because the
  * update comes from another history, and this room's members have never granted its additions.

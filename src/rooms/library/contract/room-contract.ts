@@ -226,4 +226,6 @@ export interface RestoreOptions {
   readonly revocations?: readonly string[];
   /** The invitation updates whose restrictions the restore must not undo. */
   readonly updates?: readonly DatedTerms[];
+  /** See `restoreTimeOf`. */
+  readonly restoredAt?: number;
 }

@@ -23,6 +23,30 @@ export const NAMES_PREFIX = `${GUESTS}names/`;
  */
 export const ORIGIN_KEY = `${GUESTS}origin`;
 
+/**
+ * The prefix of `GUESTS` and the two keys below, with which one watch covers them all. Those keys are outside `GUESTS`,
+ * because 2.0.0 would export them, and then reject that backup.
+ */
+export const GUEST_STATE = `${TRANSIENT}guests`;
+/** When the room with an `ORIGIN_KEY` was restored, by the restoring device's clock. */
+export const RESTORED_AT_KEY = `${GUEST_STATE}-restored-at`;
+/**
+ * The key `REVOKED_PREFIX + id` is the *tombstone* of a revoked invitation. It tells a member that was not open at the
+ * time of the revocation.
+ */
+export const REVOKED_PREFIX = `${GUEST_STATE}-revoked/`;
+/** A room keeps only its latest tombstones. */
+export const MAX_TOMBSTONES = 1000;
+
+/** The room's `RESTORED_AT_KEY`. 0 if it never was restored, and 1 if a release up to 2.0.0 restored it. */
+export function restoreTimeOf(items: ReadonlyMap<string, { readonly value: string }>): number {
+  return items.has(ORIGIN_KEY) ? Number(items.get(RESTORED_AT_KEY)?.value ?? 1) : 0;
+}
+
+export function tombstoneKeyOf(invitationKey: string): string {
+  return REVOKED_PREFIX + invitationKey.slice(INVITATIONS_PREFIX.length);
+}
+
 /** The prefix of the markers of guests' connections (`src/rooms/library/guests/server/session/connection-fence.ts`). */
 export const CONNECTIONS_PREFIX = `${TRANSIENT}connections/`;
 

@@ -1,47 +1,73 @@
-import { INVITATIONS_PREFIX } from '../contract/room-keys.ts';
-import { STORAGE_KEYS, type BrowserKey } from '../../../shared/base/storage-keys.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
+import type { Revocations } from '../common/room-records.ts';
+import { newestOf } from '../contract/invitation-updates.ts';
+import { readHints, writeHints } from './revocation-hints.ts';
 
-/**
- * The maximum number of revocations stored per room. This limits the record to 52,000 characters, because it shares the
- * `localStorage` quota with the app.
- */
-const MAX_REVOCATIONS = 1000;
+type Platform = Pick<RoomPlatform, 'browserStorage' | 'records'>;
 
-/**
- * Stores the revocations that this browser has seen committed in one room. Each is recorded as the key of the deleted
- * invitation, or the key that marks a guest as removed. Invitation ids are unique and not secret, so these keys can
- * safely be applied to a fork, a successor or a restored backup.
- */
+/** The number of revocations, and of updates, that a browser keeps per room. Each change rewrites the whole record. */
+const MAX_KNOWN = 10_000;
+
+export const NO_REVOCATIONS: Revocations = { keys: [], updates: [], restoredAt: 0 };
+
+/** Records the revocations and updates that this browser sees in one room. */
 export class KnownRevocations {
-  readonly #key: BrowserKey;
+  /** What the next transaction must store. */
+  #unstored = NO_REVOCATIONS;
+  #storing: Promise<void> = Promise.resolve();
 
   constructor(
-    private readonly storage: RoomPlatform['browserStorage'],
-    clusterId: string,
-  ) {
-    this.#key = STORAGE_KEYS.revocations.key(clusterId);
+    private readonly platform: Platform,
+    readonly clusterId: string,
+  ) {}
+
+  /**
+   * Resolves once `news`, and the hints that other tabs have left, are durable. Concurrent calls share a transaction.
+   * It never rejects, because the room has committed the change: the node reports a full disk, and the next call
+   * tries again.
+   */
+  add(news: Revocations): Promise<void> {
+    const { browserStorage } = this.platform;
+    const known = merge([readHints(browserStorage, this.clusterId), news]);
+    writeHints(browserStorage, this.clusterId, known);
+    this.#unstored = merge([this.#unstored, known]);
+    this.#storing = this.#storing.then(() => this.#store()).catch(() => undefined);
+    return this.#storing;
   }
 
-  /** The keys of the revoked invitations and removed guests, oldest first. */
-  get keys(): string[] {
-    const paths = this.storage.getItem(this.#key)?.split(' ') ?? [];
-    return paths.map((path) => INVITATIONS_PREFIX + path);
-  }
-
-  add(keys: readonly string[]): void {
-    if (keys.length === 0) return;
-    const latest = [...new Set([...this.keys, ...keys])].slice(-MAX_REVOCATIONS);
-    this.storage.setItem(this.#key, latest.map((key) => key.slice(INVITATIONS_PREFIX.length)).join(' '));
+  async #store(): Promise<void> {
+    const batch = this.#unstored;
+    if (isEmpty(batch)) return;
+    await this.platform.records.update('revocations', this.clusterId, (stored = NO_REVOCATIONS) => {
+      const { keys, updates, restoredAt } = merge([stored, batch]);
+      return { keys: keys.slice(-MAX_KNOWN), updates: updates.slice(0, MAX_KNOWN), restoredAt };
+    });
+    if (this.#unstored === batch) this.#unstored = NO_REVOCATIONS;
   }
 }
 
-/** The known revocations of several rooms, in the order of the rooms. */
-export function revocationsOf(
-  storage: RoomPlatform['browserStorage'],
+/** The known revocations of each room, in the order of `clusterIds`. */
+export async function revocationsOf(
+  platform: Platform,
   clusterIds: readonly string[],
-): string[] {
-  return clusterIds.flatMap((clusterId) => new KnownRevocations(storage, clusterId).keys);
+): Promise<Revocations[]> {
+  const stored = await platform.records.read('revocations', clusterIds);
+  return clusterIds.map((clusterId, at) =>
+    merge([stored[at] ?? NO_REVOCATIONS, readHints(platform.browserStorage, clusterId)]),
+  );
+}
+
+/** Takes the oldest record first. */
+export function merge(records: readonly Revocations[]): Revocations {
+  return {
+    keys: [...new Set(records.flatMap(({ keys }) => keys))],
+    updates: newestOf(records.flatMap(({ updates }) => updates)),
+    restoredAt: Math.max(0, ...records.map(({ restoredAt }) => restoredAt)),
+  };
+}
+
+export function isEmpty({ keys, updates }: Revocations): boolean {
+  return keys.length === 0 && updates.length === 0;
 }
 
 /** The ids under which these rooms' records are stored. */

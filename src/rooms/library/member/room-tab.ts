@@ -4,8 +4,7 @@ import type { Catalog, CatalogEntry } from '../../../tab/supervisor/platform.ts'
 import type { RoomPlatform } from '../common/room-platform.ts';
 import type { AppHandle } from './app-handle.ts';
 import { MemberTab, type TabSetup } from '../../../tab/member-tab.ts';
-import { clusterIdsOf, KnownRevocations, revocationsOf } from './known-revocations.ts';
-import { KnownUpdates, updatesOf } from './known-updates.ts';
+import { clusterIdsOf, KnownRevocations, merge, revocationsOf } from './known-revocations.ts';
 import { PendingRooms } from './pending-rooms.ts';
 import { Redirects } from './redirects.ts';
 import { UnlistedRooms } from './unlisted-rooms.ts';
@@ -45,15 +44,14 @@ async function openRestored<T, V>(setup: RoomSetup<V>, start: (tab: RoomTab<V>) 
   const rooms = await platform.openCatalog(app).list();
   const oldestFirst = rooms.toSorted((one, other) => one.openedAt - other.openedAt);
   const clusterIds = await clusterIdsOf(platform, app, oldestFirst);
-  const revocations = revocationsOf(platform.browserStorage, clusterIds);
-  const updates = updatesOf(platform.browserStorage, clusterIds);
-  const restoreOptions: RestoreOptions = { revocations, updates };
+  const known = merge(await revocationsOf(platform, clusterIds));
+  const restoredAt = Math.max(Math.round(platform.clock.deviceNow()), known.restoredAt + 1);
+  const restoreOptions: RestoreOptions = { revocations: known.keys, updates: known.updates, restoredAt };
   return MemberTab.open({ ...setup, restoreOptions }, async (tab: RoomTab<V>) => {
     const started = await start(tab);
     // Copy the revocations to the new room's record, so that they still apply if the user deletes the original room and
     // then restores another of its backups.
-    new KnownRevocations(platform.browserStorage, tab.supervisor.keys.clusterId).add(revocations);
-    new KnownUpdates(platform.browserStorage, tab.supervisor.keys.clusterId).add(updates);
+    await new KnownRevocations(platform, tab.supervisor.keys.clusterId).add({ ...known, restoredAt });
     return started;
   });
 }

@@ -31,6 +31,7 @@ interface WindowListener {
 export interface SimProfile {
   readonly disks: ReturnType<SiteStorage['backUp']>;
   readonly rollbacks: SiteStorage['rollbacks'];
+  readonly records: ReadonlyMap<string, unknown>;
   readonly localStorage: ReadonlyMap<string, string>;
   readonly selfIds: ReadonlyMap<string, string>;
   readonly catalogs: ReadonlyMap<string | null, CatalogEntry[]>;
@@ -180,6 +181,7 @@ export class SimBrowser implements Device {
     return {
       disks: this.storage.backUp(),
       rollbacks: this.storage.rollbacks,
+      records: new Map(this.storage.records),
       localStorage: new Map(this.localStorage),
       selfIds: new Map(this.selfIds),
       catalogs: new Map(this.#catalogs),
@@ -189,10 +191,11 @@ export class SimBrowser implements Device {
   /**
    * Replaces the stored data with a profile, which may come from another browser. This browser must have no open tabs.
    */
-  restore({ disks, rollbacks, localStorage, selfIds, catalogs }: SimProfile): void {
+  restore({ disks, rollbacks, records, localStorage, selfIds, catalogs }: SimProfile): void {
     this.clearSiteData();
     this.storage.restore(disks);
     this.storage.rollbacks = rollbacks;
+    this.storage.records = new Map(records);
     for (const [key, value] of localStorage) this.localStorage.set(key, value);
     this.localStorage.save();
     for (const [clusterId, id] of selfIds) this.selfIds.set(clusterId, id);

@@ -2,6 +2,7 @@ import { assert } from '../../../core/common/assert.ts';
 import { totalBytes } from '../../../core/raft/log.ts';
 import type { WatchedSpace, WorkerPlatform } from '../../../node/platform/platform.ts';
 import type { RollbackEntry, RollbackStore } from '../../library/rollbacks/rollbacks.ts';
+import type { RecordStore } from '../../library/common/room-records.ts';
 import { Space } from '../../../node/space/space.ts';
 import type { StoredIdentity, StoreHandlers } from '../../../node/platform/stores.ts';
 import { deleted, takenAway } from '../../../node/storage/errors.ts';
@@ -18,10 +19,12 @@ export type StoredRollback = RollbackEntry & { readonly backup: Blob };
 const bytesOf = (rollbacks: readonly StoredRollback[]): number =>
   rollbacks.reduce((sum, { backup }) => sum + backup.size, 0);
 
-/** The rollbacks and the databases of the members in one browser. */
+/** The rollbacks, the rooms' records and the databases of the members in one browser. */
 export class SiteStorage {
   quotaBytes = Infinity;
   rollbacks: readonly StoredRollback[] = [];
+  /** Keyed by `clusterId/name`. */
+  records = new Map<string, unknown>();
   /** Called before and after a rollback is committed, so that a scenario can end the page or throw there. */
   onRollback: ((moment: 'before' | 'after') => void) | null = null;
   /** The id of a room that the library can see, but that `members` and `backUp` hide from the workload. */
@@ -71,13 +74,15 @@ export class SiteStorage {
   }
 
   erase(clusterId: string): void {
-    for (const name of this.#disks.keys()) if (name.startsWith(`${clusterId}/`)) this.#disks.delete(name);
+    for (const stored of [this.#disks, this.records])
+      for (const name of stored.keys()) if (name.startsWith(`${clusterId}/`)) stored.delete(name);
   }
 
   clear(): void {
     this.#disks.clear();
     this.secondRoom = null;
     this.rollbacks = [];
+    this.records.clear();
     this.#reserveBytes = 0;
     this.#isReserveSpent = false;
     this.close();
@@ -150,6 +155,19 @@ export class SiteStorage {
         this.rollbacks = next;
         if (added !== undefined) this.onRollback?.('after');
         await thread.sleep(1);
+      },
+    };
+  }
+
+  recordStoreOf(thread: Thread): RecordStore {
+    const find = (name: string, clusterId: string): never =>
+      this.records.get(`${clusterId}/${name}`) as never;
+    return {
+      read: (name, clusterIds) => Promise.resolve(clusterIds.map((clusterId) => find(name, clusterId))),
+      update: async (name, clusterId, change) => {
+        await thread.sleep(this.diskMs[0]);
+        if (!this.#fits(1)) throw new DOMException('The disk is full.', 'QuotaExceededError');
+        this.records.set(`${clusterId}/${name}`, change(find(name, clusterId)));
       },
     };
   }

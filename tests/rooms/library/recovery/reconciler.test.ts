@@ -29,6 +29,7 @@ function failRollbacks({ tab }: OpenTab, name = 'QuotaExceededError'): void {
 function clearRecord({ tab }: OpenTab): void {
   const { localStorage } = tab.browser;
   for (const key of localStorage.keys()) if (key.endsWith('/revocations')) localStorage.delete(key);
+  tab.browser.storage.records.clear();
 }
 
 async function writeAndRevoke(ada: OpenTab): Promise<void> {
@@ -228,6 +229,7 @@ describe('restoring a backup', () => {
       await bob.tab.deleteCluster({ app: APP.app, invitation: room.invitation });
       await tabs.sleep(5000);
       expect([...bob.tab.browser.localStorage.keys()].join()).not.toContain('revocations');
+      expect(bob.tab.browser.storage.records.size).toBe(0);
     })(),
   );
 

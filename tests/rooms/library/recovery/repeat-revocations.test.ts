@@ -1,9 +1,9 @@
 import { expect, test, vi } from 'vitest';
-import { GUEST_KEYS_KEY } from '../../../../src/rooms/library/contract/room-keys.ts';
+import { GUEST_KEYS_KEY, tombstoneKeyOf } from '../../../../src/rooms/library/contract/room-keys.ts';
 import { invitationKeyOf } from '../../../../src/rooms/library/guests/protocol/grants.ts';
 import { existenceOf } from '../../../../src/rooms/library/guests/protocol/invitation-writes.ts';
-import { KnownRevocations } from '../../../../src/rooms/library/member/known-revocations.ts';
-import { KnownUpdates } from '../../../../src/rooms/library/member/known-updates.ts';
+import { NO_REVOCATIONS } from '../../../../src/rooms/library/member/known-revocations.ts';
+import { writeHints } from '../../../../src/rooms/library/member/revocation-hints.ts';
 import { repeatRevocations } from '../../../../src/rooms/library/recovery/repeat-revocations.ts';
 import type { ItemView } from '../../../../src/node/contract/item-view.ts';
 import { entryOf } from '../rollbacks/support.ts';
@@ -29,7 +29,10 @@ const NARROWED = { terms: { ...TERMS, actions: ['vote'] }, updatedAt: 5 };
 function itemOf(key: string, createdRevision = 9, value: object = { terms: TERMS }): ItemView {
   return { key, createdRevision, revision: 30, value: JSON.stringify(value) } as ItemView;
 }
-const revocationOf = (key: string) => [{ op: 'DELETE_PREFIX', key }];
+const revocationOf = (key: string) => [
+  { op: 'DELETE_PREFIX', key },
+  { op: 'SET', key: tombstoneKeyOf(key), val: '1' },
+];
 const removalOf = (guest: string) => [existenceOf(A), { op: 'SET', key: `${A}/${guest}`, val: '1' }];
 
 function roomWith(...items: ItemView[]) {
@@ -41,8 +44,8 @@ function roomWith(...items: ItemView[]) {
   return {
     ...tab,
     seeRevoked: (clusterId: string, ...keys: string[]) =>
-      new KnownRevocations(browserStorage, clusterId).add(keys),
-    seeUpdate: () => new KnownUpdates(browserStorage, 'old').add([UPDATE]),
+      writeHints(browserStorage, clusterId, { ...NO_REVOCATIONS, keys }),
+    seeUpdate: () => writeHints(browserStorage, 'old', { ...NO_REVOCATIONS, updates: [UPDATE] }),
     saveRollback: (grantKeys?: string[]) => (rollbacks.entries = [{ ...entryOf('saved', 'own'), grantKeys }]),
     /** Returns the transactions that have completed when the call resolves. */
     repeat: async () => {
@@ -66,13 +69,20 @@ test('a guest is removed again only if its invitation exists and the removal was
   expect(await repeat()).toEqual([removalOf('lost')]);
 });
 
-test('a room checks its own revocations only after a fork', async () => {
-  const { data, lineage, seeRevoked, repeat } = roomWith(itemOf(A));
-  seeRevoked('own', A);
+test('a room checks its own revocations, because a crash can undo its fork record', async () => {
+  const { data, seeRevoked, repeat } = roomWith(itemOf(A));
   await repeat();
   expect(data.items).not.toHaveBeenCalled();
-  lineage.endFork();
+  seeRevoked('own', A);
   expect(await repeat()).toEqual([revocationOf(A)]);
+});
+
+test('unreadable records are reported, and do not prevent the revocations in localStorage', async () => {
+  const { data, platform, seeRevoked, repeat } = roomWith(itemOf(A));
+  vi.spyOn(platform.records, 'read').mockRejectedValue(new Error('Unreadable.'));
+  seeRevoked('old', A);
+  await expect(repeat()).rejects.toThrow('Unreadable.');
+  expect(data.commit.mock.lastCall?.[0]).toEqual(revocationOf(A));
 });
 
 test('an unreadable catalog does not prevent a revocation', async () => {

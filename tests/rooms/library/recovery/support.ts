@@ -10,6 +10,7 @@ import type { BootstrapState } from '../../../../src/node/replica/bootstrap-stat
 import { ClusterError } from '../../../../src/tab/api/cluster-error.ts';
 import type { RunOptions } from '../../../../src/tab/supervisor/node-handle.ts';
 import type { CatalogEntry } from '../../../../src/tab/supervisor/platform.ts';
+import { fakeRecords } from '../member/fake-records.ts';
 import { fakeStore } from '../rollbacks/support.ts';
 import {
   BASE,
@@ -129,6 +130,7 @@ export function fakeTab() {
   const platform = {
     ...browser.platform,
     rollbacks: fakeStore(() => step('update rollbacks')),
+    records: fakeRecords(),
     heldLocks: vi.fn(() => Promise.resolve<string[]>([])),
     holdLock: () => Promise.resolve(() => undefined),
     canShareHints: vi.fn(() => true),

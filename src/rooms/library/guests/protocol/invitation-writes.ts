@@ -2,6 +2,7 @@
 
 import type { Instruction } from '../../../../core/kv/instruction.ts';
 import type { ItemView } from '../../../../node/contract/item-view.ts';
+import { tombstoneKeyOf } from '../../contract/room-keys.ts';
 import { invitationIn, type StoredInvitation } from './grants.ts';
 
 /** A condition that the key exists, however often it has been written. */
@@ -30,11 +31,22 @@ export function updateOf(
   ];
 }
 
-/** Deletes an expired invitation. A named one must be unchanged, because an update may have extended it. */
+/** Replaces an invitation and its removed guests with a tombstone. That is shorter, so it fits even in a full room. */
+export function revocationOf(key: string): Instruction[] {
+  return [
+    { op: 'DELETE_PREFIX', key },
+    { op: 'SET', key: tombstoneKeyOf(key), val: '1' },
+  ];
+}
+
+/**
+ * Deletes an expired invitation. A named one must be unchanged, because an update may have extended it. An updated one
+ * leaves a tombstone, because a backup may have it with a later expiry.
+ */
 export function deletionOfExpired(item: ItemView): Instruction[] {
   const { key, revision } = item;
-  const deletion: Instruction = { op: 'DELETE_PREFIX', key };
-  return invitationIn(item).terms.name === null
-    ? [deletion]
-    : [{ op: 'ASSERT_REVISION', key, revision }, deletion];
+  const { terms, updatedAt } = invitationIn(item);
+  const deletion: Instruction[] =
+    updatedAt === undefined ? [{ op: 'DELETE_PREFIX', key }] : revocationOf(key);
+  return terms.name === null ? deletion : [{ op: 'ASSERT_REVISION', key, revision }, ...deletion];
 }

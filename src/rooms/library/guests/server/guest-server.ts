@@ -1,7 +1,14 @@
 import type { Clock } from '../../../../shared/base/clock.ts';
 import { messageOf } from '../../../../core/common/error-text.ts';
-import { GUESTS } from '../../../../core/kv/reserved.ts';
-import { GUEST_KEYS_KEY, keyPairIn, ORIGIN_KEY } from '../../contract/room-keys.ts';
+import { newestOf, type DatedTerms } from '../../contract/invitation-updates.ts';
+import {
+  GUEST_KEYS_KEY,
+  keyPairIn,
+  GUEST_STATE,
+  ORIGIN_KEY,
+  restoreTimeOf,
+  REVOKED_PREFIX,
+} from '../../contract/room-keys.ts';
 import type { NodeNotice } from '../../../../node/contract/contract.ts';
 import { byKey, type ItemView } from '../../../../node/contract/item-view.ts';
 import { ClusterError } from '../../../../tab/api/cluster-error.ts';
@@ -9,7 +16,6 @@ import { Mirror } from '../../data/views/mirror.ts';
 import type { Source } from '../../data/transactions/write-overlay.ts';
 import type { SharedData } from '../../../../tab/data/writes/shared-data.ts';
 import { KnownRevocations } from '../../member/known-revocations.ts';
-import { KnownUpdates } from '../../member/known-updates.ts';
 import type { RoomTab } from '../../member/room-tab.ts';
 import type { PageLimits } from '../../contract/page-limits.ts';
 import type { MemberInspection } from '../../seam/inspection.ts';
@@ -105,6 +111,7 @@ export class GuestServer<V> implements ServingMember<V> {
   readonly #clock: Clock;
   /** An in-page copy of the guest keys and the invitations. Null if the cluster has none, or is closed. */
   #mirror: Mirror | null = null;
+  #revocations: KnownRevocations | null = null;
   #listening: Listening | null = null;
   /**
    * Looks for other clusters that accept the same guest links. Null unless this tab is a voter in a restored cluster
@@ -164,17 +171,17 @@ export class GuestServer<V> implements ServingMember<V> {
     return guestNetwork;
   }
 
-  /** The mirrored items under the `GUESTS` prefix. They may lag behind the replica, and are empty without a mirror. */
+  /** The mirrored items under `GUEST_STATE`. They may lag behind the replica, and are empty without a mirror. */
   get items(): ReadonlyMap<string, ItemView> {
     return this.#mirror?.items ?? new Map();
   }
 
-  get revocations(): KnownRevocations {
-    return new KnownRevocations(this.tab.setup.platform.browserStorage, this.tab.supervisor.keys.clusterId);
-  }
-
-  get updates(): KnownUpdates {
-    return new KnownUpdates(this.tab.setup.platform.browserStorage, this.tab.supervisor.keys.clusterId);
+  /** Records revocations and updates of the tab's room in this browser. See `KnownRevocations.add`. */
+  remember(keys: readonly string[], updates: readonly DatedTerms[]): Promise<void> {
+    const { clusterId } = this.tab.supervisor.keys;
+    if (this.#revocations?.clusterId !== clusterId)
+      this.#revocations = new KnownRevocations(this.tab.setup.platform, clusterId);
+    return this.#revocations.add({ keys, updates, restoredAt: restoreTimeOf(this.items) });
   }
 
   isGranted(grant: SessionGrant): boolean {
@@ -340,7 +347,7 @@ export class GuestServer<V> implements ServingMember<V> {
     const mirror: Mirror = new Mirror(
       this.data,
       // Without a majority, this member must still tell guests why it cannot serve them.
-      { prefix: GUESTS, standing: 'unconfirmed' },
+      { prefix: GUEST_STATE, standing: 'unconfirmed' },
       { onMessage: (hasChanged) => this.#onMirror(mirror, hasChanged), onEnd },
     );
     return mirror;
@@ -368,11 +375,9 @@ export class GuestServer<V> implements ServingMember<V> {
 
   /** Handles a mirror message, and runs a tick if one is due. `#setAlarm` requests messages for that purpose. */
   #onMirror(mirror: Mirror, hasChanged: boolean): undefined {
-    this.revocations.add(revocationsIn(mirror));
     this.channelGate.onMirror(mirror.revision, hasChanged);
     if (hasChanged) {
-      const written = [...mirror.changed.keys()].flatMap((key) => mirror.items.get(key) ?? []);
-      this.updates.add(written.filter(isInvitation).map(invitationIn));
+      this.#rememberChanges(mirror);
       this.expiries.update(mirror);
       this.#leftovers.onChange(mirror);
       this.#review();
@@ -381,6 +386,14 @@ export class GuestServer<V> implements ServingMember<V> {
     if (this.#nextTickAt === null) return;
     if (this.#clock.now() >= this.#nextTickAt - ALARM_TOLERANCE_MS) this.#tick();
     else this.#setAlarm();
+  }
+
+  #rememberChanges(mirror: Mirror): void {
+    const keys = revocationsIn(mirror);
+    const written = [...mirror.changed.keys()].flatMap((key) => mirror.items.get(key) ?? []);
+    const updates = newestOf(written.filter(isInvitation).map(invitationIn));
+    // The first message also carries over the hints of earlier releases.
+    if (mirror.wasReplaced || keys.length > 0 || updates.length > 0) void this.remember(keys, updates);
   }
 
   /**
@@ -423,10 +436,13 @@ export class GuestServer<V> implements ServingMember<V> {
 
 /**
  * Returns the keys of the revocations and guest removals in the mirror's last message. If that message replaced the
- * whole state, a missing invitation does not count as revoked, because the state may come from another history.
+ * whole state, only a tombstone proves that a missing invitation was revoked, because the state may come from another
+ * history.
  */
 function revocationsIn({ changed, items, wasReplaced }: Mirror): string[] {
-  return [...changed.keys()].filter((key) =>
-    isInvitation({ key }) ? !wasReplaced && !items.has(key) : invitationOfKey(key) !== null && items.has(key),
-  );
+  return [...changed.keys()].flatMap((key) => {
+    if (!items.has(key)) return isInvitation({ key }) && !wasReplaced ? key : [];
+    if (key.startsWith(REVOKED_PREFIX)) return invitationKeyOf(key.slice(REVOKED_PREFIX.length));
+    return invitationOfKey(key) !== null && !isInvitation({ key }) ? key : [];
+  });
 }

@@ -19,7 +19,7 @@ import {
   removalKeyOf,
   type StoredInvitation,
 } from '../protocol/grants.ts';
-import { deletionOfExpired, existenceOf, updateOf } from '../protocol/invitation-writes.ts';
+import { deletionOfExpired, existenceOf, revocationOf, updateOf } from '../protocol/invitation-writes.ts';
 import { readSinceAfter } from '../protocol/read-since.ts';
 import type { GuestServer } from './guest-server.ts';
 import { createInvitationsView, guestKeysIn, invitationsIn } from './invitation-list.ts';
@@ -103,18 +103,17 @@ export class Invitations<V> {
     const timeLeft = this.#startTimeout(options);
     const invitation = INVITATION_ID.test(given) ? given : await this.#idOfLink(given, timeLeft());
     const key = invitationKeyOf(invitation);
-    const change: Instruction =
-      guest === null
-        ? { op: 'DELETE_PREFIX', key }
-        : { op: 'SET', key: removalKeyOf({ invitation, guest }), val: '1' };
+    const revoked = guest === null ? key : removalKeyOf({ invitation, guest });
+    const changes: Instruction[] =
+      guest === null ? revocationOf(key) : [{ op: 'SET', key: revoked, val: '1' }];
     const { applied, revision } = await this.server.data.commit(
-      [existenceOf(key), change],
+      [existenceOf(key), ...changes],
       timeLeft(),
       'first',
     );
     this.server.channelGate.onRevoked(revision);
     // Remember the revocation now, because the page may close before its mirror shows the change.
-    if (applied) this.server.revocations.add([change.key]);
+    if (applied) await this.server.remember([revoked], []);
     return applied;
   }
 
@@ -173,7 +172,7 @@ export class Invitations<V> {
     data.checkVersion(instructions);
     const { applied, revision } = await data.commit(instructions, timeout, 'first');
     channelGate.onRevoked(revision);
-    if (applied) this.server.updates.add([updated]);
+    if (applied) await this.server.remember([], [updated]);
     return applied;
   }
 

@@ -1,7 +1,7 @@
 import { sleep } from '../../../../shared/base/clock.ts';
 import type { Instruction } from '../../../../core/kv/instruction.ts';
 import { rangeOfPrefix } from '../../../../core/kv/range.ts';
-import { NAMES_PREFIX } from '../../contract/room-keys.ts';
+import { MAX_TOMBSTONES, NAMES_PREFIX, REVOKED_PREFIX } from '../../contract/room-keys.ts';
 import { unchangedIn, type ItemView } from '../../../../node/contract/item-view.ts';
 import type { Mirror } from '../../data/views/mirror.ts';
 import type { SharedData } from '../../../../tab/data/writes/shared-data.ts';
@@ -20,8 +20,8 @@ interface Leftover {
 }
 
 /**
- * Deletes the receipts of revoked or removed guests, and the names of deleted invitations. An ended grant never becomes
- * valid again, so deleting a receipt cannot make a call run twice. Only the leader does this.
+ * Deletes the receipts of revoked or removed guests, the names of deleted invitations, and the oldest tombstones. An
+ * ended grant never becomes valid again, so deleting a receipt cannot make a call run twice. Only the leader does this.
  */
 export class LeftoverCollector<V> {
   /** The mirrored invitation keys. They may be stale, in which case the commit's conditions fail. */
@@ -114,5 +114,8 @@ function leftoversIn(
   }
   // Delete a name only if it is unchanged, because a new invitation may take it before this commit.
   for (const key of unusedNames) leftovers.push({ key, condition: unchangedIn(items, key) });
+  const tombstones = [...items.values()].filter(({ key }) => key.startsWith(REVOKED_PREFIX));
+  const oldest = tombstones.sort((one, other) => other.revision - one.revision).slice(MAX_TOMBSTONES);
+  for (const { key } of oldest) leftovers.push({ key, condition: unchangedIn(items, key) });
   return leftovers;
 }

@@ -40,15 +40,18 @@ export function checkInvitations(items: ReadonlyMap<string, string>, checksum: u
 
 /**
  * Applies `revocations` to a backup's `items`. An invitation's key deletes that invitation and its guest removals. A
- * guest removal's key is added if its invitation still exists. All other keys are ignored.
+ * guest removal's key is added if its invitation still exists. All other keys are ignored. Returns the keys of the
+ * deleted invitations.
  */
-export function applyRevocations(items: Map<string, string>, revocations: readonly string[]): void {
+export function applyRevocations(items: Map<string, string>, revocations: readonly string[]): string[] {
   const revoked = new Set(revocations);
+  const deleted = [...revoked].filter((key) => items.has(key) && parentOfRemoval(key) === null);
   for (const key of items.keys()) if (revoked.has(parentOfRemoval(key) ?? key)) items.delete(key);
   for (const key of revoked) {
     const invitation = parentOfRemoval(key);
     if (invitation !== null && items.has(invitation)) items.set(key, '1');
   }
+  return deleted;
 }
 
 /** Removes the rights that later updates have removed from a backup's invitations. */

@@ -1,7 +1,7 @@
 import { encodeTransaction } from '../../../../core/kv/instruction.ts';
 import { KeyValueMachine } from '../../../../core/kv/machine.ts';
 import { GUESTS, RESERVED, TRANSIENT } from '../../../../core/kv/reserved.ts';
-import { ANCESTORS_KEY, ORIGIN_KEY } from '../../contract/room-keys.ts';
+import { ANCESTORS_KEY, ORIGIN_KEY, RESTORED_AT_KEY, tombstoneKeyOf } from '../../contract/room-keys.ts';
 import { CLUSTER_VERSION } from '../../../../core/common/cluster-version.ts';
 import { crc32 } from '../../../../core/raft/checksum.ts';
 import { MAX_STATE_BYTES } from '../../../../core/raft/log-entry.ts';
@@ -121,13 +121,18 @@ class BackupReader {
     return record['end'] === true ? this.#takeEnd(record) : this.#takeKey(record);
   }
 
-  finish(createId: () => string, { revocations = [], updates = [] }: RestoreOptions): BootstrapState {
+  finish(createId: () => string, options: RestoreOptions): BootstrapState {
+    const { revocations = [], updates = [], restoredAt = 1 } = options;
     if (this.#stage !== 'end') throw rejection(this.#stage === 'header' ? 'it is empty' : TRUNCATED);
-    applyRevocations(this.#invitations, revocations);
+    const revoked = applyRevocations(this.#invitations, revocations);
     applyUpdates(this.#invitations, updates);
     const origin = createId();
     let revision = 1;
-    if (this.#invitations.size > 0) this.#set(ORIGIN_KEY, origin, revision);
+    if (this.#invitations.size > 0) {
+      this.#set(ORIGIN_KEY, origin, revision);
+      this.#set(RESTORED_AT_KEY, String(restoredAt), revision);
+    }
+    for (const key of revoked) this.#set(tombstoneKeyOf(key), '1', revision);
     // Give each invitation its own revision, because invitations are listed in revision order.
     for (const [key, value] of this.#invitations) {
       revision += 1;

@@ -1,7 +1,7 @@
 import { expect, vi, type Mock } from 'vitest';
 import type { Instruction } from '../../../../../src/core/kv/instruction.ts';
 import { isWithin, rangeOfBounds, rangeOfPrefix, type KeyRange } from '../../../../../src/core/kv/range.ts';
-import { GUESTS } from '../../../../../src/core/kv/reserved.ts';
+import { GUEST_STATE } from '../../../../../src/rooms/library/contract/room-keys.ts';
 import type { WatchMessage, WatchResponse, WatchScope } from '../../../../../src/node/contract/contract.ts';
 import type { ItemView } from '../../../../../src/node/contract/item-view.ts';
 import { APP_DEFAULTS } from '../../../../../src/shared/config/node-config.ts';
@@ -75,7 +75,7 @@ export class FakeData {
 
   open(scope: WatchScope, unpack: Unpack<WatchMessage>): Watch<WatchMessage> {
     const watch = new NodeWatch(scope, unpack);
-    if ('prefix' in scope && scope.prefix === GUESTS) this.#feed(watch);
+    if ('prefix' in scope && scope.prefix === GUEST_STATE) this.#feed(watch);
     else this.watches.push(watch);
     return watch.reader;
   }
@@ -111,7 +111,7 @@ export class FakeData {
       else this.stored.set(key, { key, value, revision, createdRevision, version: version + 1 });
     }
     const changes = written
-      .filter(({ key }) => key.startsWith(GUESTS))
+      .filter(({ key }) => key.startsWith(GUEST_STATE))
       .map((each) => ({ ...each, revision, previous: null }));
     if (changes.length > 0 && !this.isMirrorStale)
       for (const mirror of this.mirrors) void mirror.push({ type: 'changes', revision, changes });
@@ -123,7 +123,7 @@ export class FakeData {
     return this.mirror.push({
       type: 'state',
       revision: this.revision,
-      items: this.read(rangeOfPrefix(GUESTS)),
+      items: this.read(rangeOfPrefix(GUEST_STATE)),
     });
   }
 

@@ -23,6 +23,8 @@ import {
 import { Invitations } from '../../../../../src/rooms/library/guests/server/invitations.ts';
 import type { ChannelPacket } from '../../../../../src/rooms/library/topics/channel-packet.ts';
 import { PAGE_LIMITS } from '../../../../../src/rooms/library/contract/page-limits.ts';
+import { revocationsOf } from '../../../../../src/rooms/library/member/known-revocations.ts';
+import { fakeRecords } from '../../member/fake-records.ts';
 import { FakeData, settle } from './fake-data.ts';
 
 export const KEYS = { address: 'a'.repeat(65), secret: 'secret' };
@@ -159,6 +161,7 @@ export function fakeMember(setup: Partial<GuestServerSetup> = {}) {
       getItem: (key: string) => storage.get(key) ?? null,
       setItem: storage.set.bind(storage),
     },
+    records: fakeRecords(),
     createSecret: () => digestOf(String((secrets += 1))),
     deriveKeys: vi.fn((secret: string, app: string) => Promise.resolve({ clusterId: `${app}/${secret}` })),
   };
@@ -211,6 +214,14 @@ export function fakeMember(setup: Partial<GuestServerSetup> = {}) {
     return link;
   }
 
+  /** The revocations that the browser has recorded for the room. */
+  async function known() {
+    const [record = expect.unreachable()] = await revocationsOf(platform as never, [
+      supervisor.keys.clusterId,
+    ]);
+    return record;
+  }
+
   function dial(): FakeWire {
     const wire = new FakeWire();
     const [, , onWire] = network.listen.mock.lastCall ?? expect.unreachable();
@@ -241,7 +252,7 @@ export function fakeMember(setup: Partial<GuestServerSetup> = {}) {
     sharedClock,
     channels,
   };
-  return { ...fakes, onNotice, server, invitations, report, invite, dial, join };
+  return { ...fakes, onNotice, server, invitations, known, report, invite, dial, join };
 }
 
 export function helloOf(link: string, name = 'ada', tabName = 'first') {

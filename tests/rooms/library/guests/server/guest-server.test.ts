@@ -170,31 +170,31 @@ describe('a member', () => {
 
 describe('a member remembers', () => {
   test('the revocations and removals of other members', async () => {
-    const { server, data, invite, link } = await withInvitation();
+    const { known, data, invite, link } = await withInvitation();
     await invite({ name: 'kept' });
     await data.set(`${keyOf(link)}/guest`, '1');
     await data.set(keyOf(link), null);
-    expect(server.revocations.keys).toEqual([`${keyOf(link)}/guest`, keyOf(link)]);
+    expect((await known()).keys).toEqual([`${keyOf(link)}/guest`, keyOf(link)]);
   });
 
   test('no revocation for an invitation that is missing from a replaced state', async () => {
-    const { server, data, link } = await withInvitation();
+    const { known, data, link } = await withInvitation();
     data.stored.delete(keyOf(link));
     await data.reloadMirror();
-    expect(server.revocations.keys).toEqual([]);
+    expect((await known()).keys).toEqual([]);
   });
 
   test('no removal for a removal key that is deleted', async () => {
-    const { server, data, link } = await withInvitation();
+    const { known, data, link } = await withInvitation();
     await data.set(`${keyOf(link)}/guest`, null);
-    expect(server.revocations.keys).toEqual([]);
+    expect((await known()).keys).toEqual([]);
   });
 
   test('the updates of other members', async () => {
-    const { server, data, link } = await withInvitation();
+    const { known, data, link } = await withInvitation();
     const update = { terms: { id: idOf(link), expiresAt: null }, updatedAt: 7 };
     await data.set(keyOf(link), JSON.stringify(update));
-    expect(server.updates.all).toMatchObject([update]);
+    expect((await known()).updates).toMatchObject([update]);
   });
 });
 

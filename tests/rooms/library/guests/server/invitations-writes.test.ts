@@ -115,32 +115,32 @@ describe('invite', () => {
 
 describe('an update', () => {
   test('is dated with the cluster time, and always later than the previous one', async () => {
-    const { server, invite } = await withInvitation(NAMED);
+    const { known, invite } = await withInvitation(NAMED);
     await invite(UPDATE);
-    expect(server.updates.all).toMatchObject([{ updatedAt: 1000 }]);
+    expect((await known()).updates).toMatchObject([{ updatedAt: 1000 }]);
     await invite({ ...UPDATE, label: 'newer' });
-    expect(server.updates.all).toMatchObject([{ updatedAt: 1001 }]);
+    expect((await known()).updates).toMatchObject([{ updatedAt: 1001 }]);
   });
 
   test('is known to its tab before the mirror shows it', async () => {
-    const { server, data, channels, invite } = await withInvitation(NAMED);
+    const { known, data, channels, invite } = await withInvitation(NAMED);
     data.isMirrorStale = true;
     await invite(UPDATE);
-    expect(server.updates.all).toMatchObject([{ terms: { label: 'new' } }]);
+    expect((await known()).updates).toMatchObject([{ terms: { label: 'new' } }]);
     expect(channels.grantsRevision()).toBe(data.revision);
   });
 
   test.each(['new', null])(
     'to the label %j creates a new invitation after a concurrent revocation',
     async (label) => {
-      const { server, data, invite, link } = await withInvitation(NAMED);
+      const { known, data, invite, link } = await withInvitation(NAMED);
       const release = hold(data.commit);
       const done = invite({ ...NAMED, update: true, ...(label !== null && { label }) });
       await settle();
       await data.set(keyOf(link), null);
       await release();
       expect(await done).not.toBe(link);
-      expect(server.updates.all).toEqual([]);
+      expect((await known()).updates).toEqual([]);
     },
   );
 
@@ -175,17 +175,17 @@ describe('an update', () => {
 
 describe('revoke', () => {
   test('is known to its tab before the mirror shows it', async () => {
-    const { server, data, channels, invitations, link } = await withInvitation();
+    const { known, data, channels, invitations, link } = await withInvitation();
     data.isMirrorStale = true;
     expect(await invitations.revoke(idOf(link), undefined)).toBe(true);
-    expect(server.revocations.keys).toEqual([keyOf(link)]);
+    expect((await known()).keys).toEqual([keyOf(link)]);
     expect(channels.grantsRevision()).toBe(data.revision);
   });
 
   test('remembers nothing for an unknown invitation', async () => {
-    const { server, invitations } = await withInvitation();
+    const { known, invitations } = await withInvitation();
     expect(await invitations.revoke(digestOf('unknown'), {})).toBe(false);
-    expect(server.revocations.keys).toEqual([]);
+    expect((await known()).keys).toEqual([]);
   });
 
   test('commits ahead of other calls, within its timeout', async () => {

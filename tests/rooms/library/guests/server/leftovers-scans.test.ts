@@ -1,5 +1,9 @@
 import { expect, test } from 'vitest';
-import { NAMES_PREFIX } from '../../../../../src/rooms/library/contract/room-keys.ts';
+import {
+  MAX_TOMBSTONES,
+  NAMES_PREFIX,
+  REVOKED_PREFIX,
+} from '../../../../../src/rooms/library/contract/room-keys.ts';
 import { LeftoverCollector } from '../../../../../src/rooms/library/guests/server/leftovers.ts';
 import { RECEIPTS_PREFIX } from '../../../../../src/rooms/library/seam/action-protocol.ts';
 import { hold } from './fake-data.ts';
@@ -36,6 +40,16 @@ test('a revocation deletes the name and all guests’ receipts, with one local s
   expect(kept()).toEqual(receipts.slice(2));
   expect(data.stored.has(NAME_KEY)).toBe(false);
   expect(scans()).toEqual([[expect.anything(), { consistency: 'local' }]]);
+});
+
+test('a leader deletes the oldest tombstone once there are too many', async () => {
+  const { data, report } = await withInvitation();
+  const keys = Array.from({ length: MAX_TOMBSTONES + 1 }, (_, at) => REVOKED_PREFIX + String(at));
+  for (const [at, key] of keys.entries())
+    data.stored.set(key, { key, value: '1', revision: at, createdRevision: at, version: 1 });
+  await data.reloadMirror();
+  await report({ role: 'leader' });
+  expect(keys.filter((key) => !data.stored.has(key))).toEqual(keys.slice(0, 1));
 });
 
 test('a new invitation causes no scan', async () => {
