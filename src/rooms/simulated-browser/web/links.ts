@@ -18,6 +18,7 @@ export class SimLinks {
   readonly server: SimServer;
   readonly sockets = new Set<SimSocket>();
   readonly connections = new Map<string, SimConnection>();
+  #onRefused: (() => void) | null = null;
 
   constructor(
     private readonly time: VirtualTime,
@@ -42,6 +43,7 @@ export class SimLinks {
       openSocket: () => {
         const socket = new SimSocket(page, browser, this.paths, this.server);
         this.sockets.add(socket);
+        this.#onRefused?.();
         return socket as never;
       },
       openBroadcast: (name) => this.openBroadcast(page, browser, name),
@@ -64,6 +66,21 @@ export class SimLinks {
     const all = browser.broadcasts.get(name) ?? new Set();
     browser.broadcasts.set(name, all);
     return new SimBroadcast(thread, all, () => this.paths.arrivalBetween(browser, browser)) as never;
+  }
+
+  /** Takes the signaling server down without notice. `onRefused` is called for each socket that this affects. */
+  stopServer(onRefused: () => void): void {
+    this.paths.isServerDown = true;
+    this.#onRefused = onRefused;
+    for (const socket of this.sockets) {
+      if (!socket.hasEnded) onRefused();
+      socket.end();
+    }
+  }
+
+  startServer(): void {
+    this.paths.isServerDown = false;
+    this.#onRefused = null;
   }
 
   /** Breaks a page's WebRTC connections and its sockets, or only one kind. Both ends are told. */

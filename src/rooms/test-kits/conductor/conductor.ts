@@ -103,6 +103,10 @@ export abstract class Conductor<H extends object, S extends SessionTab = Session
     return this.#start(book.block(`blockDirect(${names.join(', ')})`, ends));
   }
 
+  stopSignaling(): Promise<T.Fault> {
+    return this.#start(this.session.book.stopSignaling());
+  }
+
   async heal(): Promise<void> {
     await this.stopNemeses();
     this.session.book.remove();

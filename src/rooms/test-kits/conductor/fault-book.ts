@@ -9,7 +9,7 @@ import {
   type FaultView,
 } from '../contract/contract.ts';
 
-/** The fault rules or the direct-path block created by one call, such as `partition`. */
+/** The fault rules, the direct-path block or the outage created by one call, such as `partition`. */
 export interface BookedFault {
   readonly what: string;
   readonly ids: readonly string[];
@@ -49,10 +49,21 @@ export class FaultBook {
     return { what, ids: [id] };
   }
 
-  /** Removes the given rules and blocks, or all of them by default. */
+  stopSignaling(): BookedFault {
+    const id = `outage:${(this.#lastId += 1)}`;
+    this.#change({ outages: [...this.view.outages, { id }] });
+    return { what: 'stopSignaling()', ids: [id] };
+  }
+
+  /** Removes the given faults, or all of them by default. */
   remove(ids?: readonly string[]): void {
     const stays = ({ id }: { readonly id: string }): boolean => ids?.includes(id) === false;
-    this.#change({ rules: this.view.rules.filter(stays), blocks: this.view.blocks.filter(stays) });
+    const { rules, blocks, outages } = this.view;
+    this.#change({
+      rules: rules.filter(stays),
+      blocks: blocks.filter(stays),
+      outages: outages.filter(stays),
+    });
   }
 
   setTab(member: string, tab: string): void {

@@ -44,6 +44,8 @@ export interface TestSessionDeps {
   digestOf(text: string): string;
   /** Called when the test changes something, and when a call succeeds. */
   onProgress?(): void;
+  /** Applies the faults that a kit injects outside its pages. */
+  onPublish?(book: FaultBook): void;
 }
 
 /** Collects the reports from one test's pages, and sends the active faults to those pages. */
@@ -84,8 +86,8 @@ export class TestSession {
       },
       introduce: async (id) => {
         this.book.setPage(id, tab);
-        const { blocks, rules } = this.book.view;
-        if (blocks.length + rules.length > 0) await this.publish();
+        const { blocks, rules, outages } = this.book.view;
+        if (blocks.length + rules.length + outages.length > 0) await this.publish();
       },
       report: (report) => {
         if (report.type === 'hit') this.book.onHit(report.rule);
@@ -105,6 +107,7 @@ export class TestSession {
 
   /** Sends the active faults to all pages, and resolves once their nodes apply them. */
   async publish(): Promise<void> {
+    this.deps.onPublish?.(this.book);
     await this.#tellAll((agent) => agent.setView(this.book.view));
   }
 

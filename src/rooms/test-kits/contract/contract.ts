@@ -30,11 +30,13 @@ export interface FaultView {
   /** The name of the tab that runs each member, by the member's id. */
   readonly tabs: Readonly<Record<string, string>>;
   readonly blocks: readonly DirectBlock[];
+  /** The signaling server is down while this list is not empty. */
+  readonly outages: readonly { readonly id: string }[];
   /** Maps the id that each page uses for its connections to the name of its tab. */
   readonly pages: Readonly<Record<string, string>>;
 }
 
-export const NO_FAULTS: FaultView = { version: 0, rules: [], tabs: {}, blocks: [], pages: {} };
+export const NO_FAULTS: FaultView = { version: 0, rules: [], tabs: {}, blocks: [], outages: [], pages: {} };
 
 /** The conductor's response to a starting node. `run` counts the member's starts, for the trace. */
 export interface Registration {
@@ -71,7 +73,7 @@ export interface InitialItem extends ItemView {
 }
 
 export type KitNodeReport =
-  /** Sent the first time that a rule affects a message, or a block affects a pair of pages. */
+  /** Sent the first time that a rule affects a message, a block affects a pair of pages, or an outage a socket. */
   | { readonly type: 'hit'; readonly rule: string }
   | { readonly type: 'founded'; readonly cluster: string; readonly items: readonly InitialItem[] }
   | { readonly type: 'trace'; readonly member: string; readonly chunk: TraceChunk };

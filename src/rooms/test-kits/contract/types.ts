@@ -86,7 +86,7 @@ export interface Verified {
 /**
  * Methods that inject faults and check the results. A call that starts a fault resolves once all nodes apply it.
  *
- * Faults do not affect signaling or a tab's closing notification.
+ * Only `stopSignaling` affects signaling, and no fault affects a tab's closing notification.
  *
  * They apply between guests and members too, except for `duplicate`, `reorder` and `blockDirect`. That connection is
  * reliable and ordered, so a dropped or held message is retried every 200 ms and blocks later ones. Include guests in
@@ -115,7 +115,15 @@ export interface Faults<T> {
    * to two tabs in the same room.
    */
   blockDirect(...tabs: T[] | [Between<T>]): Promise<Fault>;
-  /** Heals all message faults, unblocks all paths, and stops the nemesis. */
+  /**
+   * Takes the signaling server down for all members and guests, including those that open later. Direct connections
+   * stay open, and relayed ones end. A tab that opens or reloads finds only the tabs of its own browser.
+   *
+   * Real tabs still load the app, as they would from a service worker, because only their signaling sockets are closed.
+   * Tabs retry for themselves, so they reconnect up to five seconds after the fault is healed.
+   */
+  stopSignaling(): Promise<Fault>;
+  /** Heals all message faults, unblocks all paths, restores signaling, and stops the nemesis. */
   heal(): Promise<void>;
   /** Ends the tab's worker in the middle of its work. The library starts another one. */
   crashWorker(tab: T): Promise<void>;

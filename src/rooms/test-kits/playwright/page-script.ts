@@ -12,6 +12,7 @@ import {
   type WorkerMessage,
 } from './bridge.ts';
 import { ReportOutbox } from './outbox.ts';
+import { SignalingSockets } from './signaling-sockets.ts';
 
 // Runs in each frame before the app's scripts.
 
@@ -30,6 +31,11 @@ const uplink: Uplink = {
   report: (report) => outbox.add(report),
 };
 const agent = new PageAgent(uplink, now, documentId);
+const sockets = new SignalingSockets(
+  () => uplink.introduce(documentId),
+  (rule) => uplink.report({ type: 'hit', rule }),
+);
+sockets.install();
 
 function startWorker(): NodeWorker {
   const worker = new Worker(new URL(WORKER_PATH, location.origin), { type: 'module', name: 'tabraft' });
@@ -63,6 +69,7 @@ function startWorker(): NodeWorker {
 const hook: TestHook = {
   adjust: (given) => {
     const setup = agent.withFaults(given);
+    sockets.add(setup.network.signalingUrl);
     return {
       ...setup,
       ...(bridge[KEEPER] && { keeper: true }),
@@ -70,12 +77,24 @@ const hook: TestHook = {
       onCreated: (cluster, tab) => agent.attach(cluster, tab),
     };
   },
-  adjustGuestNetwork: (network, clock) => agent.wires.wrapGuestSide(network, clock),
+  adjustGuestNetwork: (given, clock) => {
+    const network = agent.wires.wrapGuestSide(given, clock);
+    return {
+      ...network,
+      search: (address, options, onChange) => {
+        sockets.add(options.signalingUrl);
+        return network.search(address, options, onChange);
+      },
+    };
+  },
   adjustGuest: (guest, options) => void agent.attachGuest(guest, options),
 };
 
 const calls: AgentCalls = {
-  setView: (view) => agent.setView(view),
+  setView: (view) => {
+    sockets.setView(view);
+    return agent.setView(view);
+  },
   act: (action) => agent.act(action),
   statuses: () => agent.statuses(),
   readBack: (cluster, keys) => agent.readBack(cluster, keys),

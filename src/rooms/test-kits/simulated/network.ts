@@ -6,7 +6,9 @@ import { SimBrowser } from '../../simulated-browser/device/browser.ts';
 import { TabNetwork } from '../../simulated-browser/network.ts';
 import type { DurationRange } from '../../../sim/threads/virtual-time.ts';
 import { digestOf } from '../../simulated-browser/web/cipher.ts';
+import type { SimLinks } from '../../simulated-browser/web/links.ts';
 import { checkOptions, Conductor, countOf } from '../conductor/conductor.ts';
+import type { FaultBook } from '../conductor/fault-book.ts';
 import { TestSession } from '../conductor/session.ts';
 import { AppTime } from './app-time.ts';
 import { SimulatedBrowser } from './browser.ts';
@@ -70,6 +72,7 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
       realNow: () => performance.now(),
       digestOf,
       onProgress: () => running.onProgress(),
+      onPublish: (book) => applyOutages(book, network.links),
     });
     super(session, ['freeze', 'thaw', 'open-tab']);
     this.seed = seed;
@@ -201,6 +204,15 @@ export class SimulatedNetwork extends Conductor<TestTab> implements TestNetwork 
     this.add(tab, tab.inSession());
     return tab;
   }
+}
+
+function applyOutages(book: FaultBook, links: SimLinks): void {
+  const { outages } = book.view;
+  if (outages.length === 0) links.startServer();
+  else
+    links.stopServer(() => {
+      for (const { id } of outages) book.onHit(id);
+    });
 }
 
 function spanOf(given: number | DurationRange): DurationRange {
