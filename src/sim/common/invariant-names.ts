@@ -119,6 +119,7 @@ export const INVARIANTS = {
   announced: 'an announcement ends with its tab',
   advised: 'following the advice leads to one room',
   noThirdRoom: 'no advice founds a room while another side answers',
+  needlessFork: 'no tab is advised to start anew while the browsers of a majority are open',
   keepsWrites: 'no advice drops a write unasked',
   recoverable: 'each write that a browser had stays in a room or in a rollback',
   needlessDrop: 'a tab is advised to drop writes only if another side has writes too',

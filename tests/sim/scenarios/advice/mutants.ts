@@ -6,6 +6,7 @@ import { Lineage } from '../../../../src/rooms/library/successors/lineage.ts';
 import { SuccessorAnnouncer } from '../../../../src/rooms/library/successors/successor-announcer.ts';
 import { Fingerprinter } from '../../../../src/rooms/library/worker/copies/fingerprinter.ts';
 import { Rollbacks, type RollbackStore } from '../../../../src/rooms/library/rollbacks/rollbacks.ts';
+import { Mesh } from '../../../../src/tab/mesh/mesh.ts';
 import { both, patch, type TabMutant } from '../tabs/patch.ts';
 
 const NOTHING = (): void => undefined;
@@ -40,6 +41,12 @@ const BUGS: readonly TabMutant[] = [
       'dismissFork',
       (dismissFork, cluster) => () => (cluster.status.hasQuorum ? dismissFork() : cluster.startAnew()),
     ),
+  },
+  {
+    name: 'trusts-first-list',
+    breaks: 'no tab is advised to start anew while the browsers of a majority are open',
+    bug: 'a tab takes the others for closed before they have reconnected to the signaling server',
+    patchTabs: patch(Mesh.prototype, 'listedMembers', (listed) => () => listed().filter((id) => id !== null)),
   },
   {
     name: 'join-drops-writes',

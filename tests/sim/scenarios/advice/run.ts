@@ -4,6 +4,7 @@ import { checkIdleTabs } from '../../workload/idle-tabs.ts';
 import { isReady } from '../days/judge.ts';
 import { DayRoom } from '../days/room.ts';
 import { Owner } from './owner.ts';
+import { SERVER_OUTAGE_EVENTS } from './server-outage.ts';
 import { describePage, Site, statusOf } from './site.ts';
 import { STORAGE_FAULTS } from './storage-faults.ts';
 import { ADVISED_TROUBLES, Troubles } from './troubles.ts';
@@ -20,6 +21,7 @@ const PAUSES_MS = [0, 1000, 3000, 10_000];
 export const MUST_HAPPEN_WITH_ADVICE = [
   ...ADVISED_TROUBLES,
   ...HABITS,
+  ...SERVER_OUTAGE_EVENTS,
   ...STORAGE_FAULTS,
   'rollback saved',
   ...['reload', 'follow-message', 'ask-owner', 'start-anew'].map((advice) => `advice ${advice}`),

@@ -2,6 +2,7 @@ import type { SimProfile } from '../../../../src/rooms/simulated-browser/device/
 import { isReady } from '../days/judge.ts';
 import { APP, type DayPerson, type DayRoom } from '../days/room.ts';
 import type { Owner } from './owner.ts';
+import { strikeServer } from './server-outage.ts';
 import type { Site } from './site.ts';
 import type { Users } from './users.ts';
 
@@ -9,6 +10,7 @@ export const ADVISED_TROUBLES = [
   'shift',
   'started anew offline',
   'unused successor',
+  'server outage',
   'keeper lost',
   'browser restored',
   'browser copied',
@@ -58,6 +60,8 @@ export class Troubles {
       'shift',
       'started anew offline',
       'unused successor',
+      'server outage',
+      'server outage',
     ];
     // Someone else must be left to get the advice.
     if (room.keepers.length > 0 && room.people.length > 1) possible.push('keeper lost');
@@ -99,6 +103,8 @@ export class Troubles {
       case 'started anew offline':
       case 'unused successor':
         return this.#startAnewOffline(trouble === 'unused successor');
+      case 'server outage':
+        return strikeServer(room, site);
       case 'keeper lost': {
         const keeper = room.pick(room.keepers);
         site.depart([keeper]);
