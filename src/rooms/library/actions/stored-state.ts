@@ -114,9 +114,9 @@ type EncodedFailure = readonly [number: number, timer: string, action: string, e
 const NO_RECEIPT: Receipt = { last: 0, at: 0, outcomes: {} };
 
 /** Caches parsed values by item object. A write to a key creates a new item, so entries never become stale. */
-const parsed = new WeakMap<ItemView, unknown>();
+const parsed = new WeakMap<object, unknown>();
 
-function parse(item: ItemView): unknown {
+function parse(item: Pick<ItemView, 'value'>): unknown {
   if (!parsed.has(item)) parsed.set(item, JSON.parse(item.value));
   return parsed.get(item);
 }
@@ -157,7 +157,7 @@ function decodeTimer({ run, at, caller, invitation, retry }: EncodedTimer): Sche
 }
 
 /** Returns the stored timer failures, oldest first. */
-export function failuresIn(item: ItemView | undefined): FailedTimer[] {
+export function failuresIn(item: Pick<ItemView, 'value'> | undefined): FailedTimer[] {
   const encoded = item === undefined ? [] : (parse(item) as EncodedFailure[]);
   return encoded.map(([number, timer, action, error]) => ({ number, timer, action, error }));
 }

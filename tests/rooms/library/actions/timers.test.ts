@@ -93,6 +93,23 @@ it(
 );
 
 it(
+  'each tab reports each failure once, even if one message of its node carries many commits',
+  inTabs(async (tabs) => {
+    const reports: string[][] = [[], [], []];
+    const all = await threeWith(tabs, (at) => ({
+      ...OPTIONS,
+      onTimerError: (_, { timer }) => reports[at]?.push(timer),
+    }));
+    const ids = Array.from({ length: 60 }, (_, at) => `timer ${at}`);
+    await Promise.all(ids.map((id, at) => all[1].run('set', id, 1000 + 20 * at, 'fail')));
+    await tabs.sleep(500);
+    all[2].tab.stallPorts(2500, () => true);
+    await tabs.sleep(5000);
+    expect(reports).toEqual([ids, ids, ids]);
+  }),
+);
+
+it(
   'timers are hidden from reads and watches, survive deleting all keys, and are backed up with the version',
   inTabs(async (tabs) => {
     const { tab, cluster, run, valueOf } = await openWith(tabs, OPTIONS);

@@ -12,7 +12,15 @@ export class TimerFailureReporter {
 
   /** Reports any new failures. Call this after each mirror change. */
   review(): void {
-    const failures = failuresIn(this.context.mirror.items.get(FAILURES_KEY));
+    const { changes, items } = this.context.mirror;
+    // One message can carry several commits, each of which has replaced the list of the one before.
+    for (const { key, value } of changes)
+      if (key === FAILURES_KEY && this.#lastKnown !== null)
+        this.#report(value === null ? [] : failuresIn({ value }));
+    this.#report(failuresIn(items.get(FAILURES_KEY)));
+  }
+
+  #report(failures: readonly FailedTimer[]): void {
     const lastKnown = this.#lastKnown;
     this.#lastKnown = failures.at(-1)?.number ?? 0;
     // Do not report the failures found on the initial load, because they happened before this tab opened.

@@ -1,3 +1,4 @@
+import type { StoredChange } from '../../../../core/kv/history.ts';
 import {
   isInside,
   rangeOfBounds,
@@ -51,6 +52,8 @@ export class Mirror {
   readonly items = new Map<string, ItemView>();
   /** Maps each key that the last message may have changed to its previous item, or to undefined if the key is new. */
   readonly changed = new Map<string, ItemView | undefined>();
+  /** Each change in the last message, in order, including values that `items` has already replaced. */
+  changes: readonly StoredChange[] = [];
   /** The mirrored scopes. Empty before the first message. */
   scopes: readonly WindowScope[] = [];
   /** The `scopes` that are fully mirrored. It stays empty until a message reports scopes added with `watchAlso`. */
@@ -185,6 +188,7 @@ export class Mirror {
     this.standing = standing;
     this.changed.clear();
     this.wasReplaced = message.type === 'state';
+    this.changes = message.type === 'state' ? [] : message.changes;
     this.changedInRoom = message.changedKeys;
     // A restarted node can be behind this mirror, so ignore a lower revision unless the message replaces the whole
     // state.
