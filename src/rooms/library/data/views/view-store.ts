@@ -146,7 +146,13 @@ export function createStore<T extends object>(
       const current = getSnapshot();
       if (listeners.size === 0) notified = current;
       listeners.add(each);
-      listener(current);
+      try {
+        listener(current);
+      } catch (error) {
+        // The caller gets no function with which to unsubscribe.
+        listeners.delete(each);
+        throw error;
+      }
       return () => void listeners.delete(each);
     },
     publish,

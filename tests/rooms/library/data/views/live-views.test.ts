@@ -1,10 +1,26 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { LiveView, Snapshot } from '../../../../../src/tab/api/types.ts';
 import { inTabs } from '../../../../support/sim-tabs.ts';
 
 const keysOf = (view: LiveView<string>): string[] => view.getSnapshot().entries.map(({ key }) => key);
 
 describe('a view', () => {
+  it(
+    'does not subscribe a listener that throws on its first call',
+    inTabs(async (tabs) => {
+      const [{ cluster }] = await tabs.gather('a');
+      const presence = cluster.presence('people');
+      const listener = vi.fn(() => {
+        throw new Error('no such element');
+      });
+      for (const view of [cluster.live({ prefix: 'k/' }), presence, cluster.liveInvitations()])
+        expect(() => view.subscribe(listener)).toThrow('no such element');
+      await Promise.all([cluster.put('k/a', '1'), presence.set('here'), cluster.invite({ read: ['k/'] })]);
+      await tabs.sleep(1000);
+      expect(listener).toHaveBeenCalledTimes(3);
+    }),
+  );
+
   it(
     'matches a direct read after each kind of change, including revisions and versions',
     inTabs(async (tabs) => {
