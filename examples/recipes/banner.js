@@ -33,7 +33,7 @@ export function showBanner(room) {
     button.hidden = !label || advice === 'start-anew';
     clearTimeout(timer);
     if (advice === 'start-anew') timer = setTimeout(() => (button.hidden = false), PATIENCE_MS);
-    offerRollback().catch(console.warn);
+    if ('rollbacks' in room) offerRollback().catch(console.warn); // a guest has none
   }
 
   async function offerRollback() {
