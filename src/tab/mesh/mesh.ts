@@ -121,6 +121,8 @@ export class Mesh {
   #unsealing = Promise.resolve();
   /** Cancels the grace period in which other pages may still be reconnecting to the server. Undefined outside it. */
   #cancelRejoining: (() => void) | undefined;
+  /** True if this page has failed to reach the signaling server since it last joined the room. */
+  #hasLostServer = false;
   #isDirectBlocked: (page: string) => boolean = () => false;
   #isClosed = false;
   readonly #stopListening: () => void;
@@ -380,6 +382,9 @@ export class Mesh {
     return new SignalingClient(this.web, options, {
       onState: (state) => {
         this.#signalingState = state;
+        if (state.state === 'lost') this.#hasLostServer = true;
+        // A page that loaded while the server was down has never been listed, so `#onPeers` cannot miss it.
+        if (state.state === 'connected' && this.#hasLostServer) this.#awaitRejoining();
         for (const page of this.#listed) this.#endCircuit(page);
         this.handlers.onSignaling(state);
       },
@@ -424,6 +429,7 @@ export class Mesh {
   #onPeers(pages: readonly string[]): void {
     const missing = [...this.#listed].filter((page) => !pages.includes(page));
     if (missing.length > 0) this.#awaitRejoining();
+    this.#hasLostServer = false;
     for (const page of missing) this.#onUnlisted(page);
     for (const page of pages) this.#onListed(page);
   }

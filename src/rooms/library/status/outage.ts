@@ -68,7 +68,9 @@ export function outageOf(status: RoomStatus, around: Surroundings): Outage {
   if (isElectionOverdue && hearsOfLeader) return outage('leader-unreachable');
   if (needed === 0) return outage(isElectionOverdue ? 'stalled' : 'election');
   if (whoMustReturn(ballot, afterReload).needed < needed) return outage('needs-reload');
-  const isCutOff = missing.some((voter) => mayBeOpen(voter, status, around)) && othersOf(status).length === 0;
+  const isSilent = (voter: Voter): boolean =>
+    mayBeOpen(voter, around) && voting?.left.includes(voter.id) !== true;
+  const isCutOff = missing.some(isSilent) && othersOf(status).length === 0;
   // If only keepers are missing, report `cut-off` only when this tab has also lost the signaling server. Being listed
   // by the server does not prove that a keeper is running: it may have hung or lost power.
   if (missing.length > 0 && missing.every(({ isKeeper }) => isKeeper))
@@ -76,13 +78,14 @@ export function outageOf(status: RoomStatus, around: Surroundings): Outage {
   return outage(isCutOff ? 'cut-off' : 'others-left');
 }
 
-/**
- * Whether the voter's tab may still be open: the signaling server lists it, lists an unidentified page, or is
- * unreachable.
- */
-function mayBeOpen({ id }: Voter, { voting }: RoomStatus, { signaling, listed }: Surroundings): boolean {
-  if (voting?.left.includes(id) === true) return false;
-  return ['lost', 'connecting'].includes(signaling.state) || listed.includes(id) || listed.includes(null);
+/** Whether the signaling server is unreachable, or its list of pages is incomplete or has an unidentified page. */
+export function mayAnyoneBeOpen({ signaling, listed }: Surroundings): boolean {
+  return ['lost', 'connecting'].includes(signaling.state) || listed.includes(null);
+}
+
+/** Whether the voter's tab may be open. Its goodbye proves nothing, because a page that reloads says goodbye too. */
+function mayBeOpen({ id }: Voter, around: Surroundings): boolean {
+  return mayAnyoneBeOpen(around) || around.listed.includes(id);
 }
 
 /**
@@ -94,7 +97,7 @@ export function mayBeSplit(status: RoomStatus, around: Surroundings): boolean {
     (around.newestLog ?? logViewOf(status)).ballot.flat().map((voter) => [voter.name, voter]),
   );
   const open = [...voters.values()].filter(
-    (voter) => missing.includes(voter.name) && mayBeOpen(voter, status, around),
+    (voter) => missing.includes(voter.name) && mayBeOpen(voter, around),
   );
   return open.length >= needed;
 }

@@ -8,6 +8,7 @@ import {
   awaitsSilentSibling,
   describeOutage,
   describeSilent,
+  mayAnyoneBeOpen,
   mayBeSplit,
   outageOf,
   type Outage,
@@ -129,6 +130,7 @@ function withoutMajority(message: string, cause: Outage['cause'], sources: Statu
   const isKeeperAway = cause === 'keeper-away';
   if (isKeeperAway && !(isKeeper && status?.role === 'joining')) return { message, advice: 'ask-owner' };
   if (move === null || move === 'start-anew') {
+    if (isKeeperAway && mayAnyoneBeOpen(sources)) return wait(message);
     if (isKeeperAway) return { message: `${message} ${KEEPER_LOST}`, advice: 'start-anew' };
     if (status === null || !mayBeSplit(status, sources))
       return { message: `${message} ${VOTERS_LOST}`, advice: 'start-anew' };
