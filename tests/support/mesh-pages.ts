@@ -23,6 +23,13 @@ function createPorts(): [MessagePort, MessagePort] {
   return ports;
 }
 
+interface PageCode {
+  /** The mesh of another release. */
+  readonly meshClass?: typeof Mesh;
+  /** True in a room. Such a page sends its greeting while a circuit is still opening. */
+  readonly comparesCopies?: boolean;
+}
+
 /** A page with a mesh, and without a node. */
 export class MeshPage {
   readonly mesh: Mesh;
@@ -47,8 +54,10 @@ export class MeshPage {
     readonly name: string,
     own: MeshWeb,
     options: MeshOptions,
+    { meshClass = Mesh, comparesCopies = false }: PageCode = {},
   ) {
     const host: LinkHost = {
+      comparesCopies,
       addChannel: (link) => {
         this.links.set(link, null);
         if (this.takesChannels) queueMicrotask(() => this.mesh.onLink({ type: 'taken', link }));
@@ -67,7 +76,7 @@ export class MeshPage {
       setCapabilities: (link, reads) => this.links.set(link, reads),
       probeLink: (link) => this.probed.push(link),
     };
-    this.mesh = new Mesh(own, options, host, {
+    this.mesh = new meshClass(own, options, host, {
       onChange: () => queueMicrotask(() => (this.#shown = JSON.stringify(this.mesh.peers()))),
       onSignaling: (state) => this.signaling.push(state),
       onConnected: (page) => this.greetings.push(`${nameOf(page)} connects`),
@@ -114,6 +123,7 @@ export class MeshPage {
 
 type Options = Partial<MeshOptions> & {
   readonly browser?: string;
+  readonly code?: PageCode;
   readonly web?: (web: MeshWeb) => Partial<MeshWeb>;
 };
 
@@ -138,12 +148,13 @@ export class MeshPages extends SteeredWeb {
   }
 
   /** Each page has a browser of its own by default. */
-  open(name: string, { browser = name, web: change, ...options }: Options = {}): MeshPage {
-    const web = this.webOf(name, browser);
+  open(name: string, { browser = name, web: change, code, ...options }: Options = {}): MeshPage {
+    const given = this.webOf(name, browser);
+    const web = { ...given, ...change?.(given) };
     const page = new MeshPage(
       this,
       name,
-      { ...web, ...change?.(web) },
+      web,
       {
         page: pageOf(name),
         memberId: memberOf(name),
@@ -153,6 +164,7 @@ export class MeshPages extends SteeredWeb {
         ...options,
         keys: { ...(options.keys ?? this.keys), crypto: web.crypto },
       },
+      code,
     );
     onTestFinished(() => page.mesh.close());
     return page;

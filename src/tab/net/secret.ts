@@ -1,3 +1,4 @@
+import { concatenate } from '../../core/common/bytes.ts';
 import { fromBase64Url, toBase64Url } from '../../shared/base/base64url.ts';
 import type { WebCrypto } from './web.ts';
 
@@ -7,7 +8,7 @@ import type { WebCrypto } from './web.ts';
  *
  * - the public cluster id, which also names the signaling room;
  * - the AES-256-GCM key that seals (encrypts and authenticates) signals between tabs;
- * - the keys of circuits.
+ * - the keys of circuits, which also depend on ephemeral keys.
  */
 
 export const SECRET_BYTES = 16;
@@ -40,7 +41,7 @@ export async function deriveKeys(
   const infoOf = (use: string): string => `${use}${app === null ? '' : ` of app ${app}`}`;
   const base = await baseKey(crypto, secret);
   const room = await crypto.subtle.deriveBits(hkdf(infoOf('room')), base, ROOM_BYTES * 8);
-  const sealKey = await deriveKey(crypto, secret, hkdf(infoOf('signaling')));
+  const sealKey = await deriveKey(crypto, base, hkdf(infoOf('signaling')));
   const roomId = await roomIdOf(secret, crypto);
   return { secret, clusterId: toBase64Url(new Uint8Array(room)), roomId, sealKey, crypto };
 }
@@ -51,27 +52,29 @@ export async function roomIdOf(secret: string, crypto: WebCrypto = globalThis.cr
   return new DataView(digest).getUint32(0).toString(16).padStart(8, '0');
 }
 
-/** The key for one direction of one circuit. `salt` has the fresh nonces of both ends. */
+/** The key for one direction of one circuit. `salt` has both ends' shares, and `shared` is their Diffie-Hellman secret. */
 export async function deriveCircuitKey(
   { secret, clusterId, crypto }: ClusterKeys,
   { from, to }: SignalEnvelope,
   salt: Uint8Array<ArrayBuffer>,
+  shared: Uint8Array,
 ): Promise<CryptoKey> {
-  return deriveKey(crypto, secret, hkdf(`circuit ${clusterId} ${from} ${to}`, salt));
+  const base = await baseKey(crypto, secret, shared);
+  return deriveKey(crypto, base, hkdf(`circuit ${clusterId} ${from} ${to}`, salt));
 }
 
-async function baseKey(crypto: WebCrypto, secret: string): Promise<CryptoKey> {
+async function baseKey(crypto: WebCrypto, secret: string, ...more: Uint8Array[]): Promise<CryptoKey> {
   const material = fromBase64Url(secret);
   if (material?.length !== SECRET_BYTES) throw new Error('a cluster’s secret has 128 bits');
-  return crypto.subtle.importKey('raw', material, 'HKDF', false, ['deriveBits', 'deriveKey']);
+  return crypto.subtle.importKey('raw', concatenate([material, ...more]), 'HKDF', false, [
+    'deriveBits',
+    'deriveKey',
+  ]);
 }
 
-async function deriveKey(crypto: WebCrypto, secret: string, parameters: HkdfParams): Promise<CryptoKey> {
+async function deriveKey(crypto: WebCrypto, base: CryptoKey, parameters: HkdfParams): Promise<CryptoKey> {
   const algorithm = { name: 'AES-GCM', length: 256 };
-  return crypto.subtle.deriveKey(parameters, await baseKey(crypto, secret), algorithm, false, [
-    'encrypt',
-    'decrypt',
-  ]);
+  return crypto.subtle.deriveKey(parameters, base, algorithm, false, ['encrypt', 'decrypt']);
 }
 
 function hkdf(info: string, salt = new Uint8Array()): HkdfParams {

@@ -6,11 +6,12 @@ import type { PortMessage } from '../../../node/transport/port.ts';
 import type { Web } from '../../net/web.ts';
 import { CreditWindow } from '../../../node/transport/credit-window.ts';
 import { Path } from '../../net/path.ts';
-import { deriveCircuitKey, type ClusterKeys, type SignalEnvelope } from '../../net/secret.ts';
+import type { ClusterKeys, SignalEnvelope } from '../../net/secret.ts';
+import { CircuitHandshake, hasEphemeralKey, type CircuitKeys } from './circuit-handshake.ts';
 
 /**
  * The payload types, stored in a payload's first byte. `open` and `answer` form the handshake, and each carries its
- * sender's nonce. `sealed` and `last` carry a record, which is a message encrypted with AES-GCM.
+ * sender's share. `sealed` and `last` carry a record, which is a message encrypted with AES-GCM.
  *
  * Both ends count the `sealed` records and use the count as the IV, so a replayed or reordered record fails to decrypt.
  */
@@ -25,7 +26,6 @@ const WANTS_ACK = 0x80;
  * is safe because at most one of them is sent.
  */
 const LAST_NUMBER = -1;
-const NONCE_BYTES = 16;
 /** The size of the timestamp in an ack. */
 const TIME_BYTES = 8;
 const MIN_WINDOW_BYTES = 32 * 1024;
@@ -72,13 +72,13 @@ export class Circuit extends Path {
   isOpen = false;
   bufferedBytes = 0;
 
-  readonly #nonce: Bytes;
-  /** The keys for sending and for receiving, or null until the other page's nonce arrives. */
-  #keys: Promise<[CryptoKey, CryptoKey]> | null = null;
+  readonly #handshake: CircuitHandshake;
+  /** Null until the other page's share arrives. */
+  #keys: Promise<CircuitKeys> | null = null;
   #sent = 0;
   #received = 0;
   /** WebCrypto is asynchronous. These promises keep the records in order. */
-  #sending = Promise.resolve();
+  #sending: Promise<void>;
   #receiving = Promise.resolve();
   readonly #window: CreditWindow;
   /** Records that are queued until the flow control window has room for them. */
@@ -95,7 +95,7 @@ export class Circuit extends Path {
 
   constructor(private readonly options: CircuitOptions) {
     super();
-    const { opening, web } = options;
+    const { opening, web, keys, envelope } = options;
     this.#window = new CreditWindow(web.clock, { minBytes: MIN_WINDOW_BYTES });
     web.clock.watchCounters?.(() =>
       this.isOpen
@@ -103,12 +103,16 @@ export class Circuit extends Path {
         : null,
     );
     this.link = createId(web.crypto);
-    this.#nonce = web.crypto.getRandomValues(new Uint8Array(NONCE_BYTES));
+    this.#handshake = new CircuitHandshake(keys, envelope, opening === null);
     this.#cancelPeriod = web.clock.after(PERIOD_MS, () => this.#onPeriod());
-    options.send(prefixed(opening === null ? Payload.open : Payload.answer, this.#nonce));
+    const type = opening === null ? Payload.open : Payload.answer;
+    this.#sending = this.#handshake.share.then((share) => options.send(prefixed(type, share)));
     if (opening === null) return;
-    this.#begin([opening.subarray(1), this.#nonce]);
-    // Send the greeting without waiting for the peer to authenticate. Only a page with the secret can decrypt it.
+    const share = opening.subarray(1);
+    this.#begin(share);
+    // The server may have sent this nonce, in order to decrypt the response once it has the cluster's secret.
+    if (!hasEphemeralKey(share)) return;
+    // Send the greeting without waiting for the peer's first record. Only the author of the share can decrypt it.
     if (options.preview !== undefined)
       this.#send(prefixed(Record.preview, new TextEncoder().encode(options.preview)));
     this.#linkWorker();
@@ -122,7 +126,7 @@ export class Circuit extends Path {
     const body = payload.subarray(1);
     if (this.#keys === null) {
       // Only an answer or a close is expected now. Ignore other payloads, which belong to an earlier circuit.
-      if (type === Payload.answer) this.#begin([this.#nonce, body]);
+      if (type === Payload.answer) this.#begin(body);
       else if (type === undefined) this.#end();
       return;
     }
@@ -182,11 +186,8 @@ export class Circuit extends Path {
   }
 
   /** Derives the keys and sends the first record, which proves to the peer that this page knows the secret. */
-  #begin(nonces: Bytes[]): void {
-    const { keys, envelope } = this.options;
-    const salt = concatenate(nonces);
-    const back = { from: envelope.to, to: envelope.from };
-    this.#keys = Promise.all([deriveCircuitKey(keys, envelope, salt), deriveCircuitKey(keys, back, salt)]);
+  #begin(share: Bytes): void {
+    this.#keys = this.#handshake.agree(share);
     this.#askForAck();
   }
 
