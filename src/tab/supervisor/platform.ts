@@ -131,6 +131,8 @@ export interface ExaminedReplica {
   readonly clusterId: string;
   readonly member: string;
   readonly seenIndex: number;
+  /** True if another tab was running the replica, and so may have written more. Releases up to 2.0.0 omit it. */
+  readonly wasInUse?: boolean;
 }
 
 /**

@@ -1,6 +1,6 @@
 import { memberLock } from '../../../node/platform/claim.ts';
 import { STORAGE_KEYS } from '../../../shared/base/storage-keys.ts';
-import type { ClusterKeys } from '../../../tab/net/secret.ts';
+import type { CatalogEntry } from '../../../tab/supervisor/platform.ts';
 import type { DiscardTerms } from '../contract/discard-terms.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import { DeletionLocks } from '../member/deletion-locks.ts';
@@ -26,33 +26,42 @@ export async function compareRelatives<V>(
   skipped: ReadonlySet<string>,
   warn: (text: string) => void,
 ): Promise<string[]> {
-  const { platform, app } = tab.setup;
   const inUse: string[] = [];
-  for (const { secret, successor } of await listRelatives(tab, run)) {
-    // Skip redirected rooms, because their replicas were already compared when the redirect was stored.
-    if (successor === undefined && !skipped.has(secret))
-      inUse.push(...(await compareRoom(tab, run, await platform.deriveKeys(secret, app), warn)));
-  }
+  for (const room of await listRelatives(tab, run))
+    if (mayHaveOwnWrites(room) && !skipped.has(room.secret))
+      inUse.push(...(await compareRoom(tab, run, room, warn)));
   return inUse;
 }
 
+/**
+ * A redirected room was compared when the redirect was stored. If a tab was still running it, a crash may have undone
+ * the note by which `Redirects` detects a later write, so only the replicas can tell.
+ */
+function mayHaveOwnWrites({ successor, examined = [] }: CatalogEntry): boolean {
+  return successor === undefined || examined.some(({ wasInUse }) => wasInUse);
+}
+
 async function compareRoom<V>(
-  { setup, data }: RoomTab<V>,
+  { setup, data, catalog }: RoomTab<V>,
   run: AppHandle,
-  { clusterId, roomId }: ClusterKeys,
+  { secret, successor, openedAt }: CatalogEntry,
   warn: (text: string) => void,
 ): Promise<string[]> {
   const { browserStorage, rollbacks } = setup.platform;
+  const { clusterId, roomId } = await setup.platform.deriveKeys(secret, setup.app);
   const { target } = run.replica;
+  const isRedirected = successor !== undefined;
   const inUse: string[] = [];
   for (const member of await run.node.storedMembers(clusterId)) {
     const key = STORAGE_KEYS.comparedMember.key(target.clusterId, member);
-    const lastWrite = String(readSeenWrite(browserStorage, clusterId, member)?.index ?? 0);
-    if (browserStorage.getItem(key) === lastWrite) continue;
+    // A crash can undo the note of a write, but not the catalog's record of the opening in which it was made.
+    const version = `${readSeenWrite(browserStorage, clusterId, member)?.index ?? 0} ${openedAt}`;
+    if (browserStorage.getItem(key) === version) continue;
     // Do an empty linearizable read first, so that the fingerprint (a summary of the replica) includes all committed
     // writes.
     await data.withOwnTimeout((timeout) => data.items([], { timeout }, 'apart'));
     const survivor = await run.node.fingerprint();
+    const savedBefore = isRedirected ? (await rollbacks.index()).map(({ id }) => id) : [];
     // The comparison holds the replica's lock, which a deletion needs for its handover.
     const finding = await new DeletionLocks(setup.platform, setup.app ?? '').unlessDeleting(clusterId, () =>
       compareReplica(run, member, { ...target, clusterId, roomId, survivor }, rollbacks),
@@ -61,8 +70,16 @@ async function compareRoom<V>(
       inUse.push(memberLock(clusterId, member));
       continue;
     }
-    if (finding !== 'contained') warn(warningOf(finding, roomId));
-    if (finding !== 'unsaved') browserStorage.setItem(key, lastWrite);
+    // The move that stored a redirect has saved the writes that it found.
+    const wasSavedByMove =
+      isRedirected &&
+      finding === 'saved' &&
+      (await rollbacks.index()).every(({ id }) => savedBefore.includes(id));
+    if (finding !== 'contained' && !wasSavedByMove) {
+      if (isRedirected) await catalog.undoRedirect(secret);
+      warn(warningOf(finding, roomId));
+    }
+    if (finding !== 'unsaved') browserStorage.setItem(key, version);
   }
   return inUse;
 }

@@ -19,7 +19,7 @@ export class ReplicaSweep {
   /** The last result for each member. Null if another worker holds its replica, and it could not be fetched. */
   readonly #results = new Map<string, DiscardResult | null>();
   readonly #examined = new Map<string, ExaminedReplica>();
-  /** The members that another worker was running at their last examination. */
+  /** The members that another worker was running at their last examination, or at `allowsRedirect`. */
   readonly #running = new Set<string>();
 
   constructor(
@@ -39,15 +39,16 @@ export class ReplicaSweep {
   async allowsRedirect(): Promise<boolean> {
     if (this.results.length < this.#results.size || this.results.includes('unknown')) return false;
     const held = await this.platform.heldLocks();
-    const isInUse = this.examined.some(
-      ({ clusterId, member }) => this.#running.has(member) || held.includes(memberLock(clusterId, member)),
-    );
-    return !isInUse || this.platform.canShareHints();
+    for (const { clusterId, member } of this.#examined.values())
+      if (held.includes(memberLock(clusterId, member))) this.#running.add(member);
+    return !this.examined.some(({ wasInUse }) => wasInUse) || this.platform.canShareHints();
   }
 
   /** The examined replicas. A redirect stays valid only until one of them applies another write. */
   get examined(): ExaminedReplica[] {
-    return [...this.#examined.values()];
+    return Array.from(this.#examined.values(), (replica) =>
+      this.#running.has(replica.member) ? { ...replica, wasInUse: true } : replica,
+    );
   }
 
   /**

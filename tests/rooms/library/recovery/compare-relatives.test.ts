@@ -52,7 +52,28 @@ test('a replica is compared again only after another write', async () => {
   hints.set(STORAGE_KEYS.seenWrite.key('old', 'closed'), '1 1');
   await compare();
   expect(discard).toHaveBeenCalledTimes(2);
-  expect(hints.get(STORAGE_KEYS.comparedMember.key('own', 'closed'))).toBe('1');
+  expect(hints.get(STORAGE_KEYS.comparedMember.key('own', 'closed'))).toBe('1 0');
+});
+
+test('a replica is compared again after its room was opened, because a crash can undo the note of a write', async () => {
+  const { catalog, discard, compare } = comparing('discarded');
+  await compare();
+  catalog.list.mockResolvedValue([{ secret: OLD, openedAt: 1 }]);
+  await compare();
+  expect(discard).toHaveBeenCalledTimes(2);
+});
+
+test.each([
+  ['stays if the move has saved its writes', 'discarded', 0],
+  ['is undone if its writes cannot be saved', 'no-space', 1],
+] as const)('the redirect of a room that was in use %s', async (_, saved, calls) => {
+  const { catalog, platform, warn, compare } = comparing('diverged', saved);
+  const examined = [{ clusterId: 'old', member: 'closed', seenIndex: 0, wasInUse: true }];
+  catalog.list.mockResolvedValue([{ ...roomOf(OLD), successor: OWN, examined }]);
+  platform.rollbacks.entries = [entryOf('a', 'old')];
+  await compare();
+  expect(catalog.undoRedirect).toHaveBeenCalledTimes(calls);
+  expect(warn).toHaveBeenCalledTimes(calls);
 });
 
 test('missing writes are saved in this room’s rollbacks, with one warning', async () => {

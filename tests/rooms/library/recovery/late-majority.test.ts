@@ -44,36 +44,38 @@ it(
   }),
 );
 
-it(
-  'joinOtherSide() does not hide the writes of another tab that regains its quorum during the move',
-  inTabs(async (tabs) => {
-    const [ada, bob, second, cleo] = await tabs.gather('abbc');
-    const link = bob.cluster.invitation;
-    ada.tab.closeWithGoodbye();
-    cleo.tab.closeWithGoodbye();
-    bob.tab.closeWithGoodbye();
-    second.tab.closeWithGoodbye();
-    const founder = await tabs.open(cleo.tab);
-    await tabs.until(() => founder.cluster.status.advice === 'start-anew');
-    await founder.cluster.startAnew();
-    tabs.invitation = link;
-    const mover = await tabs.open(bob.tab);
-    const stayer = await tabs.open(second.tab);
-    await tabs.until(() => mover.cluster.status.advice === 'join-other-side');
+it.each(['stays open', 'is killed'])(
+  'joinOtherSide() does not hide the writes of another tab that regains its quorum during the move, if the browser %s',
+  (end) =>
+    inTabs(async (tabs) => {
+      const [ada, bob, second, cleo] = await tabs.gather('abbc');
+      const link = bob.cluster.invitation;
+      ada.tab.closeWithGoodbye();
+      cleo.tab.closeWithGoodbye();
+      bob.tab.closeWithGoodbye();
+      second.tab.closeWithGoodbye();
+      const founder = await tabs.open(cleo.tab);
+      await tabs.until(() => founder.cluster.status.advice === 'start-anew');
+      await founder.cluster.startAnew();
+      tabs.invitation = link;
+      const mover = await tabs.open(bob.tab);
+      const stayer = await tabs.open(second.tab);
+      await tabs.until(() => mover.cluster.status.advice === 'join-other-side');
 
-    const spy = vi.spyOn(Rollbacks.prototype, 'carryTo');
-    onTestFinished(() => spy.mockRestore());
-    spy.mockImplementationOnce(async () => {
-      await tabs.open(ada.tab);
-      await tabs.until(() => stayer.cluster.status.phase === 'ready');
-    });
-    await mover.cluster.joinOtherSide();
-    await tabs.sleep(30_000);
-    await stayer.cluster.put('late', '1');
-    await tabs.sleep(1000);
-    for (const { tab } of [ada, mover, stayer]) tab.closeWithGoodbye();
-    expect(await reaches(tabs, bob, link, 'late')).toBe(true);
-  }),
+      const spy = vi.spyOn(Rollbacks.prototype, 'carryTo');
+      onTestFinished(() => spy.mockRestore());
+      spy.mockImplementationOnce(async () => {
+        await tabs.open(ada.tab);
+        await tabs.until(() => stayer.cluster.status.phase === 'ready');
+      });
+      await mover.cluster.joinOtherSide();
+      await tabs.sleep(30_000);
+      await stayer.cluster.put('late', '1');
+      await tabs.sleep(1000);
+      for (const { tab } of [ada, mover, stayer]) tab.closeWithGoodbye();
+      if (end === 'is killed') bob.tab.browser.onKilled(10_000);
+      expect(await reaches(tabs, bob, link, 'late')).toBe(true);
+    })(),
 );
 
 it.each([
