@@ -14,9 +14,9 @@ export async function claimSelfId(clusterId: string, id: string): Promise<string
     return stored ?? id;
   };
   // Fall back to `id` if IndexedDB is full or blocked. The node reports that problem separately.
-  return withStore(IDS, 'readwrite', findOrPut).catch(() => id);
+  return withStore(IDS, 'readwrite', findOrPut, 'strict').catch(() => id);
 }
 
 export async function deleteSelfId(clusterId: string): Promise<void> {
-  await withStore(IDS, 'readwrite', (store) => store.delete(clusterId));
+  await withStore(IDS, 'readwrite', (store) => store.delete(clusterId), 'strict');
 }

@@ -189,16 +189,20 @@ export class Identity {
 
 /**
  * Returns this browser's id in the cluster, and creates one if necessary. `claimSelfId` keeps the first id in
- * IndexedDB, so tabs that open simultaneously get the same id, even if `localStorage` is full or was cleared. A tab
- * that is creating the room stores its id later, so that a failed attempt leaves no data behind.
+ * IndexedDB, so tabs that open simultaneously get the same id, even if `localStorage` is full or was cleared. That
+ * id also wins over `localStorage`, where a crash can bring back the id of a user who has signed out. A tab that is
+ * creating the room stores its id later, so that a failed attempt leaves no data behind.
  */
 export async function findSelfId(tab: Tab): Promise<string> {
   const { platform } = tab.setup;
   const { clusterId } = tab.supervisor.keys;
-  const known = platform.browserStorage.getItem(STORAGE_KEYS.selfId.key(clusterId));
-  if (known !== null) return known;
-  const id = platform.createSecret();
-  return tab.bootstrap ? id : platform.claimSelfId(clusterId, id);
+  const key = STORAGE_KEYS.selfId.key(clusterId);
+  const known = platform.browserStorage.getItem(key);
+  const proposed = known ?? platform.createSecret();
+  if (tab.bootstrap) return proposed;
+  const id = await platform.claimSelfId(clusterId, proposed);
+  if (known !== null && known !== id) platform.browserStorage.setItem(key, id);
+  return id;
 }
 
 function formatStepBack({ byMs, toDate, seenDate }: StepBack): string {

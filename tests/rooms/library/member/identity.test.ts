@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { Identity } from '../../../../src/rooms/library/member/identity.ts';
 import type { PageMesh } from '../../../../src/tab/supervisor/platform.ts';
 import { Topics } from '../../../../src/tab/supervisor/topics.ts';
+import { inTabs } from '../../../support/sim-tabs.ts';
 
 // Simulated tabs greet as they connect. Real ones greet later, and a third page may name their member before that.
 it('a browser without the cluster time requests it as soon as a peer’s greeting arrives', () => {
@@ -34,3 +35,16 @@ it('a browser without the cluster time requests it as soon as a peer’s greetin
   for (hasGreeted of [false, true, true]) for (const listener of listeners) listener();
   expect(asked).toEqual(['other']);
 });
+
+it(
+  'a browser keeps its id if a crash brings back an earlier one in localStorage',
+  inTabs(async (tabs) => {
+    const [{ tab, cluster }] = await tabs.gather('a');
+    const { localStorage } = tab.browser;
+    const key = [...localStorage.keys()].find((each) => each.endsWith('/self')) ?? expect.unreachable();
+    tab.crash();
+    localStorage.set(key, 'former user');
+    expect((await tabs.open(tab)).cluster.self.id).toBe(cluster.self.id);
+    expect(localStorage.get(key)).toBe(cluster.self.id);
+  }),
+);
