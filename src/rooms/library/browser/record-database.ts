@@ -14,6 +14,14 @@ export const recordDatabase: RecordStore = {
     );
   },
 
+  async readAll(name) {
+    if (!(await exists())) return [];
+    return withStore(RECORDS, 'readonly', async (store) => {
+      const keys = (await store.getAllKeys()) as [string, string][];
+      return Promise.all(keys.filter((key) => key[1] === name).map((key) => store.get(key)));
+    });
+  },
+
   async update(name, clusterId, change) {
     const replace = async (store: Store<'readwrite'>): Promise<void> => {
       const stored = (await store.get([clusterId, name])) as Parameters<typeof change>[0];

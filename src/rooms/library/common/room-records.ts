@@ -16,7 +16,8 @@ export interface Revocations {
 
 export interface RoomRecords {
   readonly revocations: Revocations;
-  readonly histories: readonly SeenHistory[];
+  /** The room's part of the app's `SeenHistories`. */
+  readonly histories: { readonly app: string; readonly seen: readonly SeenHistory[] };
 }
 
 /**
@@ -29,6 +30,8 @@ export interface RecordStore {
     name: Name,
     clusterIds: readonly string[],
   ): Promise<(RoomRecords[Name] | undefined)[]>;
+  /** Returns the records of all rooms, across apps. */
+  readAll<Name extends keyof RoomRecords>(name: Name): Promise<RoomRecords[Name][]>;
   /** Replaces a record in one durable transaction. Writes nothing if `change` returns an equal record. */
   update<Name extends keyof RoomRecords>(
     name: Name,

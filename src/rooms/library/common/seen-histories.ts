@@ -26,6 +26,8 @@ export class SeenHistories {
   constructor(
     private readonly storage: HintStorage<BrowserKey>,
     private readonly key: BrowserKey,
+    /** Called for each change that `note` or `abandon` makes. */
+    private readonly onExtended: (history: SeenHistory) => void = () => undefined,
   ) {}
 
   get paths(): HistoryPath[] {
@@ -49,14 +51,17 @@ export class SeenHistories {
       .map(({ path }) => path);
   }
 
-  #extend(path: HistoryPath, last: number): void {
+  /** Returns false if the record already covers the history. */
+  add(history: SeenHistory): boolean {
     const all = this.#read();
-    const known = all.find(
-      (each) => each.path.join() === path.join() && generationOf(each.last) === generationOf(last),
-    );
-    if (last <= (known?.last ?? 0)) return;
-    const kept = [...all.filter((each) => each !== known), { path, last }].slice(-MAX_HISTORIES);
+    const kept = extended(all, history);
+    if (kept === all) return false;
     this.storage.setItem(this.key, kept.map((each) => [each.last, ...each.path].join()).join(' '));
+    return true;
+  }
+
+  #extend(path: HistoryPath, last: number): void {
+    if (this.add({ path, last })) this.onExtended({ path, last });
   }
 
   #read(): SeenHistory[] {
@@ -65,6 +70,15 @@ export class SeenHistories {
       return { path, last: Number(last) };
     });
   }
+}
+
+/** Returns `all` itself if it already covers the history. */
+export function extended(all: readonly SeenHistory[], { path, last }: SeenHistory): readonly SeenHistory[] {
+  const known = all.find(
+    (each) => each.path.join() === path.join() && generationOf(each.last) === generationOf(last),
+  );
+  if (last <= (known?.last ?? 0)) return all;
+  return [...all.filter((each) => each !== known), { path, last }].slice(-MAX_HISTORIES);
 }
 
 /** Whether `other` is related to the room `own`, but is neither that room nor one of its ancestors. */

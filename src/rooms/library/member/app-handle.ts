@@ -11,6 +11,7 @@ import { Survivors } from '../successors/survivors.ts';
 import { Announcements } from './announcements.ts';
 import { DeletionLocks } from './deletion-locks.ts';
 import { handOver } from './hand-over.ts';
+import { HistoryRecord } from './history-record.ts';
 import { LastVoters } from './last-voters.ts';
 import { OtherBrowsers } from './other-browsers.ts';
 import { MemberRevisions } from './member-revisions.ts';
@@ -57,6 +58,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   protected override readonly messages = this.#createMessages();
   readonly #deletion: Pick<AppHandleOptions, 'isDeleted' | 'onCreated'> & { readonly locks: DeletionLocks };
   readonly #progress: TabProgress;
+  readonly #historyRecord: HistoryRecord;
   readonly #unlistedRooms: UnlistedRooms;
   /** Records each member's last applied write in `localStorage`, so that its loss can be detected after a restart. */
   readonly #seenWrites: SeenWrites;
@@ -83,7 +85,14 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
       this.#sendHint(hint),
     );
     const isShown = options.memoryKey !== undefined;
-    this.revisions = new MemberRevisions(options.platform.browserStorage, options.app, options.keys, isShown);
+    this.#historyRecord = new HistoryRecord(options.platform, options.app, options.keys.clusterId);
+    this.revisions = new MemberRevisions(
+      options.platform.browserStorage,
+      options.app,
+      options.keys,
+      isShown,
+      (history) => this.#historyRecord.add(history),
+    );
     this.#progress = new TabProgress(options, this.lineage.predecessor !== null);
     this.replica = new ReplicaTransfer(this, {
       target: { app: options.app, roomId: options.keys.roomId, clusterId: options.keys.clusterId },
@@ -197,6 +206,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     this.mesh?.leaveRoom();
     void this.#sayGoodbye();
     this.terminate();
+    void this.#historyRecord.close();
   }
 
   /**
@@ -228,6 +238,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     await this.#sayGoodbye();
     if (wipe || this.isOutdated || this.status?.removed === true) await this.#retire();
     const problem = await super.end(wipe, formerMembers);
+    await this.#historyRecord.close();
     // Wiping a room's creator undoes the creation.
     if (wipe && problem === null && this.options.bootstrap)
       this.#unlistedRooms.remove(this.options.keys.clusterId);

@@ -2,7 +2,12 @@ import { STORAGE_KEYS, type BrowserKey } from '../../../shared/base/storage-keys
 import type { SeenRevisions } from '../../../tab/data/reads/readable-data.ts';
 import type { ClusterKeys } from '../../../tab/net/secret.ts';
 import type { HintStorage } from '../../../tab/supervisor/platform.ts';
-import { isOtherBranch, SeenHistories, type HistoryPath } from '../common/seen-histories.ts';
+import {
+  isOtherBranch,
+  SeenHistories,
+  type HistoryPath,
+  type SeenHistory,
+} from '../common/seen-histories.ts';
 import { parseAncestors } from '../contract/ancestors.ts';
 import type { RoomStatus } from '../contract/room-contract.ts';
 import { readSeenWrite } from './seen-writes.ts';
@@ -25,8 +30,9 @@ export class MemberRevisions implements SeenRevisions {
     app: string,
     private readonly keys: ClusterKeys,
     private readonly isShown: boolean,
+    onExtended?: (history: SeenHistory) => void,
   ) {
-    this.histories = new SeenHistories(storage, STORAGE_KEYS.seenHistories.key(app));
+    this.histories = new SeenHistories(storage, STORAGE_KEYS.seenHistories.key(app), onExtended);
   }
 
   /**

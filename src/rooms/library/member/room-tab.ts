@@ -5,6 +5,7 @@ import type { RoomPlatform } from '../common/room-platform.ts';
 import type { AppHandle } from './app-handle.ts';
 import { MemberTab, type TabSetup } from '../../../tab/member-tab.ts';
 import { clusterIdsOf, KnownRevocations, merge, revocationsOf } from './known-revocations.ts';
+import { restoreHistories } from './history-record.ts';
 import { PendingRooms } from './pending-rooms.ts';
 import { Redirects } from './redirects.ts';
 import { UnlistedRooms } from './unlisted-rooms.ts';
@@ -32,7 +33,11 @@ export function openRoomTab<T, V>(setup: RoomSetup<V>, start: (tab: RoomTab<V>) 
   };
   // Do not wipe a removed member's replica immediately. The next node deletes it after downloading the room's data.
   const complete = { ...setup, keepsRemoved: true, listCatalog, trackJoin, onListed };
-  return setup.from === undefined ? MemberTab.open(complete, start) : openRestored(complete, start);
+  const restoring = restoreHistories(setup.platform, setup.app);
+  const startWithHistories = (tab: RoomTab<V>): Promise<T> => restoring.then(() => start(tab));
+  return setup.from === undefined
+    ? MemberTab.open(complete, startWithHistories)
+    : openRestored(complete, startWithHistories);
 }
 
 /**

@@ -164,6 +164,10 @@ export class SiteStorage {
       this.records.get(`${clusterId}/${name}`) as never;
     return {
       read: (name, clusterIds) => Promise.resolve(clusterIds.map((clusterId) => find(name, clusterId))),
+      readAll: (name) =>
+        Promise.resolve(
+          [...this.records].filter(([key]) => key.endsWith(`/${name}`)).map(([, record]) => record as never),
+        ),
       update: async (name, clusterId, change) => {
         await thread.sleep(this.diskMs[0]);
         if (!this.#fits(1)) throw new DOMException('The disk is full.', 'QuotaExceededError');

@@ -2,7 +2,7 @@ import { expect, it, vi } from 'vitest';
 import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { replicaOf } from '../../../support/resting-room.ts';
 import { visit } from '../../../support/sim-guests.ts';
-import { inTabs } from '../../../support/sim-tabs.ts';
+import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 import { createTwins } from '../../../support/twin-rooms.ts';
 
 const APP = { app: 'test', signaling: '/signaling' };
@@ -119,6 +119,26 @@ it.each(['its link', 'joinOtherSide'])(
       await tabs.sleep(3000);
       expect(hasRecord()).toBe(way === 'its link');
     })(),
+);
+
+it.each([
+  ['two seconds after a write', (tabs: SimTabs) => tabs.sleep(2000)],
+  ['just after it has closed the room', (_: SimTabs, room: Cluster) => room.close()],
+])('a watch restarts in a sibling successor although the browser was killed %s', (_, finish) =>
+  inTabs(async (tabs) => {
+    let saved = 0;
+    const { ada, bob } = await createTwins(tabs, async ({ tab, cluster }) => {
+      saved = await write(cluster, 5);
+      await finish(tabs, cluster);
+      tab.crash();
+      tab.browser.onKilled(5000);
+    });
+    const later = await write(bob.cluster, 30);
+    tabs.invitation = bob.cluster.invitation;
+    const { cluster } = await tabs.open(ada.tab);
+    await expectResume(cluster, saved, 'state');
+    await expectResume(cluster, later - 1, 'changes');
+  })(),
 );
 
 it(
