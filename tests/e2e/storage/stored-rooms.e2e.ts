@@ -257,3 +257,33 @@ test('a guest’s sighting of a successor in 0.9.0 reveals the fork to the aband
   await openGuest(await tabOf(stored, 'guest'), { invitation: stored.notes.link });
   await ada.until({ isForked: true });
 });
+
+test('the records of 3.0.0 restrict a restore without localStorage, and a sign-out erases them', async ({
+  tabOf,
+}) => {
+  const stored = new StoredBrowsers<{ backup: string }>('records-3.0.0');
+  const bob = await tabOf(stored, 'bob');
+  await bob.page.evaluate(() => localStorage.clear());
+  await bob.open();
+  expect(await keysOf(bob)).toEqual(['after', 'before']);
+  expect(await bob.page.evaluate(() => localStorage.getItem('tabraft/histories/test'))).not.toBeNull();
+  await restore(bob, stored.notes.backup);
+  expect(await bob.page.evaluate(() => appCluster.invitations())).toMatchObject([
+    { name: 'updated', read: ['dish'] },
+  ]);
+
+  await bob.page.evaluate(async (path) => {
+    const { deleteAllClusters } = (await import(path)) as typeof Library;
+    await deleteAllClusters({ app: 'test', force: true });
+  }, '/lib/index.js');
+  const [site] = (await bob.page.context().storageState({ indexedDB: true })).origins;
+  expect(site).toHaveProperty(
+    'indexedDB',
+    expect.arrayContaining([
+      expect.objectContaining({
+        name: 'tabraft-records',
+        stores: [expect.objectContaining({ records: [] })],
+      }),
+    ]),
+  );
+});
