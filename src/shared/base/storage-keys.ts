@@ -85,12 +85,15 @@ export const STORAGE_KEYS = {
     'tab',
     (clusterId: string, nth: number) => `${roomPrefix(clusterId)}${nth}`,
   ),
-  /** The log index up to which the tab has shown data. If lost, local reads after a reload may return older data. */
+  /**
+   * The log index up to which the tab has shown data. If lost or old, local reads after a reload may return older data.
+   * One from a discarded replica makes them wait until the new log is as long.
+   */
   shownIndex: define('sessionStorage', 'tab', (tabMember: string) => `${tabMember}/shown`),
   /**
    * The stored member that a new tab tries first, because it may be the only voter. This is the browser's last leader
-   * or, in an app, a member whose tab stayed open after the leader's tab closed. If lost, a new tab may start more
-   * slowly, with an older replica.
+   * or, in an app, a member whose tab stayed open after the leader's tab closed. If lost or old, a new tab may start
+   * more slowly, with an older replica.
    */
   preferredMember: define('localStorage', 'room', ofRoom('leader')),
 
@@ -98,101 +101,120 @@ export const STORAGE_KEYS = {
 
   /**
    * The browser's `self.id` in the room. If lost, the id is read from IndexedDB, and a reloaded tab discards the link
-   * saved in `takenLink`.
+   * saved in `takenLink`. IndexedDB overrules an old value.
    */
   selfId: define('localStorage', 'room', ofRoom('self')),
-  /** The shared clock's offset from the device's date. If lost, a tab that is alone falls back to that date. */
+  /** The shared clock's offset from the device's date. If lost or old, a tab that is alone falls back to that date. */
   clockOffset: define('localStorage', 'room', ofRoom('clock')),
   /**
    * A record that the device's date was recently set back. If lost, correcting the date makes the shared clock jump
-   * forward by the same amount.
+   * forward by the same amount. An old one returns with the matching `clockOffset`, so the correction is repeated.
    */
   clockStepBack: define('localStorage', 'room', ofRoom('step-back')),
   /**
-   * The cluster time up to which this browser has started action timers. If lost, a timer that hung one page may run
-   * again and hang another.
+   * The cluster time up to which this browser has started action timers. If lost or old, a timer that hung one page may
+   * run again and hang another.
    */
   timersBegun: define('localStorage', 'room', ofRoom('timers')),
   /**
-   * The voters that remained when a member left. If lost, the status may list that member as missing during an outage.
+   * The voters that remained when a member left. If lost or old, the status may list that member as missing during an
+   * outage.
    */
   lastVoters: define('localStorage', 'room', ofRoom('last-voters')),
-  /** The member's page and lease. If lost, the locks of a crashed tab stay held until the lease expires. */
+  /** The member's page and lease. If lost or old, the locks of a crashed tab stay held until the lease expires. */
   lease: define('localStorage', 'member', ofMember('lease')),
   /**
-   * The member's last applied write. If lost, and the browser profile has been cloned, the clone can silently overwrite
-   * the writes made in the last half second before a tab closed.
+   * The member's last applied write. If lost or old, and the browser profile has been cloned, the clone can silently
+   * overwrite the writes made in the last half second before a tab closed. An old value also hides a write from
+   * `Redirects`, but `compareRelatives` finds it. One from a replaced history can repeat that fork's report.
    */
   seenWrite: define('localStorage', 'member', ofMember('seen')),
   /**
-   * The members whose `seenWrite` a starting tab reads, if the browser stores several. If lost, local reads in an outage
-   * may use an older replica than the browser's newest.
+   * The members whose `seenWrite` a starting tab reads, if the browser stores several. If lost or old, local reads in
+   * an outage may use an older replica than the browser's newest.
    */
   storedMembers: define('localStorage', 'room', ofRoom('members')),
   /**
-   * The last revision that the member's watches have shown, if it is above `seenWrite`. If lost, a watch that resumes
-   * from it on the other side of a copied browser may skip writes.
+   * The last revision that the member's watches have shown, if it is above `seenWrite`. If lost or old, a watch that
+   * resumes from it on the other side of a copied browser may skip writes.
    */
   watchedRevision: define('localStorage', 'member', ofMember('watched')),
   /** Written and removed at once, to test whether `localStorage` has space. Nothing reads it. */
   probe: define('localStorage', 'site', () => 'tabraft/probe'),
   /**
    * A flag, with the value `stored` or `lost`, showing that the browser once stored the room's data. Without the flag,
-   * an eviction of that data causes no warning.
+   * an eviction of that data causes no warning. An old flag can cause a false warning.
    */
   roomCopyFlag: define('localStorage', 'room', ofRoom('copy')),
   /**
-   * Like `roomCopyFlag`, for an app's last room. If lost, an eviction that includes the room list causes no warning.
+   * Like `roomCopyFlag`, for an app's last room. If lost, an eviction that includes the room list causes no warning. An
+   * old flag can cause a false warning.
    */
   appCopyFlag: define('localStorage', 'room', (app: string) => `tabraft/copy/${app}`),
 
   // ── Successors and forks (`Lineage`) ──────────────────────────────────────────────────────────
 
-  /** The secret of the room's successor. If lost, the tab learns it again while that room is open. */
+  /**
+   * The secret of the room's successor. If lost, the tab learns it again while that room is open. An old value is
+   * advised until an attempt to join it fails.
+   */
   successor: define('localStorage', 'room', ofRoom('successor')),
-  /** The secret of a fork's other side. If lost, the tab learns it again while that side is open. */
+  /**
+   * The secret of a fork's other side. If lost, the tab learns it again while that side is open. An old value also
+   * names a related room.
+   */
   otherSide: define('localStorage', 'room', ofRoom('outdated')),
   /**
-   * Identifies the replica from which the room with `secret` was created. If lost, the status cannot tell whether that
-   * room started from older data.
+   * Identifies the replica from which the room with `secret` was created. It never changes. If lost, the status cannot
+   * tell whether that room started from older data.
    */
   base: define(
     'localStorage',
     'room',
     (clusterId: string, secret: string) => `${roomPrefix(clusterId)}base/${secret}`,
   ),
-  /** The room that this browser left to join this one. If lost, a local read may return an empty replica. */
+  /** The room that this browser left to join this one. If lost or old, a local read may return an empty replica. */
   predecessor: define('localStorage', 'room', ofRoom('predecessor')),
   /**
-   * The rooms that tabs have recently left to join this one. If lost, only the earlier rooms that are recorded in this
-   * room's data are contacted.
+   * The rooms that tabs have recently left to join this one. If lost or old, only the earlier rooms that are recorded
+   * in this room's data are contacted.
    */
   predecessors: define('localStorage', 'room', ofRoom('predecessors')),
-  /** The time until which the status reports a fork. If lost, reporting stops until the other side is seen again. */
+  /**
+   * The time until which the status reports a fork. If lost, reporting stops until the other side is seen again. An old
+   * value does the same, or brings back a dismissed report.
+   */
   forkedUntil: define('localStorage', 'room', ofRoom('forked')),
-  /** The last change to a fork's report. If lost, the fork's kind is `unknown`, or a dismissed report returns. */
+  /**
+   * The last change to a fork's report. If lost or old, the fork's kind is `unknown`, or a dismissed report returns.
+   */
   forkRecord: define('localStorage', 'room', ofRoom('fork-record')),
-  /** Set once a fork involving this closed tab's member has been reported. If lost, the fork is reported again. */
+  /**
+   * Set once a fork involving this closed tab's member has been reported. It never changes. If lost, the fork is
+   * reported again.
+   */
   reportedMember: define('localStorage', 'room', ofMember('reported')),
   /**
-   * For a stored member of an earlier room, the index of its last write when its data was compared with this room's. If
-   * lost, the comparison is repeated.
+   * For a stored member of an earlier room, the index of its last write and its room's `openedAt` when its data was
+   * compared with this room's. If lost or old, the comparison is repeated.
    */
   comparedMember: define('localStorage', 'room', ofMember('compared')),
   /**
    * How far the browser has followed the app's successors and abandoned replicas. It stays until the app's last room is
-   * deleted. If lost, a watch that resumes on another side of a fork may skip writes.
+   * deleted. If lost or old, the next opening restores it from IndexedDB (`HistoryRecord`), up to the last second
+   * before a crash.
    */
   seenHistories: define('localStorage', 'room', (app: string) => `tabraft/histories/${app}`),
   /**
-   * The latest invitation revocations that the browser has seen. If lost, restoring a backup, or recovering without a
-   * rollback, makes those invitations valid again.
+   * The latest invitation revocations that the browser has seen. If lost or old, IndexedDB has them
+   * (`KnownRevocations`), unless the disk was full.
    */
   revocations: define('localStorage', 'room', ofRoom('revocations')),
-  /** The latest invitation updates that the browser has seen. If lost, recovery can bring back the rights they removed. */
+  /** Like `revocations`, for the latest update of each invitation. */
   invitationUpdates: define('localStorage', 'room', ofRoom('invitation-updates')),
   /**
-   * The secret of the last room that could not be joined for `reason`. If lost, the status advises joining it again.
+   * The secret of the last room that could not be joined for `reason`. If lost, the status advises joining it again. An
+   * old value changes only the advice, because a join compares the data again.
    */
   failedJoin: define(
     'localStorage',
@@ -202,9 +224,9 @@ export const STORAGE_KEYS = {
 
   // ── Outdated pages ────────────────────────────────────────────────────────────────────────────
 
-  /** The highest version that the tab has seen. If lost, the status advises another reload. */
+  /** The highest version that the tab has seen. If lost or old, the status advises another reload. */
   seenVersion: define('sessionStorage', 'tab', ofVersion),
-  /** The version for which the user was asked to close all tabs. If lost, the status asks again. */
+  /** The version for which the user was asked to close all tabs. If lost or old, the status asks again. */
   closedForVersion: define('localStorage', 'site', ofVersion),
 
   // ── Guests ────────────────────────────────────────────────────────────────────────────────────
