@@ -53,6 +53,8 @@ interface Host {
   removeSkipWaiting(): Promise<void>;
   /** Served in place of the build's HTML, as by a server that a deploy has not reached yet. */
   stalePage: string | null;
+  /** Delays the responses for `sw.js`. */
+  beforeWorker: Promise<void>;
   stop(): Promise<void>;
 }
 
@@ -69,6 +71,7 @@ const test = base.extend<{ host: Host }>({
     const server = createServer((request, response) => {
       response.setHeader('Cache-Control', 'max-age=600').setHeader('Vary', 'Origin');
       if (request.url === '/' && host.stalePage !== null) response.end(host.stalePage);
+      else if (request.url === '/sw.js') void host.beforeWorker.then(() => files(request, response));
       else files(request, response);
     });
     const signaling = createSignalingServer({ server });
@@ -76,6 +79,7 @@ const test = base.extend<{ host: Host }>({
     const host: Host = {
       url: `http://localhost:${(server.address() as AddressInfo).port}/`,
       stalePage: null,
+      beforeWorker: Promise.resolve(),
       async deploy(version) {
         await writeFile(join(root, 'main.js'), scriptOf(version));
         await build({ root, configFile: false, logLevel: 'error' });
@@ -184,6 +188,41 @@ test('two tabs of an installable app get a deploy, and then start offline', asyn
     await page.goto(`${host.url}lists/7?from=home-screen`);
     await expectVersion(page, 2);
     expect(await countIn(page)).toBe(4);
+  });
+});
+
+test('one reload loads a deploy that the page has not looked for, unless the user has begun to work', async ({
+  context,
+  host,
+}) => {
+  await host.deploy(1);
+  const page = await context.newPage();
+  await page.goto(host.url);
+  await page.waitForFunction(() => navigator.serviceWorker.controller !== null);
+  await host.deploy(2);
+  await page.reload({ waitUntil: 'commit' });
+  await expectVersion(page, 2);
+
+  await test.step('a later deploy only shows the button', async () => {
+    expect(await tryToInstall(page)).toBeUndefined();
+    await host.deploy(3);
+    await tryToInstall(page);
+    await expect(buttonIn(page)).toBeVisible();
+    await buttonIn(page).click();
+    await expectVersion(page, 3);
+  });
+
+  await test.step('so does a deploy that is installed after a key press', async () => {
+    expect(await tryToInstall(page)).toBeUndefined();
+    let release = (): void => undefined;
+    host.beforeWorker = new Promise((resolve) => (release = resolve));
+    await host.deploy(4);
+    await page.reload();
+    await expectVersion(page, 3);
+    await page.keyboard.press('a');
+    release();
+    await expect(buttonIn(page)).toBeVisible();
+    await expectVersion(page, 3);
   });
 });
 
