@@ -481,7 +481,9 @@ export class Reader {
 
   /** Skips `expected` if it comes next. Returns false, and reads nothing, otherwise. */
   skip(expected: Uint8Array): boolean {
-    if (!expected.every((byte, at) => this.input[this.#position + at] === byte)) return false;
+    const { input } = this;
+    const start = this.#position;
+    for (let at = 0; at < expected.length; at += 1) if (input[start + at] !== expected[at]) return false;
     this.#position += expected.length;
     return true;
   }

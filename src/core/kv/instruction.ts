@@ -1,4 +1,4 @@
-import { DecodeError, encodePooled, Reader, type Writer } from '../common/bytes.ts';
+import { DecodeError, encoded, encodePooled, Reader, type Writer } from '../common/bytes.ts';
 import { unreachable } from '../common/assert.ts';
 import { CLUSTER_VERSION, NotYetError, UnknownKindError } from '../common/cluster-version.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
@@ -70,12 +70,35 @@ const MAX_INSTRUCTIONS = 65_536;
 export function encodeTransaction(instructions: readonly Instruction[]): Uint8Array {
   return encodePooled((writer) => {
     writer.integer(instructions.length);
+    for (const instruction of instructions) writeInstruction(writer, instruction);
+  });
+}
+
+/** Puts `fence`, a result of `encodeCondition`, before each branch, so that neither runs if it is false. */
+export function encodeFenced(instructions: readonly Instruction[], fence: Uint8Array): Uint8Array {
+  return encodePooled((writer) => {
+    writer.integer(instructions.length + (instructions.some(isElse) ? 2 : 1));
+    writer.raw(fence);
     for (const instruction of instructions) {
-      writer.byte(OPS[instruction.op].tag);
-      writer.text(instruction.key);
-      writeRest(writer, instruction);
+      writeInstruction(writer, instruction);
+      if (isElse(instruction)) writer.raw(fence);
     }
   });
+}
+
+/** Encodes a condition that many transactions repeat. */
+export function encodeCondition(condition: Instruction): Uint8Array {
+  return encoded((writer) => writeInstruction(writer, condition));
+}
+
+function isElse({ op }: Instruction): boolean {
+  return op === 'ELSE';
+}
+
+function writeInstruction(writer: Writer, instruction: Instruction): void {
+  writer.byte(OPS[instruction.op].tag);
+  writer.text(instruction.key);
+  writeRest(writer, instruction);
 }
 
 function writeRest(writer: Writer, instruction: Instruction): void {
@@ -142,11 +165,17 @@ function readBound(reader: Reader): string {
 
 /**
  * A fast path for the most common transaction, a single `SET`. Returns the key and the UTF-8 value, or null for any
- * other transaction. Throws `DecodeError`.
+ * other transaction. The `SET` may follow `holds`, an encoded condition that is known to be true. Throws `DecodeError`.
  */
-export function decodeSingleSet(command: Uint8Array): { key: string; value: Uint8Array | null } | null {
-  if (command[0] !== 1 || command[1] !== OPS.SET.tag) return null;
-  const reader = new Reader(command, 2);
+export function decodeSingleSet(
+  command: Uint8Array,
+  holds: Uint8Array,
+): { key: string; value: Uint8Array | null } | null {
+  const isFenced = command[0] === 2;
+  const tagAt = isFenced ? 1 + holds.length : 1;
+  if ((!isFenced && command[0] !== 1) || command[tagAt] !== OPS.SET.tag) return null;
+  if (isFenced && !new Reader(command, 1).skip(holds)) return null;
+  const reader = new Reader(command, tagAt + 1);
   const set = { key: reader.text(MAX_TEXT_BYTES), value: reader.utf8OrNull(MAX_TEXT_BYTES) };
   reader.end();
   return set;
@@ -168,19 +197,29 @@ export function decodeTransaction(command: Uint8Array, clusterVersion = CLUSTER_
   return readInstructions(command, clusterVersion, readRest);
 }
 
-/** Like `decodeTransaction`, but the value of each `SET` stays in UTF-8, as the state machine stores it. */
-export function decodeForMachine(command: Uint8Array, clusterVersion: number): MachineInstruction[] {
-  return readInstructions(command, clusterVersion, readRestForMachine);
+/**
+ * Like `decodeTransaction`, but the value of each `SET` stays in UTF-8, as the state machine stores it. Omits the first
+ * instruction if it is `holds`, an encoded condition that is known to be true.
+ */
+export function decodeForMachine(
+  command: Uint8Array,
+  clusterVersion: number,
+  holds: Uint8Array,
+): MachineInstruction[] {
+  return readInstructions(command, clusterVersion, readRestForMachine, holds);
 }
 
 function readInstructions<I>(
   command: Uint8Array,
   clusterVersion: number,
   read: (reader: Reader, op: Op, key: string) => I,
+  omitted?: Uint8Array,
 ): I[] {
   const reader = new Reader(command);
   const instructions: I[] = [];
-  for (let left = reader.count(MAX_INSTRUCTIONS); left > 0; left -= 1) {
+  let left = reader.count(MAX_INSTRUCTIONS);
+  if (left > 0 && omitted !== undefined && reader.skip(omitted)) left -= 1;
+  for (; left > 0; left -= 1) {
     const op = readOp(reader, clusterVersion);
     instructions.push(read(reader, op, reader.text(MAX_TEXT_BYTES)));
   }

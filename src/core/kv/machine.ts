@@ -8,6 +8,7 @@ import {
   decodeForMachine,
   decodeSingleSet,
   decodeTransaction,
+  encodeCondition,
   type Instruction,
   type MachineInstruction,
 } from './instruction.ts';
@@ -17,7 +18,7 @@ import { LockTable } from './locks.ts';
 import { OwnerIndex } from './owner-index.ts';
 import { ArrivingItems, followedBy, itemChunks } from './chunks.ts';
 import type { KeyRange } from './range.ts';
-import { isHidden, isUserData } from './reserved.ts';
+import { ACTIONS_VERSION_KEY, isHidden, isUserData } from './reserved.ts';
 import { decodeResult, encodeResult, shortened, type MachineResult } from './transaction.ts';
 
 /** The sessions that own a key after and before a change. 0 means that the key is not ephemeral, or is absent. */
@@ -57,6 +58,11 @@ export class KeyValueMachine {
   #revision = 0;
   #hasRevisions = false;
   /**
+   * The encoded condition on the actions' version that is now true, or null if it must be encoded again. Most writes of
+   * an app with actions start with it, and comparing bytes is much faster than decoding it and looking up its key.
+   */
+  #trueFence: Uint8Array | null = null;
+  /**
    * The revision of the last change to user data, ignoring ephemeral keys. Snapshots do not store it, so after a
    * restore it is estimated from the history. The estimate may be too high, because the history does not show whether a
    * deleted key was ephemeral.
@@ -76,8 +82,10 @@ export class KeyValueMachine {
   /** Applies an encoded transaction and returns its encoded result. */
   apply(command: Uint8Array, at: EntryContext): Uint8Array {
     let decoded: ReturnType<typeof decodeSingleSet> | MachineInstruction[];
+    const key = ACTIONS_VERSION_KEY;
+    const holds = (this.#trueFence ??= encodeCondition({ op: 'ASSERT', key, val: this.get(key) }));
     try {
-      decoded = decodeSingleSet(command) ?? decodeForMachine(command, at.clusterVersion);
+      decoded = decodeSingleSet(command, holds) ?? decodeForMachine(command, at.clusterVersion, holds);
     } catch (error) {
       return encodeResult({ applied: false, malformed: judgeUndecodable(error, at.clusterVersion) });
     }
@@ -276,6 +284,7 @@ export class KeyValueMachine {
     const before = this.#revision;
     this.#hasRevisions = hasRevisions;
     this.#items = items;
+    this.#trueFence = null;
     this.#owned = owned;
     if (hasRevisions) {
       this.#revision = rest.integer();
@@ -294,6 +303,7 @@ export class KeyValueMachine {
     const item = this.#items.getEncoded(key);
     const revision = this.#revision;
     if (item === undefined && value === null) return;
+    if (key === ACTIONS_VERSION_KEY) this.#trueFence = null;
     this.changeCount += 1;
     this.#history.add(revision, key, value, item?.value ?? null);
     const isLasting = item?.owner === 0 || (value !== null && owner === 0);

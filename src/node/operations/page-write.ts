@@ -79,6 +79,7 @@ function writeResultOf(result: CommandResult): WriteResult {
   return { outcome: 'failed', code, reason: reasonOf(transaction), index };
 }
 
+/** Pages of any release recognize a failed fence by the start of its reason (`version-fence.ts`). */
 function reasonOf(rejection: Rejection): string {
   const key = shown(rejection.key);
   if (!('measure' in rejection))

@@ -1,6 +1,6 @@
 import { INVITATIONS_PREFIX, NAMES_PREFIX } from '../../library/contract/room-keys.ts';
 import { deletionOf, FAILURES_KEY, TIMERS_PREFIX } from '../../library/actions/stored-state.ts';
-import { HIDES_KEYS, VERSION_KEY, type Instruction } from '../../library/addon.ts';
+import { HIDES_KEYS, VERSION_KEY, VERSION_MARKERS, type Instruction } from '../../library/addon.ts';
 import type { MemberTarget } from './target.ts';
 import { failureOf, type WriteFailure } from './write-outcome.ts';
 
@@ -19,6 +19,7 @@ const RESET: readonly Instruction[] = [
   { op: 'DELETE_PREFIX', key: NAMES_PREFIX },
   deletionOf(FAILURES_KEY),
   deletionOf(VERSION_KEY),
+  { op: 'DELETE_PREFIX', key: VERSION_MARKERS },
   { op: 'DELETE_PREFIX', key: '' },
 ];
 

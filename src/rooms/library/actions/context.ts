@@ -57,9 +57,10 @@ export function epochOf({ mirror }: ActionContext): number {
   return mirror.items.get(VERSION_KEY)?.createdRevision ?? 0;
 }
 
-/** Returns the error message for an outdated tab, or null. Also reports the version to the status. */
+/** Returns the error message for an outdated tab, or null. Also reports the version to the status and the writes. */
 export function reviewVersion(context: ActionContext): string | null {
   const highest = versionIn(context.mirror.items.get(VERSION_KEY));
+  if (context.seam.kind === 'member') context.seam.fenceWrites(context.options.version, highest);
   const remedy = context.seam.noteVersion(highest, standingOf(context) === 'outdated');
   return remedy && `This page runs an older version of the app. ${remedy}`;
 }

@@ -40,6 +40,13 @@ export function createMemberSeam<V>(
   const { platform, app } = tab.setup;
   const peerAt = (page: string) => topics.peers.find((peer) => peer.page === page);
   const timersKey = (): BrowserKey => STORAGE_KEYS.timersBegun.key(supervisor.keys.clusterId);
+  const noteVersion: MemberSeam['noteVersion'] = (highest, isOutdated) => {
+    const remedy = remedyFor(platform, `actions/${app}`, { highest, isOutdated });
+    report.setRemedy(remedy);
+    data.versionFence.outdatedMessage = remedy && outdatedProblem(remedy).message;
+    return remedy?.text ?? null;
+  };
+  data.versionFence.onOutdated = (highest) => noteVersion(highest, true);
   return {
     ...createCommonSeam({ data, topics, sharedClock: guests.sharedClock }, platform),
     kind: 'member',
@@ -108,12 +115,8 @@ export function createMemberSeam<V>(
      * advice and returns null. `remedyFor` also stores the version, so that the next page can tell whether reloading
      * helped.
      */
-    noteVersion(highest, isOutdated) {
-      const remedy = remedyFor(platform, `actions/${app}`, { highest, isOutdated });
-      report.setRemedy(remedy);
-      data.outdatedMessage = remedy && outdatedProblem(remedy).message;
-      return remedy?.text ?? null;
-    },
+    noteVersion,
+    fenceWrites: (version, highest) => data.versionFence.setVersions(version, highest),
     remedyForMembers: () => remedyForHosts(report.remedy?.advice === 'ask-owner').text,
     setHealth: (health) => report.setHealth(health),
     onDiagnose(diagnose) {

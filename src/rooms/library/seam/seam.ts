@@ -37,7 +37,7 @@ export const SEAM: unique symbol = Symbol.for('tabraft/seam/2');
  * Increment this when you add a property or method to the interfaces below. An add-on rejects a library whose value is
  * lower than its own, because that library may lack something that it needs.
  */
-export const SEAM_ADDITIONS = 9;
+export const SEAM_ADDITIONS = 10;
 
 export type Seam = MemberSeam | GuestSeam;
 
@@ -155,6 +155,8 @@ export interface MemberSeam extends CommonSeam {
    * is `first`, it does not wait for other transactions' claims on its keys.
    */
   commit(instructions: readonly Instruction[], place: 'first' | 'last'): Promise<TransactionResult>;
+  /** Makes the app's writes conditional on the room having no higher version than this page's. */
+  fenceWrites(version: number, highest: number): void;
   /** Takes a claim, which gives a transaction priority after a conflict. */
   takeClaim(): Claim;
   /** Asks this tab's node to notify `page` of the latest commit now, instead of at the leader's next tick. */

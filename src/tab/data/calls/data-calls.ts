@@ -1,6 +1,6 @@
 import { leftMsOf, timeoutUntil, type Timeout } from '../../../shared/base/deadline.ts';
 import type { NodeConfig } from '../../../shared/config/node-config.ts';
-import { encodeTransaction, type Instruction } from '../../../core/kv/instruction.ts';
+import { encodeFenced, encodeTransaction, type Instruction } from '../../../core/kv/instruction.ts';
 import { isEphemeral, OPS } from '../../../core/kv/ops.ts';
 import type { SessionPlace } from '../../../core/session/client.ts';
 import type {
@@ -16,6 +16,7 @@ import type { Failure, WriteResult } from '../../../shared/base/results.ts';
 import type { LongWaits } from './long-waits.ts';
 import type { OpenCall, OperationCalls } from '../../supervisor/operation-calls.ts';
 import type { Topics } from '../../supervisor/topics.ts';
+import { markIfFenced, type Fence } from '../writes/version-fence.ts';
 import { Claims, invalidates } from './claims.ts';
 
 const STARTING: Failure = {
@@ -50,6 +51,8 @@ export interface WriteOptions {
   readonly maxHoldMs?: number;
   /** If true, the write is ordered only among other such writes, so it does not wait for the app's large writes. */
   readonly usesSideSession?: boolean;
+  /** If this condition is false, nothing is changed, and the write fails with the code `FENCED`. */
+  readonly fence?: Fence | null;
 }
 
 /**
@@ -120,14 +123,26 @@ export class DataCalls {
     timeout: Timeout,
     session: SessionPlace | null = null,
     place: QueuePlace = 'last',
-    { maxHoldMs = Infinity, usesSideSession = false }: WriteOptions = {},
+    options: WriteOptions = {},
+  ): Promise<WriteResult> {
+    const { fence } = options;
+    const written = this.#write(instructions, timeout, session, place, options);
+    return fence ? written.then((result) => markIfFenced(result, fence)) : written;
+  }
+
+  #write(
+    instructions: readonly Instruction[],
+    timeout: Timeout,
+    session: SessionPlace | null,
+    place: QueuePlace,
+    { maxHoldMs = Infinity, usesSideSession = false, fence }: WriteOptions,
   ): Promise<WriteResult> {
     // Owner 0 is a placeholder, which the node replaces with this tab's session. An update of an existing ephemeral key
     // needs no replacement, because it already names the key's owner.
     const needsOwner = instructions.some((each) => isEphemeral(each) && each.owner === 0);
     const call = {
       method: 'transact',
-      command: encodeTransaction(instructions),
+      command: fence ? encodeFenced(instructions, fence.condition) : encodeTransaction(instructions),
       session,
       needsOwner,
       usesSideSession,

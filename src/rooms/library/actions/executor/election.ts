@@ -4,6 +4,7 @@ import {
   RECEIPTS_PREFIX,
   unchangedIn,
   VERSION_KEY,
+  versionMarkerOf,
   type ClusterError,
   type Instruction,
   type ItemView,
@@ -18,7 +19,7 @@ import {
   type MemberContext,
 } from '../context.ts';
 import { isLasting } from '../errors.ts';
-import { deletionOf, receiptIn, writeOf } from '../stored-state.ts';
+import { deletionOf, receiptIn, versionIn, writeOf } from '../stored-state.ts';
 
 const RETRY_MS = 1000;
 /**
@@ -130,6 +131,7 @@ export class ExecutorElection {
   /** Builds the takeover transaction. If two tabs take over concurrently, its conditions let only one succeed. */
   #instructionsOf(page: string, reason: TakeoverReason): Instruction[] {
     const { context } = this;
+    const { version } = context.options;
     const isUnchanged = (key: string): Instruction => unchangedIn(context.mirror.items, key);
     const stale = this.#staleReceipts();
     const collected = Math.max(executorOf(context)?.collected ?? 0, ...stale.map(({ revision }) => revision));
@@ -141,8 +143,12 @@ export class ExecutorElection {
       isUnchanged(VERSION_KEY),
       ...stale.flatMap(({ key }) => [isUnchanged(key), deletionOf(key)]),
       writeOf(EXECUTOR_KEY, { page, collected, wasBlocked, hasWatchdog: true, since: timeOf(context) }),
+      // Every takeover writes the marker, because backups omit it and 2.0.0 does not write it.
+      writeOf(versionMarkerOf(version), version),
     ];
-    if (standingOf(context) === 'newer') instructions.push(writeOf(VERSION_KEY, context.options.version));
+    const former = versionIn(context.mirror.items.get(VERSION_KEY));
+    if (version > former) instructions.push(writeOf(VERSION_KEY, version));
+    if (version > former && former >= 0) instructions.push(deletionOf(versionMarkerOf(former)));
     return instructions;
   }
 }

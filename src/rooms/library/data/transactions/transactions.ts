@@ -136,10 +136,10 @@ class Attempt<V> {
       this.instructions = [...conditions, ...writes.values()];
       const problem = checkWrite(this.instructions, data.deps.config.limits);
       if (problem !== null) throw invalid(problem);
-      data.checkVersion(this.instructions);
+      const fence = data.checkVersion(this.instructions);
       const { timeout } = limit.options();
       const { maxHoldMs } = limit;
-      const { applied } = await data.commit(this.instructions, timeout, this.#place, { maxHoldMs });
+      const { applied } = await data.commit(this.instructions, timeout, this.#place, { maxHoldMs, fence });
       return applied ? ended : null;
     }
     this.instructions = conditions;

@@ -175,7 +175,7 @@ export class UpdateQueue<V> {
    * Commits the batch, using its latest deadline. A call whose own deadline passes earlier is rejected as `unknown`.
    */
   async #commit(first: UpdateCall<V>, batch: Batch<V>, instructions: readonly Instruction[]): Promise<void> {
-    this.data.checkVersion(instructions);
+    const fence = this.data.checkVersion(instructions);
     const { platform, errorOf } = this.data.deps;
     const now = platform.clock.now();
     const calls = [...batch.keys()];
@@ -196,6 +196,7 @@ export class UpdateQueue<V> {
       const { applied, revision } = await this.data.commit(instructions, timeoutUntil(deadline, now), place, {
         predictedAs: calls.map(({ pending }) => pending),
         maxHoldMs: first.limit.maxHoldMs,
+        fence,
       });
       if (applied) this.#settle(batch, revision);
       else this.#onConflict(calls);

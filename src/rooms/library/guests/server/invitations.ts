@@ -169,8 +169,8 @@ export class Invitations<V> {
     };
     this.#checkSize(updated);
     const instructions = [nameCondition, ...updateOf(item, updated, guestKeys)];
-    data.checkVersion(instructions);
-    const { applied, revision } = await data.commit(instructions, timeout, 'first');
+    const fence = data.checkVersion(instructions);
+    const { applied, revision } = await data.commit(instructions, timeout, 'first', { fence });
     channelGate.onRevoked(revision);
     if (applied) await this.server.remember([], [updated]);
     return applied;
@@ -204,8 +204,8 @@ export class Invitations<V> {
     // Delete expired invitations, so that they cannot become valid again if the cluster time moves backwards.
     for (const item of expired) instructions.push(...deletionOfExpired(item));
     instructions.push({ op: 'SET', key: invitationKeyOf(terms.id), val: JSON.stringify(invitation) });
-    data.checkVersion(instructions);
-    const { applied } = await data.commit(instructions, timeLeft(), 'first');
+    const fence = data.checkVersion(instructions);
+    const { applied } = await data.commit(instructions, timeLeft(), 'first', { fence });
     return applied ? linkOf({ address: keys.address, token }) : null;
   }
 

@@ -115,6 +115,18 @@ describe('an edit of a value that the schema replaces', () => {
   });
 });
 
+it('a reverted deploy can edit if its schema keeps what the bad deploy has added', async () => {
+  const kept = z.object({
+    title: z.string(),
+    state: z.enum(['open', 'archived']),
+    price: z.number().optional(),
+  });
+  const { other, room, stored } = await setUp(kept, { ...ARCHIVED, price: 3 });
+  await withActions(other, { version: 2, actions: { sell: () => undefined } }).run('sell');
+  await withActions(room, { version: 3, actions: { rename } }).run('rename');
+  expect(await stored()).toEqual({ title: 'Oat milk', state: 'archived', price: 3 });
+});
+
 describe('the status after the refusal', () => {
   it.each<[string, (tabs: Awaited<ReturnType<typeof setUp>>) => Promise<unknown>]>([
     ['this tab repairs the record', async ({ room }) => room.put('task', (await read(room)).value)],
