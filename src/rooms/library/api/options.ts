@@ -80,7 +80,8 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
    * no public fields, has private members, or keeps state behind an accessor. State in a `WeakMap` that only methods
    * use cannot be detected.
    *
-   * A custom codec can return a fallback from `decode`, so that a bad value does not end a watch.
+   * A custom codec can return a fallback from `decode`, so that a bad value does not end a watch. An edit then
+   * stores that fallback.
    */
   readonly codec?: 'json' | 'bytes' | Codec<V> | undefined;
   /**
@@ -92,7 +93,7 @@ export interface ClusterOptions<V = string, S extends Schemas = NoSchemas> {
    * `z.coerce.date()`.
    *
    * A stored value that fails its schema is `undecodable`, unless `catch()` or `fallback()` replaces it. An edit then
-   * stores the replacement. A recursive schema also rejects a value that overflows the stack, which can happen well
+   * throws `outdated`. A recursive schema also rejects a value that overflows the stack, which can happen well
    * within the nesting limit.
    *
    * `entry.key` has a type such as `KeyUnder<'seat/'>`, so `update(entry.key, …)` infers the right value type.

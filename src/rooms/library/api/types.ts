@@ -82,7 +82,7 @@ export interface InviteOptions extends Partial<Rights>, CallOptions {
   /**
    * If true, these options replace all options of the invitation with this `name`. Its link stays the same.
    *
-   * The last call wins, unless its page knows that it is outdated. Update when a user asks, never on page load.
+   * The last call wins, unless its page is outdated. Update when a user asks, never on page load.
    *
    * - Omitted options are reset. Within seconds, a guest's `status.invitation` shows the new rights.
    * - Removed rights end as in a revocation: the affected views and pending calls fail with `forbidden`, and their
