@@ -22,6 +22,8 @@ export type MarkAt = (revision: number) => number | null | undefined;
 
 /** The limit on the size of the changes buffered for a busy reader. It is twice the size of the largest transaction. */
 export const MAX_BACKLOG = 32 * 1024 * 1024;
+/** The limit after `trim`. Anything that the room's change history can hold fits, with the overhead of `sizeOf`. */
+export const TRIMMED_BACKLOG = 512 * 1024;
 /** The limit on `changedKeys` in one message. It is twice the number of keys that an action can write. */
 const MAX_LISTED_KEYS = 8192;
 /** How often a watch checks whether this node has caught up with the revision that the reader has already seen. */
@@ -103,6 +105,7 @@ class Watch {
   /** The changes that have not been sent yet. If null, the next message has the full state instead. */
   #backlog: StoredChange[] | null = [];
   #backlogSize = 0;
+  #maxBacklog = MAX_BACKLOG;
   /** The keys for the next message's `changedKeys`. Null if they are unknown, too many or not requested. */
   #changedKeys: Set<string> | null = null;
   /** Whether to send the node's revision even if no watched key has changed. */
@@ -160,6 +163,7 @@ class Watch {
       return;
     }
     if (response === 'more') this.#isReady = true;
+    else if (response === 'trim') this.#limitBacklog(TRIMMED_BACKLOG);
     else if (response === 'now') this.#isAsked = true;
     else if (typeof response === 'number') this.#setAlarm(response);
     else if ('reach' in response) this.#isAsked ||= this.#toldRevision < response.reach;
@@ -188,8 +192,13 @@ class Watch {
     const wasDue = this.#isDue;
     this.#backlog?.push(change);
     this.#backlogSize += sizeOf(change);
-    if (this.#backlogSize > MAX_BACKLOG && !this.#isReady) this.#backlog = null;
+    this.#limitBacklog(this.#maxBacklog);
     return !wasDue;
+  }
+
+  #limitBacklog(maxSize: number): void {
+    this.#maxBacklog = maxSize;
+    if (this.#backlogSize > maxSize && !this.#isReady) this.#backlog = null;
   }
 
   /** Requests a message even if no watched key has changed. Returns true if the caller should schedule it. */
@@ -284,6 +293,7 @@ class Watch {
     this.#added = null;
     this.#backlog = [];
     this.#backlogSize = 0;
+    this.#maxBacklog = MAX_BACKLOG;
     if (this.scope.listsKeys === true) this.#changedKeys = new Set();
     if (this.scope.takesState !== true) this.routes.countProgress(this);
   }

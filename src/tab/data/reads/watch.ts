@@ -73,6 +73,11 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
     this.#port?.postMessage({ reach: revision });
   }
 
+  /** Makes the node buffer fewer changes until it next sends a message. */
+  trim(): void {
+    this.#port?.postMessage('trim');
+  }
+
   /** Sets the scopes to watch in addition to the main scope, replacing any set earlier. */
   watchAlso(also: readonly WindowScope[]): void {
     this.scope = { ...this.scope, also };

@@ -261,7 +261,7 @@ describe('a member', () => {
   );
 
   it(
-    'lets a slow watcher resume from the change history or from the current state',
+    'lets a slow watcher skip changes only if many of its own have waited for long',
     inTabs(async (tabs) => {
       const { link, cluster } = await room(tabs);
       const { guest } = await visit(tabs, link);
@@ -269,15 +269,16 @@ describe('a member', () => {
       await cluster.put('public/a', 0);
       const changes = guest.watch({ key: 'public/a' }, { onMissed: () => (gaps += 1) });
       await changes.next();
+      const large = Array.from({ length: 10 }, (_, at) => String(at).repeat(60_000));
       const rounds = [
-        [3000, 60_000, [1, 2]],
-        [8000, 1, [3, 4]],
-        [8000, 60_000, [6]],
+        [8000, 'other', [1, 2]],
+        [3000, 'public/a', [3, ...large, 4]],
+        [8000, 'public/a', [6]],
       ] as const;
-      for (const [at, [pauseMs, size, expected]] of rounds.entries()) {
+      for (const [at, [pauseMs, key, expected]] of rounds.entries()) {
         expect(gaps).toBe(0);
         await cluster.put('public/a', 2 * at + 1);
-        for (let count = 0; count < 10; count += 1) await cluster.put('other', 'x'.repeat(size));
+        for (const value of large) await cluster.put(key, value);
         await cluster.put('public/a', 2 * at + 2);
         await tabs.sleep(pauseMs);
         for (const value of expected) expect((await changes.next()).value).toMatchObject({ value });

@@ -4,7 +4,7 @@ import { Watch } from '../../../../../src/tab/data/reads/watch.ts';
 import { KeyValueMachine } from '../../../../../src/core/kv/machine.ts';
 import { CLUSTER_VERSION } from '../../../../../src/core/common/cluster-version.ts';
 import type { WatchScope } from '../../../../../src/node/contract/contract.ts';
-import { Watches, MAX_BACKLOG } from '../../../../../src/node/operations/watches.ts';
+import { Watches, MAX_BACKLOG, TRIMMED_BACKLOG } from '../../../../../src/node/operations/watches.ts';
 import { systemClock } from '../../../../../src/shared/base/clock.ts';
 import { entryAt } from '../../../../support/entry-context.ts';
 import { captured, restore } from '../../../../support/captured.ts';
@@ -254,6 +254,24 @@ describe('a reader that falls behind', () => {
     // The other two have the value that was told last.
     expect(await take(watch, 1)).toEqual([['b', '5002']]);
     expect(onMissed).toHaveBeenCalledExactlyOnceWith(node.values.revision, ['a', 'b', 'c']);
+  });
+
+  it('keeps a smaller backlog after `trim`, until its next message', async () => {
+    const node = new WatchedNode({ a: 'first' });
+    const onMissed = vi.fn();
+    const watch = watchOf(node, undefined, undefined, onMissed);
+    const large = Array.from({ length: 9 }, (_, at): TextChange => [
+      'a',
+      String(at).repeat(TRIMMED_BACKLOG / 16),
+    ]);
+    await take(watch, 1);
+    watch.trim();
+    await nextTask();
+    await setInManyTasks(node, large);
+    expect(await take(watch, 1)).toEqual(large.slice(-1));
+    await setInManyTasks(node, large);
+    expect(await take(watch, large.length)).toEqual(large);
+    expect(onMissed).toHaveBeenCalledOnce();
   });
 
   it('misses no key, however many change', async () => {

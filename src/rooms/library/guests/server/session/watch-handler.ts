@@ -12,7 +12,7 @@ import {
 import { withWindow, withWindows } from './granted-windows.ts';
 import { REQUEST_COST, type SessionContext } from './session-context.ts';
 
-/** How many ticks the node buffers a watch's changes while the guest does not ask for more. */
+/** For how many ticks the node buffers as much for a guest that does not ask for more as it would for a member. */
 const BUFFER_TICKS = 5;
 
 /**
@@ -25,9 +25,9 @@ type ReaderState = { readonly state: 'waiting' } | { readonly state: 'holding'; 
 
 interface GuestWatch {
   readonly id: number;
-  /** The scope with which the watch would resume. Its `from` follows the last revision sent to the guest. */
+  /** The watch's scope. Its `from` follows the last revision sent to the guest. */
   scope: WatchScope;
-  /** The underlying watch on the node. Null while it is queued to start, or suspended because the guest is too slow. */
+  /** The underlying watch on the node. Null while it is queued to start. */
   source: Watch<WatchMessage> | null;
   reader: ReaderState;
 }
@@ -77,17 +77,15 @@ export class WatchHandler<V> {
   }
 
   /**
-   * Suspends watches that the guest is not reading, so that the node stops buffering their changes. They resume when
-   * the guest asks for more.
+   * Limits the memory that the node spends on watches that the guest is not reading. The request is repeated, because
+   * a restarted node does not know of it.
    */
   tick(): void {
     for (const watch of this.#watches.values()) {
       const { reader } = watch;
       if (reader.state === 'waiting') continue;
       reader.ticks += 1;
-      if (reader.ticks <= BUFFER_TICKS) continue;
-      void watch.source?.return();
-      watch.source = null;
+      if (reader.ticks % BUFFER_TICKS === 0) watch.source?.trim();
     }
   }
 
@@ -97,10 +95,10 @@ export class WatchHandler<V> {
   }
 
   #sendMore(watch: GuestWatch): void {
-    if (watch.reader.state === 'waiting') throw new Error('The guest has asked for more already.');
+    if (watch.source === null || watch.reader.state === 'waiting')
+      throw new Error('The guest has asked for more already.');
     watch.reader = { state: 'waiting' };
-    if (watch.source === null) this.#start(watch);
-    else this.#sendNext(watch, watch.source).catch(() => this.session.end());
+    this.#sendNext(watch, watch.source).catch(() => this.session.end());
   }
 
   /** Makes the node send a message, unless the watch has reached the revision. */
@@ -151,7 +149,7 @@ export class WatchHandler<V> {
   }
 
   /** Starts the watch in the task queue, because its first message may contain a full state. */
-  #start(watch: GuestWatch, isConfirmed = false): void {
+  #start(watch: GuestWatch, isConfirmed: boolean): void {
     const { session } = this;
     session.enqueue(async () => {
       if (!this.#isOpen(watch)) return;

@@ -81,21 +81,19 @@ describe('a guest’s watch', () => {
     ]);
   });
 
-  test('is suspended after five ticks without a request, and resumes where it was', async () => {
-    const { data, guest, source } = await open();
-    await data.pass(5000);
-    expect(source.isOpen).toBe(true);
-    await data.pass(1000);
-    expect(source.isOpen).toBe(false);
-    await guest.say(feed('more'));
-    expect(data.watch.scope).toEqual({ ...SCOPE, from: 6, filter: FILTER });
+  test('has its backlog trimmed after every five ticks without a request', async () => {
+    const { data, source } = await open();
+    await data.pass(4000);
+    expect(source.requests).toEqual([]);
+    await data.pass(6000);
+    expect(source.requests).toEqual(['trim', 'trim']);
   });
 
-  test('stays open while the guest waits for a message', async () => {
+  test('is not trimmed while the guest waits for a message', async () => {
     const { data, guest, source } = await open();
     await guest.say(feed('more'));
     await data.pass(7000);
-    expect(source.isOpen).toBe(true);
+    expect(source.requests).toEqual(['more']);
   });
 
   test('advances only to a revision that it has not sent', async () => {
@@ -119,14 +117,11 @@ describe('a guest’s watch', () => {
     expect(source.requests).toEqual([{ reach: 8 }]);
   });
 
-  test('replaces its additional scopes, and keeps them when it is suspended', async () => {
-    const { data, guest, source } = await open({ also: [] });
+  test('replaces its additional scopes', async () => {
+    const { guest, source } = await open({ also: [] });
     const also = [{ ...SCOPE, window: RANGE }];
     await guest.say(feed([SCOPE], { windows: [RANGE] }));
     expect(source.requests).toEqual([also]);
-    await data.pass(6000);
-    await guest.say(feed('more'));
-    expect(data.watch.scope).toMatchObject({ ...SCOPE, also });
   });
 
   test.each([
