@@ -7,7 +7,7 @@ import { enableCustomMessages } from '../../core/message-codec.ts';
 import type { Message } from '../../core/message.ts';
 import { allMembers, findMember } from '../../core/raft/configuration.ts';
 import { MAX_STATE_BYTES } from '../../core/raft/log-entry.ts';
-import type { Operation, OperationResult } from '../../core/raft/message.ts';
+import type { OperationResult } from '../../core/raft/message.ts';
 import { configurationInForce, snapshotIndex, type Raft } from '../../core/raft/state.ts';
 import type { FaultRule } from '../../shared/config/fault-rule.ts';
 import type { ItemsResult, NodeNotice } from '../../node/contract/contract.ts';
@@ -130,18 +130,16 @@ export class LabNode implements HostedReplica<LabStatus> {
   ): Promise<WriteResult> {
     const id = this.#idOf(name);
     if (id === null) return { outcome: 'failed', code: 'invalid', reason: `There is no member "${name}".` };
-    const operation: Operation =
-      kind === 'transfer' ? { kind, to: id } : { kind: 'change', changes: [{ kind, id }] };
+    const { driver } = this.#node.core;
     const responseOf = (result: OperationResult): WriteResult =>
       result.outcome === 'ok' ? { outcome: 'ok', index: result.index, term: result.term } : result;
     const { trace } = this.plug.instruments;
     return new Promise((resolve) => {
-      const onResult = trace?.operations.follow(kind, name, responseOf, resolve);
-      this.#node.core.driver.request(
-        operation,
-        timeoutMs,
-        onResult ?? ((result) => resolve(responseOf(result))),
-      );
+      const onResult =
+        trace?.operations.follow(kind, name, responseOf, resolve) ??
+        ((result: OperationResult) => resolve(responseOf(result)));
+      if (kind === 'transfer') driver.request({ kind, to: id }, timeoutMs, onResult);
+      else driver.changeMembers([{ kind, id }], timeoutMs, onResult);
     });
   }
 

@@ -2,7 +2,13 @@ import { deadlineOf, type Timeout } from '../../shared/base/deadline.ts';
 import { unreachable } from '../../core/common/assert.ts';
 import type { MemberId, RequestId } from '../../core/common/ids.ts';
 import type { CommandResponse, Effect, Input, RaftEvent } from '../../core/raft/interface.ts';
-import type { CommandOperation, Operation, OperationResult, RaftMessage } from '../../core/raft/message.ts';
+import type {
+  CommandOperation,
+  ConfigurationChange,
+  Operation,
+  OperationResult,
+  RaftMessage,
+} from '../../core/raft/message.ts';
 import { step } from '../../core/raft/raft.ts';
 import { uneventfulTicks } from '../../core/raft/idle.ts';
 import { isSpaceScarce } from '../../core/raft/size-limit.ts';
@@ -19,6 +25,7 @@ import { SnapshotTaker } from './snapshot-taker.ts';
 import { applyEntry, type StateMachine } from './state-machine.ts';
 import { stopCodeOf, type StopCode } from './stop-code.ts';
 import { Ticker } from './ticker.ts';
+import { UnfinishedChanges } from './unfinished-changes.ts';
 
 export interface DriverOptions {
   readonly tickMs: number;
@@ -94,6 +101,7 @@ export class Driver {
   readonly #requests: PendingRequests<OperationResult>;
   /** The requests that `offerWrite` has not admitted yet, each with a function that cancels it. */
   readonly #unadmitted = new Map<RequestId, () => void>();
+  readonly #unfinishedChanges: UnfinishedChanges;
   readonly #snapshots: SnapshotTaker;
   readonly #receiver: SnapshotReceiver;
 
@@ -103,6 +111,7 @@ export class Driver {
     private readonly deps: DriverDeps,
   ) {
     this.#requests = new PendingRequests(options.firstRequest);
+    this.#unfinishedChanges = new UnfinishedChanges(raft, this.#requests, deps.clock);
     this.disk = new Disk(deps.storage, (error) => this.fail(error));
     this.#commitIndexWriter = new CommitIndexWriter(deps.clock, raft, this.disk, () => deps.onTurn());
     this.#outbox = new Outbox((message) => deps.send(message));
@@ -222,6 +231,18 @@ export class Driver {
     const request = this.#requests.add(deadlineOf(timeout, this.deps.clock.now()), onResult, onLost);
     const input = { type: 'request', request, operation: this.#measured(operation) } as const;
     this.#feed(onLost === undefined ? input : { ...input, reportsLoss: true });
+  }
+
+  /**
+   * Requests a membership change. Unlike with `request`, `ok` means that the new voters can continue without the former
+   * ones.
+   */
+  changeMembers(changes: readonly ConfigurationChange[], timeoutMs: number, onResult: OnResult): void {
+    const deadline = this.deps.clock.now() + timeoutMs;
+    this.request({ kind: 'change', changes }, timeoutMs, (result) => {
+      if (result.outcome === 'ok') this.#unfinishedChanges.hold(result, deadline, onResult);
+      else onResult(result);
+    });
   }
 
   #offerOwn({ request, operation }: Extract<Effect, { type: 'admit' }>): void {
@@ -425,6 +446,7 @@ export class Driver {
           this.#carryOut(effect);
         }
         if (this.raft.snapshots.incoming === null) this.#receiver.forget();
+        this.#unfinishedChanges.onTurn();
       } while (this.#inputs.length > 0 && this.stoppedReason === null);
     } catch (error) {
       this.fail(error);

@@ -1,6 +1,6 @@
 import { encodeTransaction } from '../../core/kv/instruction.ts';
 import { decodeResult } from '../../core/kv/transaction.ts';
-import type { Operation, OperationResult } from '../../core/raft/message.ts';
+import type { OperationResult } from '../../core/raft/message.ts';
 import { leaderTimeoutTicks } from '../../core/raft/pace.ts';
 import { ownKind } from '../../core/raft/state.ts';
 import { decodeReply, encodeEnvelope } from '../../core/session/envelope.ts';
@@ -160,9 +160,9 @@ function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): vo
         done(rejection('invalid', `There is no member "${name}".`));
         return;
       }
-      const operation: Operation =
-        kind === 'transfer' ? { kind, to: id } : { kind: 'change', changes: [{ kind, id }] };
-      driver.request(operation, timeoutMs, (result) => done(responseOf(result)));
+      const onResult = (result: OperationResult): void => done(responseOf(result));
+      if (kind === 'transfer') driver.request({ kind, to: id }, timeoutMs, onResult);
+      else driver.changeMembers([{ kind, id }], timeoutMs, onResult);
       return;
     }
     case 'campaign':

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { Input } from '../../../../src/core/raft/interface.ts';
-import type { LogEntry } from '../../../../src/core/raft/log-entry.ts';
+import type { Configuration, LogEntry } from '../../../../src/core/raft/log-entry.ts';
 import type { OperationResult, RaftMessage } from '../../../../src/core/raft/message.ts';
 import { createRaft } from '../../../../src/core/raft/state.ts';
 import { Driver, type DriverEvent } from '../../../../src/node/driver/driver.ts';
@@ -78,6 +78,64 @@ function ask(driver: Driver, timeoutMs: number): OperationResult[] {
   driver.request(command(1), timeoutMs, (result) => results.push(result));
   return results;
 }
+
+describe('a membership change whose joint configuration the leader has committed', () => {
+  const FROM_B = { from: id('B'), to: id('A'), term: 1 } as const;
+  const FINAL = configuration('AB');
+  const JOINT = { ...FINAL, outgoing: configuration('ABC').members };
+
+  function changing(first: Configuration = JOINT) {
+    const { driver, clock } = rig();
+    const receive = (message: RaftMessage): void => {
+      driver.receive(message);
+      clock.advance(0);
+    };
+    const replicate = (index: number, next: Configuration, commitIndex: number): void => {
+      const entries = [{ index, term: 1, payload: { kind: 'configuration', configuration: next } }] as const;
+      receive({ ...FROM_B, type: 'appendRequest', prevIndex: index - 1, prevTerm: 1, commitIndex, entries });
+    };
+    const outcomes: string[] = [];
+    receive({ ...FROM_B, type: 'heartbeat', commitIndex: 1, readRound: 0 });
+    driver.changeMembers([{ kind: 'remove', id: id('C') }], 50, ({ outcome }) => outcomes.push(outcome));
+    clock.advance(0);
+    const result = { outcome: 'ok', index: 2, term: 1, value: new Uint8Array() } as const;
+    receive({ ...FROM_B, type: 'forwardResponse', request: 1, attempt: 1, result });
+    replicate(2, first, 2);
+    return { driver, clock, receive, replicate, outcomes };
+  }
+
+  it('succeeds once the final configuration is committed', () => {
+    const { receive, replicate, outcomes } = changing();
+    replicate(3, FINAL, 2);
+    expect(outcomes).toEqual([]);
+    receive({ ...FROM_B, type: 'heartbeat', commitIndex: 3, readRound: 0 });
+    expect(outcomes).toEqual(['ok']);
+  });
+
+  it('succeeds once this node learns that it was removed', () => {
+    const { receive, outcomes } = changing();
+    receive({ ...FROM_B, type: 'removedNotice', configurationIndex: 3 });
+    expect(outcomes).toEqual(['ok']);
+  });
+
+  it('needs no second entry if the first one is not joint', () => {
+    expect(changing(FINAL).outcomes).toEqual(['ok']);
+  });
+
+  it('is unknown at its deadline', () => {
+    const { clock, outcomes } = changing();
+    clock.advance(49);
+    expect(outcomes).toEqual([]);
+    clock.advance(11);
+    expect(outcomes).toEqual(['unknown']);
+  });
+
+  it('is unknown if the node stops', () => {
+    const { driver, outcomes } = changing();
+    driver.stop('The test has ended.');
+    expect(outcomes).toEqual(['unknown']);
+  });
+});
 
 describe('idle ticks', () => {
   const heartbeat: RaftMessage = {

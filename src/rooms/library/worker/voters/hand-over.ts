@@ -79,7 +79,8 @@ export class HandOver {
       const mayRequestRemoval = raft.leader !== null && !listsStaleCopy && !isVoter(configuration, raft.id);
       if (mayRequestRemoval) {
         const outcome = await this.#requestRemoval(deadline.at);
-        if (outcome === 'ok') return 'removed';
+        // If this member was promoted meanwhile, `ok` is for a joint configuration, which may still need its vote.
+        if (outcome === 'ok' && !isVoter(configurationInForce(raft).configuration, raft.id)) return 'removed';
         if (outcome !== 'failed') result = 'unknown';
       }
       await sleep(clock, mayRequestRemoval ? RETRY_MS : POLL_MS);

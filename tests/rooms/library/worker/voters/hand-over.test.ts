@@ -175,6 +175,18 @@ describe('a leaving learner', () => {
     expect(leaving.result).toBe('removed');
   });
 
+  it('that was promoted meanwhile waits for the end of the joint configuration', async () => {
+    const rig = new Rig('B', 'A', 'B');
+    const leaving = rig.start('leave');
+    rig.reconfigure('BC', '', configuration('ABC'));
+    rig.answer('ok');
+    await rig.pass(200);
+    expect(leaving.result).toBe('pending');
+    rig.raft.membership.isRemoved = true;
+    await rig.pass(10);
+    expect(leaving.result).toBe('removed');
+  });
+
   it('retries a rejected removal after 100 ms', async () => {
     const rig = new Rig('B', 'A', 'B');
     rig.start('leave');
