@@ -16,8 +16,6 @@ export async function importRelease(version: Version, entry: string): Promise<un
       plugins: [WITHOUT_WEBRTC],
       bundle: true,
       format: 'esm',
-      // Without a name, each line of a stack trace would contain the whole data URL.
-      footer: { js: `//# sourceURL=release-${version}.js` },
       outfile: join(outDir, 'code.js'),
     });
   const part = createHash('sha256').update(entry).digest('hex').slice(0, 8);

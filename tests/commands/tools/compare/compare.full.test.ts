@@ -47,8 +47,8 @@ describe.skipIf(!hasReleases())('npm run compare', { timeout: 3_600_000 }, () =>
 
   it('reports a regression', async ({ signal }) => {
     const candidate = commitSlowElections(join(cache, 'index'));
-    const { status, text } = await compare(signal, '--candidate', candidate, 'light/three/stall');
-    expect(text).toContain('light/three/stall: worse');
+    const { status, text } = await compare(signal, '--candidate', candidate, 'light/three/leader-closes');
+    expect(text).toContain('light/three/leader-closes: worse');
     expect(status).toBe(1);
   });
 
