@@ -154,7 +154,7 @@ export class ReleaseCluster {
     const handlers = {
       onOpen: (member: MemberId) => {
         // As the page does, once the other one has greeted.
-        tab.driver.setMemberVersion(member, versionOf(this.tab(other).release), true, true);
+        tab.driver.setMemberVersion(member, versionOf(this.tab(other).release));
         tab.driver.setLinks([...tab.links.keys()]);
       },
       onMessage: (message: Message) => {

@@ -72,6 +72,11 @@ export function versionOf(raft: Raft, id: MemberId): number {
   return raft.versions.ofMembers.get(id) ?? FIRST_CLUSTER_VERSION;
 }
 
+/** Whether the server's greeting has arrived, and so has shown that its release is supported. */
+export function hasGreeted(raft: Raft, id: MemberId): boolean {
+  return raft.versions.ofMembers.has(id);
+}
+
 // ── Outdated servers ────────────────────────────────────────────────────────────────────────────
 
 /** Whether the server has announced a version below the cluster's. */
@@ -84,27 +89,19 @@ export function isOutdated(raft: Raft, id: MemberId): boolean {
 }
 
 /**
- * Records the version and capabilities that a server has announced. If the server thereby becomes outdated, or stops
+ * Records the version that a server has announced. If the server thereby becomes outdated, or stops
  * being outdated, the leader restarts replication to it.
  */
 export function handleMemberVersion(raft: Raft, input: Extract<Input, { type: 'level' }>): void {
-  const { member, level: clusterVersion, observers, batches } = input;
-  const { batchReaders } = raft.versions;
+  const { member, level: clusterVersion } = input;
   const { leadership, log, ticks } = raft;
-  const { suppliers } = raft.observers;
   const memberLevels = raft.versions.ofMembers;
   const wasOutdated = isOutdated(raft, member);
   memberLevels.delete(member);
   memberLevels.set(member, clusterVersion);
-  if (observers) suppliers.add(member);
-  else suppliers.delete(member);
-  if (batches) batchReaders.add(member);
-  else batchReaders.delete(member);
   for (const oldest of memberLevels.keys()) {
     if (memberLevels.size <= MAX_KNOWN) break;
     memberLevels.delete(oldest);
-    suppliers.delete(oldest);
-    batchReaders.delete(oldest);
   }
   if (isOutdated(raft, member) !== wasOutdated && leadership?.progress.has(member) === true)
     leadership.progress.set(member, createProgress(log.lastIndex, ticks));

@@ -104,18 +104,8 @@ export type Input =
    * and to send heartbeats and retries as soon as a link opens.
    */
   | { readonly type: 'links'; readonly linked: readonly MemberId[] }
-  /**
-   * `member` has announced that it supports cluster versions up to `level`. `observers` is true if it can act as an
-   * observer's parent, and is omitted if its release predates observers.
-   */
-  | {
-      readonly type: 'level';
-      readonly member: MemberId;
-      readonly level: number;
-      readonly observers?: boolean;
-      /** The member can decode forwarded batches. */
-      readonly batches?: true;
-    };
+  /** `member` has announced that it supports cluster versions up to `level`. */
+  | { readonly type: 'level'; readonly member: MemberId; readonly level: number };
 
 export interface CommandResponse {
   readonly index: number;

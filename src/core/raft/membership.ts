@@ -1,7 +1,7 @@
 import type { MemberId } from '../common/ids.ts';
 import { hearObserver, mayPropose } from './children.ts';
 import { allMembers, applyChanges, findMember, isVoter, leaveJoint, voters } from './configuration.ts';
-import { keepsOut } from './cluster-versions.ts';
+import { hasGreeted, keepsOut } from './cluster-versions.ts';
 import type { Configuration } from './log-entry.ts';
 import { JOIN_REQUEST, type ConfigurationChange, type JoinRequest, type RemovedNotice } from './message.ts';
 import { appendAsLeader, broadcastHeartbeat, tellCommitIndexToAll } from './replication.ts';
@@ -118,14 +118,14 @@ function askToJoin(raft: Raft, whom: readonly MemberId[]): void {
 }
 
 /**
- * Sends a join request. If the receiver supports observers, the request also asks it for entries (`after`). That part
+ * Sends a join request. If the receiver has greeted, the request also asks it for entries (`after`). That part
  * is omitted if this server's committed configuration includes it, because current and removed members never become
  * observers.
  */
 export function sendJoinRequest(raft: Raft, to: MemberId): void {
   const { id: from, term, commitIndex } = raft;
   const memberAt = knownMembership(raft);
-  const wish = memberAt === 0 && raft.observers.suppliers.has(to) ? { after: commitIndex } : {};
+  const wish = memberAt === 0 && hasGreeted(raft, to) ? { after: commitIndex } : {};
   send(raft, { type: 'joinRequest', from, to, term, joiner: from, memberAt, ...wish });
 }
 
@@ -154,7 +154,7 @@ export function handleJoinRequest(raft: Raft, message: JoinRequest): void {
       admit(raft, raft.leadership, configuration, joiner);
   } else if (raft.leader !== null && (from === joiner || isChild)) {
     const envelope = { from: raft.id, to: raft.leader, term: raft.term };
-    const known = after !== undefined && raft.observers.suppliers.has(raft.leader) ? { after } : {};
+    const known = after !== undefined && hasGreeted(raft, raft.leader) ? { after } : {};
     send(raft, { type: 'joinRequest', ...envelope, joiner, memberAt, ...known });
   }
 }

@@ -3,7 +3,7 @@ import type { MemberId, RequestId } from '../common/ids.ts';
 import { commandsOf, joinReplies } from './batch.ts';
 import { findMember } from './configuration.ts';
 import type { Input } from './interface.ts';
-import { versionInForce } from './cluster-versions.ts';
+import { hasGreeted, versionInForce } from './cluster-versions.ts';
 import { MAX_COMMAND_BYTES } from './log-entry.ts';
 import { changeConfiguration, handleJoinRejection } from './membership.ts';
 import { JOIN_REQUEST } from './message.ts';
@@ -50,12 +50,10 @@ function failed(code: FailureCode, reason: string): OperationResult {
 
 /**
  * Creates the result for a command that cannot be decoded. The outcome is `unknown`, because an earlier leader may have
- * appended a duplicate. `isKnown` is true if the receiver understands the error code `unreadable`. Every release that
- * supports batches does.
+ * appended a duplicate.
  */
-export function rejected(why: string, isKnown = true): OperationResult {
-  const code = isKnown ? 'unreadable' : 'session-expired';
-  return { outcome: 'unknown', code, reason: `The command was refused: ${why}.` };
+export function rejected(why: string): OperationResult {
+  return { outcome: 'unknown', code: 'unreadable', reason: `The command was refused: ${why}.` };
 }
 
 // ── The node that a client talks to ─────────────────────────────────────────────────────────────
@@ -70,7 +68,7 @@ export function takesBatches(raft: Raft): boolean {
 
 /** Whether this server can send `leader` a batch. An observer cannot: its parent takes one command per message. */
 function readsBatches(raft: Raft, leader: MemberId): boolean {
-  return leader === raft.id || (raft.observers.parent === null && raft.versions.batchReaders.has(leader));
+  return leader === raft.id || (raft.observers.parent === null && hasGreeted(raft, leader));
 }
 
 export function handleRequest(raft: Raft, input: Extract<Input, { type: 'request' }>): void {
@@ -308,7 +306,7 @@ export function handleForwardRequest(raft: Raft, message: ForwardRequest): void 
     noteUse(raft, raft.leadership, message.from);
     const unreadable = whyUnreadable(raft, message.operation);
     if (unreadable === null) accept(raft, raft.leadership, origin, message.operation);
-    else respond(raft, origin, rejected(unreadable, raft.versions.batchReaders.has(message.from)));
+    else respond(raft, origin, rejected(unreadable));
   }
 }
 

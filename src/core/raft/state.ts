@@ -279,14 +279,10 @@ interface Versions {
   history: KnownVersion[];
   /** The highest version that each other server has announced. */
   readonly ofMembers: Map<MemberId, number>;
-  /** The servers that have announced that they can decode forwarded batches of commands. */
-  readonly batchReaders: Set<MemberId>;
 }
 
 /** This server's parent and children in the tree through which observers receive the log. */
 interface Observers {
-  /** The servers that have announced that they can act as an observer's parent. */
-  readonly suppliers: Set<MemberId>;
   /** The server that sends this observer the log. Null if this server is a member, or has not found a parent. */
   parent: Parent | null;
   readonly children: Map<MemberId, Child>;
@@ -456,8 +452,8 @@ export function createRaft(options: RaftOptions, stored: InitialState, rules: Ru
     leadership: null,
     transfer: null,
     membership: { isRemoved: false, joinRejection: null, linked: [] },
-    versions: { history: storedVersions(stored), ofMembers: new Map(), batchReaders: new Set() },
-    observers: { suppliers: new Set(), parent: null, children: new Map() },
+    versions: { history: storedVersions(stored), ofMembers: new Map() },
+    observers: { parent: null, children: new Map() },
     commitIndex: Math.max(covered, Math.min(hardState.commitIndex, log.lastIndex)),
     offer: null,
     delivered: { index: covered, bytes: 0, timeMs: snapshot?.metadata.timeMs ?? 0, wantedIndex: 0 },

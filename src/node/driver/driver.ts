@@ -171,12 +171,9 @@ export class Driver {
     this.#feed({ type: 'links', linked });
   }
 
-  /**
-   * Tells the core what `member` supports: its highest cluster version, whether it can be a parent of observers, and
-   * whether it can decode forwarded batches.
-   */
-  setMemberVersion(member: MemberId, clusterVersion: number, observers: boolean, batches = false): void {
-    this.#feed({ type: 'level', member, level: clusterVersion, observers, ...(batches && { batches }) });
+  /** Tells the core the highest cluster version that `member` supports. */
+  setMemberVersion(member: MemberId, clusterVersion: number): void {
+    this.#feed({ type: 'level', member, level: clusterVersion });
   }
 
   supply(member: MemberId): void {

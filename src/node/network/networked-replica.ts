@@ -216,8 +216,7 @@ export class NetworkedReplica<S = never> {
         if (!this.#admission.isIdle) platform.clock.soon(() => this.#admission.review());
       },
       onHint: (hint) => this.#hooks?.onHint(hint),
-      onCapabilities: (member, { level, observers = false, batches }) =>
-        this.core.driver.setMemberVersion(member, level, observers, batches),
+      onCapabilities: (member, { level }) => this.core.driver.setMemberVersion(member, level),
       onProbe: (member) => {
         this.#hooks?.onNetworkChange();
         void this.pinger.ping(member, SILENCE_MS);

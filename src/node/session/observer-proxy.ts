@@ -64,7 +64,7 @@ export class ObserverProxy {
     const transferMs =
       operation.kind === 'command' ? Math.floor(operation.command.length / SLOWEST_BYTES_PER_MS) : 0;
     if (unreadable === null) this.request(operation, this.#timeoutMs + transferMs, respond);
-    else respond(rejected(unreadable, this.raft.versions.batchReaders.has(from)));
+    else respond(rejected(unreadable));
   }
 
   #respond(to: MemberId, request: RequestId, result: OperationResult): void {

@@ -244,7 +244,7 @@ export class Nemesis {
   /** The other nodes believe that this node runs an earlier release, until its next greeting. */
   #greetAsOlder(fault: ScheduledFault, members: readonly SimNode[], node: SimNode): boolean {
     for (const { process, driver } of members.filter((other) => other !== node && other.isUp))
-      process.run(() => driver.setMemberVersion(node.id, FIRST_CLUSTER_VERSION, false));
+      process.run(() => driver.setMemberVersion(node.id, FIRST_CLUSTER_VERSION));
     return this.#during(fault, () => this.deps.relink());
   }
 

@@ -5,7 +5,6 @@ import type { RegisterOptions } from '../../core/abd/interface.ts';
 import { COPY_EPOCHS, type RegisterTransferResponse } from '../../core/abd/message.ts';
 import { compareTags, type Tag } from '../../core/abd/register.ts';
 import { isRaftMessage, MESSAGE_TYPES, type Message } from '../../core/message.ts';
-import { ORDER_VERSION } from '../../core/common/cluster-version.ts';
 import { findMember, voters as votersOf } from '../../core/raft/configuration.ts';
 import type { RaftOptions } from '../../core/raft/interface.ts';
 import type { Configuration, Member } from '../../core/raft/log-entry.ts';
@@ -301,10 +300,7 @@ export class World {
    */
   #greetSoon(node: SimNode, other: SimNode): void {
     this.scheduler.at(this.scheduler.now + nextInteger(this.#releases, 0, GREETING_MS), () => {
-      if (node.isUp)
-        node.process.run(() =>
-          node.driver.setMemberVersion(other.id, other.level, true, other.level >= ORDER_VERSION),
-        );
+      if (node.isUp) node.process.run(() => node.driver.setMemberVersion(other.id, other.level));
     });
   }
 

@@ -19,7 +19,7 @@ const BATCH: CommandOperation = {
 const REQUEST = 100;
 
 /** A leads, and its log ends with entry 3. The reply to a command is the index of its entry. */
-function led(overrides: Partial<RaftOptions> = {}, readers = 'ABC'): CoreCluster {
+function led(overrides: Partial<RaftOptions> = {}, greeters = 'ABC'): CoreCluster {
   const clusterVersion = OFFER_VERSION;
   const cluster = new CoreCluster({
     ...RULES,
@@ -32,13 +32,8 @@ function led(overrides: Partial<RaftOptions> = {}, readers = 'ABC'): CoreCluster
   const hardState = { term: 1, votedFor: null, commitIndex: 2 };
   for (const name of 'ABC') {
     cluster.add(name, { hardState, entries }, { level: clusterVersion, ...overrides });
-    for (const other of 'ABC')
-      cluster.input(name, {
-        type: 'level',
-        member: id(other),
-        level: clusterVersion,
-        ...(readers.includes(other) && { batches: true }),
-      });
+    for (const other of greeters)
+      cluster.input(name, { type: 'level', member: id(other), level: clusterVersion });
   }
   cluster.elect('A');
   return cluster;
@@ -133,7 +128,7 @@ describe('a batch', () => {
     expect(cluster.node('A').replies.get(1)).toMatchObject({ outcome: 'failed', code: 'lost-leadership' });
   });
 
-  it('is not forwarded to a leader running an earlier release', () => {
+  it('is not forwarded to a leader that has not greeted', () => {
     const cluster = led({}, 'BC');
     expect(['A', 'B'].map((name) => takesBatches(cluster.raft(name)))).toEqual([true, false]);
     send(cluster, 'B');
@@ -141,10 +136,8 @@ describe('a batch', () => {
       { outcome: 'failed', code: 'too-large' },
       [],
     ]);
-    cluster.input('B', { type: 'level', member: id('A'), level: OFFER_VERSION, batches: true });
-    expect(takesBatches(cluster.raft('B'))).toBe(true);
     cluster.input('B', { type: 'level', member: id('A'), level: OFFER_VERSION });
-    expect(takesBatches(cluster.raft('B'))).toBe(false);
+    expect(takesBatches(cluster.raft('B'))).toBe(true);
   });
 
   it('is not formed at an observer', () => {
@@ -179,11 +172,11 @@ describe('a batch', () => {
     ]);
   });
 
-  it('of one unreadable command gets an error code that a sender on an earlier release understands', () => {
+  it('of one unreadable command gets the same error code if its sender has not greeted', () => {
     const cluster = led({}, 'AC');
     send(cluster, 'B', { kind: 'command', command: bytes(99), repeatable: true });
     cluster.settle();
-    expect(repliesAt(cluster, 'B')).toMatchObject({ outcome: 'unknown', code: 'session-expired' });
+    expect(repliesAt(cluster, 'B')).toMatchObject({ outcome: 'unknown', code: 'unreadable' });
   });
 
   it('is rejected as a whole if its commands together exceed the size limit', () => {

@@ -20,10 +20,10 @@ beforeEach(() => {
   cluster.elect('A');
 });
 
-/** The nodes are linked, and know that the others supply observers. */
-function link(name: string, others: string, observers = true): void {
+/** The nodes are linked, and the others have greeted. */
+function link(name: string, others: string): void {
   const told = Array.from(others, (other) => {
-    return { type: 'level' as const, member: id(other), level: 2, observers };
+    return { type: 'level' as const, member: id(other), level: 2 };
   });
   cluster.input(name, ...told, { type: 'links', linked: Array.from(others, id) });
   cluster.settle();
@@ -142,11 +142,11 @@ describe('a server beyond the member limit (an observer)', () => {
     expect(members.map((member) => nameOf(member.id))).toEqual(['A', 'B', 'X']);
   });
 
-  it('sends no unsupported requests to servers on earlier releases', () => {
+  it('does not ask a server for entries until that has greeted', () => {
     const seen: RaftMessage[] = [];
     cluster.isLost = (message) => seen.push(message) < 0;
     cluster.add('X', {}, LIMITS);
-    link('X', 'AB', false);
+    cluster.input('X', { type: 'links', linked: [id('A'), id('B')] });
     cluster.tick(12);
     expect(seen.some((message) => message.type === 'joinRequest' && message.from === id('X'))).toBe(true);
     for (const message of seen) expect(message).not.toHaveProperty('after');

@@ -82,7 +82,7 @@ function clusterWith(
     cluster.add(name, name === 'X' ? {} : stored, { ...OPTIONS, ...more, maxMembers: members.length });
   const link = new SlowLink(cluster, 'X');
   cluster.elect('A');
-  cluster.input('X', { type: 'level', member: id('B'), level: 2, observers: true });
+  cluster.input('X', { type: 'level', member: id('B'), level: 2 });
   if (!members.includes('X')) cluster.input('X', { type: 'links', linked: [id('B')] });
   return [cluster, link];
 }
