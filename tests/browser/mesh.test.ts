@@ -1,6 +1,5 @@
 import { beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { CLUSTER_VERSION } from '../../src/core/common/cluster-version.ts';
-import { FRAME_VERSIONS } from '../../src/node/transport/framing.ts';
 import { Mesh } from '../../src/tab/mesh/mesh.ts';
 import { Pairing } from '../../src/lab/real/pairing/pairing.ts';
 import type { LinkHost } from '../../src/tab/mesh/remote/remote-context.ts';
@@ -227,9 +226,7 @@ test('a control message of any size arrives, and leaves the connection open', as
   expect(one.reads.get(endOf(one, other).link)).toEqual({
     observers: true,
     batches: true,
-    progress: true,
     level: CLUSTER_VERSION,
-    frames: FRAME_VERSIONS.newest,
   });
   // One that only a later release knows is answered as such.
   one.mesh.send(other.mesh.self, { type: 'dance', isLater: true });

@@ -24,26 +24,10 @@ const ENTRY = `
   export { guestNetworkOf, Mesh } from './src/rooms/library/platform.ts';
   export { APP_NODE, createRoomWorker } from './src/rooms/library/worker/app-node.ts';`;
 
-const ENTRY_UP_TO_0_7_0 = `
-  export * from './src/cluster/index.ts';
-  export { openGuest } from './src/cluster/guest.ts';
-  export { withActions } from './src/actions/index.ts';
-  export { Mesh } from './src/cluster/mesh/mesh.ts';
-  export { guestNetworkOf } from './src/cluster/platform.ts';
-  export { APP_NODE } from './src/node/app-node.ts';
-  import { WorkerMain } from './src/node/worker-main.ts';
-  export const createRoomWorker = (platform, kind) => new WorkerMain(platform, kind, false).api;`;
-
-function entryOf(version: Version): string {
-  if (version < '0.8.0') return ENTRY_UP_TO_0_7_0;
-  return version < '2.0.0' ? ENTRY.replaceAll('src/rooms/', 'src/') : ENTRY;
-}
-
 export interface ReleaseCode {
   readonly openCluster: typeof openCluster;
   readonly createCluster: typeof createCluster;
   readonly deleteCluster: typeof deleteCluster;
-  /** Since 0.9.0. */
   readonly deleteAllClusters: typeof deleteAllClusters;
   readonly openGuest: typeof openGuest;
   readonly withActions: typeof withActions;
@@ -55,7 +39,8 @@ export interface ReleaseCode {
 
 /** Builds the page's and the worker's code of a release from the repository's history. */
 export async function loadRelease(version: Version): Promise<ReleaseCode> {
-  return (await importRelease(version, entryOf(version))) as ReleaseCode;
+  const entry = version < '2.0.0' ? ENTRY.replaceAll('src/rooms/', 'src/') : ENTRY;
+  return (await importRelease(version, entry)) as ReleaseCode;
 }
 
 /** Its page, its mesh and its worker run an earlier release. */

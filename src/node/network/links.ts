@@ -211,6 +211,7 @@ export class LinkTable<S = never> {
         onMessage: (message, stamp) => this.#onArrival(link, message, stamp),
         onFrame: (bytes) => this.handlers.onFrame?.(bytes),
         onTransfer: () => this.handlers.onTransfer?.(),
+        onTooOld: () => this.#tell(link, 'too-old'),
         onRejected: (reason) => this.handlers.onRejected(reason),
         onClose: () => this.#onClosed(link, session),
       },

@@ -1,13 +1,8 @@
 import { concatenate, DecodeError, type Writer } from '../../core/common/bytes.ts';
 import { MAX_FRAME_BYTES } from './link.ts';
 
-/**
- * The frame versions that this release reads. A frame's first byte is its version, which covers both its layout and its
- * messages. This release sends the newest. Release 1.0.0 sends version 2 in each hello, and until a greeting has arrived.
- */
-export const FRAME_VERSIONS = { oldest: 2, newest: 4 };
-/** From this frame version on, messages omit the sender and receiver ids, which make up most of a heartbeat's size. */
-export const COMPACT_VERSION = 3;
+/** A frame's first byte is its version, which covers both its layout and its messages. */
+export const FRAME_VERSION = 4;
 const HEADER_BYTES = 2;
 /** The header of a part: the number of its message (4 bytes) and its position in the message (2 bytes). */
 const PART_HEADER_BYTES = 6;
@@ -39,8 +34,16 @@ export type FrameKind = (typeof FrameKind)[keyof typeof FrameKind];
 
 /** Starts a frame. The caller writes the body after it, and checks that the frame is not too large. */
 export function beginFrame(writer: Writer, kind: FrameKind): void {
-  writer.byte(FRAME_VERSIONS.newest);
+  writer.byte(FRAME_VERSION);
   writer.byte(kind);
+}
+
+/**
+ * Whether the frame is the hello of an unsupported release. Releases up to 1.0.0 send it in version 2, and nothing else
+ * tells 1.0.0 from 2.0.0.
+ */
+export function isOlderHello([version = 0, kind]: Uint8Array): boolean {
+  return version < FRAME_VERSION && kind === FrameKind.hello;
 }
 
 /** The bit in a frame's second byte that requests an `ack`. */
@@ -63,7 +66,6 @@ export function writePartHeader(writer: Writer, number: number, position: number
 
 interface Received {
   readonly kind: 'hello' | 'message' | 'summary' | 'ack' | 'preload' | 'discard' | 'message-with-references';
-  readonly version: number;
   readonly body: Uint8Array;
 }
 
@@ -85,33 +87,32 @@ export class Assembler {
   receive(bytes: Uint8Array): Received | null {
     if (bytes.length > MAX_FRAME_BYTES) this.#fail(`a frame has more than ${MAX_FRAME_BYTES} bytes`);
     const [version = 0] = bytes;
-    const { oldest, newest } = FRAME_VERSIONS;
-    if (version < oldest || version > newest)
-      this.#fail(`a frame has version ${version}, and this tab reads ${oldest} to ${newest}`);
+    if (version !== FRAME_VERSION)
+      this.#fail(`a frame has version ${version}, and this tab reads ${FRAME_VERSION}`);
     const kind = wantsAck(bytes) ? (bytes[1] ?? 0) - WANTS_ACK : bytes[1];
     const body = bytes.subarray(HEADER_BYTES);
     switch (kind) {
       case FrameKind.hello:
-        return { kind: 'hello', version, body };
+        return { kind: 'hello', body };
       case FrameKind.summary:
-        return { kind: 'summary', version, body };
+        return { kind: 'summary', body };
       case FrameKind.whole:
-        return { kind: 'message', version, body };
+        return { kind: 'message', body };
       case FrameKind.part:
         this.#add(body);
         return null;
       case FrameKind.last:
         this.#add(body);
-        return { kind: 'message', version, body: this.#join() };
+        return { kind: 'message', body: this.#join() };
       case FrameKind.lastWithReferences:
         this.#add(body);
-        return { kind: 'message-with-references', version, body: this.#join() };
+        return { kind: 'message-with-references', body: this.#join() };
       case FrameKind.ack:
-        return { kind: 'ack', version, body };
+        return { kind: 'ack', body };
       case FrameKind.preload:
-        return { kind: 'preload', version, body };
+        return { kind: 'preload', body };
       case FrameKind.discard:
-        return { kind: 'discard', version, body };
+        return { kind: 'discard', body };
       default:
         this.#fail(`${kind ?? 'nothing'} is not a kind of frame`);
     }

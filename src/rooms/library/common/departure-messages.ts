@@ -21,7 +21,7 @@ const Ballot = v.pipe(
 );
 const Secret = v.pipe(v.string(), v.regex(/^[A-Za-z0-9_-]{22}$/));
 const LOG_END = { lastTerm: Count, lastIndex: Count };
-const Base = v.nullish(v.object({ ...LOG_END, checksum: Count }), null);
+const Base = v.nullish(v.object({ ...LOG_END, checksum: v.optional(Count, 0) }), null);
 /** The maximum number of predecessors in a `lineage` message. */
 const MAX_LISTED = 16;
 const StoredPredecessors = v.array(v.object({ secret: Secret, base: Base, until: Count }));
@@ -120,14 +120,9 @@ const DepartureSchema = v.variant('type', [
     generation: v.optional(Count),
     fingerprint: Fingerprint,
   }),
-  /**
-   * Reports a fork: the sender's cluster, `from`, is related to the receiver's and also has a quorum. `isOver` and
-   * `twin` are constants that 1.0.0 requires.
-   */
+  /** Reports a fork: the sender's cluster, `from`, is related to the receiver's and also has a quorum. */
   v.object({
     type: v.literal('fork'),
-    isOver: v.literal(false),
-    twin: v.null(),
     from: v.object({ secret: Secret, generation: Count, fingerprint: Fingerprint }),
   }),
   /**

@@ -5,7 +5,7 @@ import type { ReportedLogEnd } from '../common/votes.ts';
 
 /** Identifies the replica from which a successor was created, by its last log position. */
 export interface Base extends ReportedLogEnd {
-  /** Unused, but 1.0.0 requires it in messages and in storage. */
+  /** Unused, but 2.0.0 requires it in messages and in storage. */
   readonly checksum: number;
 }
 
@@ -87,9 +87,9 @@ export class Lineage {
 
   /** Identifies the replica from which the cluster with this secret was created. Returns null if it is unknown. */
   baseOf(secret: string): Base | null {
-    const [, term, index, checksum] =
-      /^(\d+) (\d+) (\d+)$/.exec(this.#get(STORAGE_KEYS.base.key(this.clusterId, secret)) ?? '') ?? [];
-    if (checksum === undefined) return null;
+    const [, term, index, checksum = 0] =
+      /^(\d+) (\d+)(?: (\d+))?$/.exec(this.#get(STORAGE_KEYS.base.key(this.clusterId, secret)) ?? '') ?? [];
+    if (index === undefined) return null;
     return { lastTerm: Number(term), lastIndex: Number(index), checksum: Number(checksum) };
   }
 

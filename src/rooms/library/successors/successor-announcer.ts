@@ -11,6 +11,8 @@ import { HANG_UP_MS, RoomVisit, type VisitDeps } from './room-visit.ts';
  */
 export const PROBED_ROOMS = 6;
 const PROBE_MS = 60_000;
+/** A tab of 2.0.0 rejects a `fork` message without these. */
+const REQUIRED_BY_2_0_0 = { isOver: false, twin: null };
 
 /** The state that a tab needs to announce its cluster, which it does while it is a voter with a quorum. */
 export interface Speaker {
@@ -136,7 +138,7 @@ export class SuccessorAnnouncer {
     const { secret, generation } = forks.self;
     const from = { secret, generation, fingerprint };
     const predecessor = lineage.earlierRooms.find((each) => each.secret === room.secret);
-    if (predecessor === undefined) return { type: 'fork', isOver: false, twin: null, from };
+    if (predecessor === undefined) return { type: 'fork', from, ...REQUIRED_BY_2_0_0 };
     // `base` identifies the replica from which this cluster was created. Fall back to the predecessor's `Lineage`,
     // where release 0.5.0 stored it.
     const base = predecessor.base ?? new Lineage(this.deps.platform, room.clusterId).baseOf(secret);

@@ -2,7 +2,8 @@ import type { SignalData } from 'simple-peer';
 import * as v from 'valibot';
 import { CLUSTER_VERSION } from '../../../core/common/cluster-version.ts';
 import type { Capabilities } from '../../../node/contract/contract.ts';
-import { FRAME_VERSIONS } from '../../../node/transport/framing.ts';
+import { FRAME_VERSION } from '../../../node/transport/framing.ts';
+import { isTooOld, RELEASE } from '../../../shared/base/release.ts';
 
 /**
  * The messages with which pages of one cluster find each other and keep their connections. Only tabs that know the
@@ -62,21 +63,17 @@ export function laneOf(message: object): string | null {
 const ControlSchema = v.variant('type', [
   /**
    * The greeting, which is the first message on every connection. `memberId` is the member that the sender runs, and
-   * `node` holds its node's `Capabilities`. `reads` is its `CAPABILITIES`. `follows` means that the page has sent
-   * `moved` on the path that this one replaces.
+   * `node` holds its node's `Capabilities`. `follows` means that the page has sent `moved` on the path that this one
+   * replaces. `parseControl` checks the `release`.
    */
   v.object({
     type: v.literal('hello'),
     memberId: Id,
     follows: v.exactOptional(v.boolean()),
-    reads: v.pipe(v.array(v.pipe(v.string(), v.maxLength(32))), v.maxLength(64)),
     node: v.object({
       level: Version,
-      frames: Version,
       observers: v.exactOptional(v.boolean()),
       batches: v.exactOptional(v.boolean()),
-      copies: v.exactOptional(v.boolean()),
-      progress: v.exactOptional(v.boolean()),
       rests: v.exactOptional(v.boolean()),
     }),
   }),
@@ -128,45 +125,23 @@ export type MeshMessage = Exclude<
 >;
 
 const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) => entries.type.literal);
-/** The features that a page lists in its greeting. Keep them all, because 1.0.0 uses only those that are listed. */
-export const CAPABILITIES: readonly string[] = [
-  'part',
-  'pages',
-  'unknown',
-  'forward',
-  'spare',
-  'departures',
-  'fork',
-  'moved',
-  'topic',
-  'last-words',
-  'lineage',
-  'fingerprint',
-  'ack',
-  'updates',
-];
 
-/**
- * Every greeting of 1.0.0 or later lists `updates`. A page whose greeting does not is refused
- * (docs/internals/compatibility.md).
- */
-const SupportedGreeting = v.object({
-  reads: v.pipe(v.array(v.unknown()), v.includes<unknown[], unknown>('updates')),
-});
+/** The release is read first, because the rest of a greeting may differ between releases. */
+const Numbered = v.object({ release: v.number() });
 
 /** The capabilities of this page's node. */
-export const OWN_CAPABILITIES: Capabilities = {
-  level: CLUSTER_VERSION,
-  frames: FRAME_VERSIONS.newest,
-  observers: true,
-  batches: true,
-  progress: true,
-};
+export const OWN_CAPABILITIES: Capabilities = { level: CLUSTER_VERSION, observers: true, batches: true };
+
+/** The greeting of this release. `reads` and `frames` are constants that 2.0.0 requires. */
+export function greetingOf(memberId: string, canQuiesce: boolean): object {
+  const node = { ...OWN_CAPABILITIES, frames: FRAME_VERSION, ...(canQuiesce && { rests: true }) };
+  return { type: 'hello', release: RELEASE, memberId, reads: ['updates'], node };
+}
 
 const SignalSchema = v.variant('type', [
   /**
    * A part of one WebRTC handshake. The dialling side chooses the id `attempt`. `startedAt` is when the sender began that
-   * attempt, by its own clock. It is optional, so that a page that is too old gets as far as its greeting.
+   * attempt, by its own clock. It is optional, so that a page that is too old gets far enough to be refused.
    */
   v.object({
     type: v.literal('signal'),
@@ -215,7 +190,8 @@ export function parseControl(text: string): ParsedControl {
   }
   if (typeof json !== 'object' || json === null || !('type' in json)) return null;
   if (!OWN_TYPES.includes(json.type)) return { kind: 'other', message: json };
-  if (json.type === 'hello' && !v.is(SupportedGreeting, json)) return { kind: 'too-old' };
+  if (json.type === 'hello' && isTooOld(v.is(Numbered, json) ? json.release : undefined))
+    return { kind: 'too-old' };
   const result = v.safeParse(ControlSchema, json, { abortEarly: true });
   return result.success ? { kind: 'own', message: result.output } : null;
 }

@@ -2,7 +2,7 @@ import type { Capabilities } from '../../../node/contract/contract.ts';
 import { ControlSender } from '../messages/control-sender.ts';
 import { EarlyMessages } from '../messages/early-messages.ts';
 import { LossyQueue } from '../messages/lossy-queue.ts';
-import { isLossy, laneOf, OWN_CAPABILITIES, parseControl, CAPABILITIES } from '../messages/messages.ts';
+import { greetingOf, isLossy, laneOf, parseControl } from '../messages/messages.ts';
 import { PacedQueue } from '../messages/paced-queue.ts';
 import { PartJoiner } from '../messages/parts.ts';
 import type { Path } from '../../net/path.ts';
@@ -18,7 +18,7 @@ const MAX_HELD = 1000;
 export class ControlChannel {
   /** The member that the other page runs, or null until its greeting arrives. */
   memberId: string | null = null;
-  /** True once the other page has greeted with an unsupported release. Its messages are then ignored. */
+  /** True once the other page has been refused for its release. Its messages are then ignored. */
   isTooOld = false;
   readonly early: EarlyMessages;
   /** The capabilities of the remote page's node. */
@@ -83,16 +83,16 @@ export class ControlChannel {
   }
 
   get hello(): object {
-    return {
-      type: 'hello',
-      memberId: this.context.memberId,
-      reads: CAPABILITIES,
-      node: {
-        ...OWN_CAPABILITIES,
-        ...(this.context.host.comparesCopies === true && { copies: true }),
-        ...(this.context.host.canQuiesce === true && { rests: true }),
-      },
-    };
+    const { memberId, host } = this.context;
+    return greetingOf(memberId, host.canQuiesce === true);
+  }
+
+  /** Treats the other page as one that has never greeted, and ignores its further messages. */
+  refuse(): void {
+    if (this.isTooOld) return;
+    this.isTooOld = true;
+    this.memberId = null;
+    this.onTooOld();
   }
 
   /**
@@ -137,8 +137,7 @@ export class ControlChannel {
       return;
     }
     if (parsed.kind === 'too-old') {
-      this.isTooOld = true;
-      this.onTooOld();
+      this.refuse();
       return;
     }
     if (parsed.kind === 'other') {

@@ -40,7 +40,7 @@ export const WITHOUT_NODE: LinkHost = {
  * The worker's report about a link: it has received the link (`taken`), has closed it (`closed`), or got no response to
  * a probe (`silent`).
  */
-export type LinkState = 'taken' | 'closed' | 'silent';
+export type LinkState = 'taken' | 'closed' | 'silent' | 'too-old';
 
 /** The functions of the mesh that a `Remote` uses. */
 export interface RemoteContext {

@@ -46,7 +46,7 @@ const BUSY_MS = 3000;
 /** The retry interval while `signalPath` returns `pending`. */
 const PENDING_MS = 200;
 
-const TOO_OLD = 'another tab runs a release of tabraft before 1.0.0, and cannot connect; reload that tab';
+const TOO_OLD = 'another tab runs a release of tabraft before 2.0.0, and cannot connect; reload that tab';
 
 type Timer = 'dial' | 'fallback' | 'answer' | 'overlap' | 'taken';
 
@@ -119,7 +119,7 @@ export class Remote {
     return this.isTooOld || (!this.isConnected && this.#failures > 0);
   }
 
-  /** True if the other page's greeting has shown an unsupported release. No path to it opens again. */
+  /** True if the other page or its node has shown an unsupported release. No path to it opens again. */
   get isTooOld(): boolean {
     return this.#control.isTooOld;
   }
@@ -276,6 +276,9 @@ export class Remote {
         return;
       case 'closed':
         this.#pathOf(link)?.close();
+        return;
+      case 'too-old':
+        if (this.hasLink(link)) this.#control.refuse();
         return;
       case 'silent':
         if (link !== this.#connection?.link) return;

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
+import type { Guest } from '../../../../src/rooms/library/guest.ts';
 import { hasReleases } from '../../../support/release-sources.ts';
 import { loadRelease, ReleaseTab } from '../../../support/release-tabs.ts';
-import { inTabs, votersIn } from '../../../support/sim-tabs.ts';
+import { inTabs } from '../../../support/sim-tabs.ts';
 
 describe.runIf(hasReleases())('a room of this release', { timeout: 120_000 }, () => {
   it('refuses a guest of 0.9.0, which is told why', async () => {
@@ -20,23 +21,25 @@ describe.runIf(hasReleases())('a room of this release', { timeout: 120_000 }, ()
     })();
   });
 
-  it('loses no write through a member of 0.9.0, which greets exactly as 1.0.0 does', async () => {
-    const release = await loadRelease('0.9.0');
+  it('serves a guest of 1.0.0, which greets exactly as 2.0.0 does, also with its own keys', async () => {
+    const release = await loadRelease('1.0.0');
     await inTabs(async (tabs) => {
-      const [a, b] = await tabs.gather('ab');
-      const old = await tabs.open(new ReleaseTab(release, tabs));
-      await tabs.until(() => votersIn(a).length === 3);
-      await old.cluster.put('before', 'old');
-      a.tab.crash();
-      await b.cluster.put('after', 'new', { timeoutMs: 30_000 });
-      for (const { cluster } of [old, b])
-        expect((await cluster.entries()).map(({ value }) => value)).toEqual(['new', 'old']);
+      const [{ cluster }] = await tabs.gather('a');
+      const invitation = await cluster.invite({ readOwn: ['own/'] });
+      const options = { app: 'test', signaling: '/signaling', invitation };
+      const guest: Guest = await new ReleaseTab(release, tabs).openGuest(options);
+      await guest.ready();
+      await cluster.put(`own/${guest.self.id}`, 'mine');
+      expect(await guest.get(`own/${guest.self.id}`)).toMatchObject({ value: 'mine' });
     })();
   });
 
-  it.each([false, true])('refuses a member of 0.7.0 (a tab of 1.0.0 admits it: %s)', async (isAdmitted) => {
-    const release = await loadRelease('0.7.0');
-    const last = await loadRelease('1.0.0');
+  it.each([
+    ['0.9.0', false],
+    ['1.0.0', true],
+  ] as const)('refuses a member of %s (a tab of 2.0.0 admits it: %s)', async (version, isAdmitted) => {
+    const release = await loadRelease(version);
+    const last = await loadRelease('2.0.0');
     await inTabs(async (tabs) => {
       const first = await tabs.open(isAdmitted ? new ReleaseTab(last, tabs) : undefined);
       await first.cluster.put('k', 'first');

@@ -4,7 +4,7 @@ import { Survivors } from '../../../../src/rooms/library/successors/survivors.ts
 import { BASE, fakeRun, fingerprintOf, NEXT, OLD, OWN } from './support.ts';
 
 const NEWS = { type: 'successor', secret: NEXT, base: BASE, isLive: false } as const;
-const FORK = { type: 'fork', isOver: false, twin: null } as const;
+const FORK = { type: 'fork' } as const;
 const FROM = { secret: NEXT, generation: 1, fingerprint: fingerprintOf('next', 20) };
 
 function gossiping() {

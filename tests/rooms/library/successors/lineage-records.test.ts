@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest';
+import { parseDeparture } from '../../../../src/rooms/library/common/departure-messages.ts';
 import { NO_BASE } from '../../../../src/rooms/library/successors/lineage.ts';
 import { STORAGE_KEYS } from '../../../../src/shared/base/storage-keys.ts';
 import { BASE, DATE, fakeRun, NEXT, OLD, secretOf, TWIN, WEEK_MS } from './support.ts';
@@ -16,6 +17,21 @@ describe('a successor', () => {
     const { lineage, hints } = fakeRun();
     lineage.setSuccessor({ secret: NEXT, base: BASE });
     expect(hints.get(STORAGE_KEYS.base.key('own', NEXT))).toBe('2 9 7');
+  });
+
+  test('needs no checksum in its stored base, or in its announcement', () => {
+    const { lineage, hints } = fakeRun();
+    const base = { lastTerm: 2, lastIndex: 9 };
+    hints.set(STORAGE_KEYS.base.key('own', NEXT), '2 9');
+    expect(lineage.baseOf(NEXT)).toEqual({ ...base, checksum: 0 });
+    expect(parseDeparture({ type: 'successor', secret: NEXT, base })).toMatchObject({
+      base: { ...base, checksum: 0 },
+    });
+  });
+
+  test('reports a fork without the constants that 2.0.0 requires', () => {
+    const message = { type: 'fork', from: { secret: NEXT, generation: 1 } };
+    expect(parseDeparture(message)).toEqual(message);
   });
 
   test('of the same predecessor gets an empty base', () => {

@@ -77,7 +77,7 @@ describe('a link between two workers', () => {
     const reads = (clusterVersion: number): LinkCommand => ({
       type: 'reads',
       link: 'ab',
-      reads: { level: clusterVersion, frames: 2 },
+      reads: { level: clusterVersion },
     });
     a.tell({ type: 'add-local', link: 'ab', self: 'page-a', page: 'page-b' });
     a.tell({ type: 'use', link: 'ab' });
@@ -91,7 +91,7 @@ describe('a link between two workers', () => {
   it('reports the peer’s supported version even if the page provided it before the link existed', async () => {
     const a = createWorker('A');
     const b = createWorker('B');
-    a.tell({ type: 'reads', link: 'ab', reads: { level: 7, frames: 2 } });
+    a.tell({ type: 'reads', link: 'ab', reads: { level: 7 } });
     for (const [worker, self, page] of [
       [a, 'page-a', 'page-b'],
       [b, 'page-b', 'page-a'],
@@ -106,7 +106,7 @@ describe('a link between two workers', () => {
     const [a, b] = createPair();
     a.table.guard = new GuardedNode('A', []).guard;
     b.table.guard = new GuardedNode('B', []).guard;
-    const reads: LinkCommand = { type: 'reads', link: 'ab', reads: { level: 7, frames: 4 } };
+    const reads: LinkCommand = { type: 'reads', link: 'ab', reads: { level: 7 } };
     const join: Message = {
       type: 'joinRequest',
       from: id('B'),

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { DecodeError } from '../../../../src/core/common/bytes.ts';
-import { Assembler, FRAME_VERSIONS } from '../../../../src/node/transport/framing.ts';
+import { Assembler, FRAME_VERSION } from '../../../../src/node/transport/framing.ts';
 import { MAX_FRAME_BYTES } from '../../../../src/node/transport/link.ts';
 import { framesOf, helloFrame } from '../../../support/frames.ts';
 
@@ -100,12 +100,12 @@ describe('broken sequences of frames', () => {
   });
 
   it.each<[string, Uint8Array]>([
-    ['a frame has version 0, and this tab reads 2 to 4', new Uint8Array()],
-    ['a frame has version 1, and this tab reads 2 to 4', Uint8Array.of(1, 1)],
-    ['nothing is not a kind of frame', Uint8Array.of(FRAME_VERSIONS.newest)],
-    ['9 is not a kind of frame', Uint8Array.of(FRAME_VERSIONS.newest, 9, 0)],
-    ['a part is empty', Uint8Array.of(FRAME_VERSIONS.newest, 2)],
-    ['a part is empty', Uint8Array.of(FRAME_VERSIONS.newest, 3, 0, 0, 0, 1, 0, 0)],
+    ['a frame has version 0, and this tab reads 4', new Uint8Array()],
+    ['a frame has version 3, and this tab reads 4', Uint8Array.of(3, 1)],
+    ['nothing is not a kind of frame', Uint8Array.of(FRAME_VERSION)],
+    ['9 is not a kind of frame', Uint8Array.of(FRAME_VERSION, 9, 0)],
+    ['a part is empty', Uint8Array.of(FRAME_VERSION, 2)],
+    ['a part is empty', Uint8Array.of(FRAME_VERSION, 3, 0, 0, 0, 1, 0, 0)],
     [`a frame has more than ${64 * KIB} bytes`, text(MAX_FRAME_BYTES + 1)],
   ])('a bad frame is rejected with "%s", and the next message arrives', (reason, frame) => {
     const assembler = new Assembler();

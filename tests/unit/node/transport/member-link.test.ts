@@ -22,9 +22,6 @@ const ping = (from: string, to: string, nonce = 1): Message => ({
   nonce,
 });
 
-/** Release 1.0.0 sends these until a greeting has arrived. They name their sender and recipient. */
-const frameOfVersion2 = (message: Message) => Uint8Array.of(2, FrameKind.whole, 0, ...encodeMessage(message));
-
 /** An append of so many bytes, that is of several frames where there are many. */
 const append = (from: string, to: string, length: number, term = 1): Message => ({
   type: 'appendRequest',
@@ -95,6 +92,7 @@ class Scene {
       {
         onOpen: (member) => log.push(`open to ${nameOf(member)}`),
         onMessage: (message) => log.push(textOf(message)),
+        onTooOld: () => log.push('too old'),
         onRejected: (reason) => log.push(`refused: ${reason}`),
         onClose: () => log.push('closed'),
       },
@@ -115,6 +113,19 @@ class Scene {
 }
 
 describe('the hello message', () => {
+  it.each([
+    [2, FrameKind.hello, 'too old'],
+    [3, FrameKind.hello, 'too old'],
+    [5, FrameKind.hello, 'refused: a frame has version 5, and this tab reads 4'],
+    [2, FrameKind.whole, 'refused: a frame has version 2, and this tab reads 4'],
+  ])('does not open the link if a frame of version %i and kind %i arrives instead', (version, kind, told) => {
+    const scene = new Scene();
+    const { log } = scene.session(0, 'A');
+    scene.ends[1].send(Uint8Array.of(version, kind, 0));
+    scene.clock.advance(1);
+    expect(log).toEqual([told]);
+  });
+
   it('opens the link once on each side, and identifies the member', () => {
     const scene = new Scene();
     const { a, b } = scene.introduced();
@@ -220,20 +231,6 @@ describe('messages', () => {
     expect(log).toEqual(['refused: a message comes before the hello']);
   });
 
-  it('with the wrong sender or recipient are rejected', () => {
-    const scene = new Scene();
-    const { b, logB } = scene.introduced();
-    for (const message of [ping('C', 'B'), ping('A', 'C'), ping('A', 'B')])
-      scene.ends[0].send(frameOfVersion2(message));
-    scene.clock.settle();
-    expect(logB).toEqual([
-      'refused: a message names another sender than the link’s member',
-      'refused: a message is meant for another member',
-      'ping 1',
-    ]);
-    expect(b.member).toBe(id('A'));
-  });
-
   it('larger than the transport’s buffer arrive as the buffer drains', () => {
     const scene = new Scene();
     const { a, logB } = scene.introduced();
@@ -327,12 +324,12 @@ describe('messages', () => {
 
 describe('invalid bytes', () => {
   it.each<[string, Uint8Array<ArrayBuffer>]>([
-    ['a frame has version 0, and this tab reads 2 to 4', new Uint8Array()],
-    ['a frame has version 77, and this tab reads 2 to 4', Uint8Array.of(77, 1, 2, 3)],
-    ['9 is not a kind of frame', Uint8Array.of(2, 9)],
-    ['200 is not a type of message', Uint8Array.of(2, 1, 0, 200)],
-    ['the data ends too early', Uint8Array.of(2, 1)],
-    ['3 is not a known stamp format', Uint8Array.of(2, 1, 3)],
+    ['a frame has version 0, and this tab reads 4', new Uint8Array()],
+    ['a frame has version 77, and this tab reads 4', Uint8Array.of(77, 1, 2, 3)],
+    ['9 is not a kind of frame', Uint8Array.of(4, 9)],
+    ['200 is not a type of message', Uint8Array.of(4, 1, 0, 200)],
+    ['the data ends too early', Uint8Array.of(4, 1)],
+    ['3 is not a known stamp format', Uint8Array.of(4, 1, 3)],
     ['the data ends too early', helloFrame(Uint8Array.of(1))],
     ['90 bytes, but the limit is 64', helloFrame(new Uint8Array(91).fill(90))],
   ])('are rejected (%s), and the link stays open', (reason, frame) => {

@@ -1,5 +1,6 @@
 import { backoffMs } from '../../../../shared/base/backoff.ts';
 import { momentOf, type DeviceClock, type Moment } from '../../../../shared/base/clock.ts';
+import { isTooOld, RELEASE } from '../../../../shared/base/release.ts';
 import { OpenObjects } from '../../seam/inspection.ts';
 import type { ListeningMember, MemberSearch } from '../network/network.ts';
 import { MessageStream, TICK_MS } from '../protocol/message-stream.ts';
@@ -58,7 +59,7 @@ interface Candidate extends MeasuredMember {
 
 interface DialerDeps {
   readonly clock: DeviceClock;
-  hello(): Omit<Hello, 'connection'>;
+  hello(): Omit<Hello, 'release' | 'connection'>;
   /** Returns a random number from 0 to 1. */
   random(): number;
   search(onChange: () => void): MemberSearch;
@@ -307,7 +308,7 @@ export class Dialer {
     candidate.stream = this.streams.add(stream);
     candidate.changedAt = clock.now();
     this.#dials += 1;
-    stream.send({ ...this.deps.hello(), connection: this.#dials } satisfies Hello);
+    stream.send({ ...this.deps.hello(), release: RELEASE, connection: this.#dials } satisfies Hello);
   }
 
   #onMessage(
@@ -316,8 +317,7 @@ export class Dialer {
     early: readonly EarlyRequest[],
     dialledOn: Moment,
   ): void {
-    // A `welcome` without a sighting comes from a member that is too old.
-    if (message.type === 'welcome' && !Object.hasOwn(message, 'sighting')) this.#onLost(candidate, 'version');
+    if (message.type === 'welcome' && !isSupported(message)) this.#onLost(candidate, 'version');
     else if (message.type === 'welcome') this.#onWelcome(candidate, message, early, dialledOn);
     else if (message.type !== 'refused') this.deps.onMessage(message);
     else if (message.reason === 'revoked') this.deps.onLockedOut(message.isRemoved ? 'removed' : 'revoked');
@@ -421,4 +421,9 @@ export class Dialer {
     this.#setServing(null);
     this.aloneSince = candidate.changedAt;
   }
+}
+
+/** False if the member's release is too old, or its `welcome` lacks the `sighting`, as up to 0.8.0. */
+function isSupported(welcome: Welcome): boolean {
+  return !isTooOld(welcome.release) && Object.hasOwn(welcome, 'sighting');
 }

@@ -32,6 +32,8 @@ export const MAX_EARLY_CHARS = 1024;
 export interface Hello {
   readonly type: 'hello';
   readonly version: number;
+  /** The guest's `RELEASE`. Absent up to 2.0.0. */
+  readonly release?: number | undefined;
   /** The token from the guest link. Its digest is the invitation's id. */
   readonly token: string;
   /** Known only to the guest's browser. The guest's id is its digest, so guests cannot impersonate each other. */
@@ -42,7 +44,7 @@ export interface Hello {
   readonly sighting?: string | undefined;
   /**
    * How many connections this tab has dialled, including this one. It fences the earlier ones
-   * (docs/decisions/guests.md). A guest that omits it is older than 1.0.0, and is refused.
+   * (docs/decisions/guests.md).
    */
   readonly connection: number;
 }
@@ -116,8 +118,10 @@ export type GuestRequest = Hello | ReadRequest | WatchRequest | FeedRequest | Pr
 
 export interface Welcome {
   readonly type: 'welcome';
+  /** The member's `RELEASE`. Absent up to 2.0.0. */
+  readonly release?: number;
   readonly terms: InvitationTerms;
-  /** A guest of 1.0.0 ignores `terms.readOwn` without this. */
+  /** A guest of 1.0.0, which greets exactly as one of 2.0.0 does, ignores `terms.readOwn` without this. */
   readonly grantsOwnKeys: true;
   /** Identifies the cluster's history, and changes with `startAnew`. Revisions are comparable only within a history. */
   readonly history: string;
@@ -139,7 +143,7 @@ export interface Welcome {
 export interface Sighting {
   /** Names the room and the time. Only the members of related rooms can create or verify it. */
   readonly token: string;
-  /** Unused, but a guest of 1.0.0 requires it. */
+  /** Unused, but a guest of 1.0.0 requires it, and cannot be told from one of 2.0.0. */
   readonly replaced: readonly [];
 }
 

@@ -1,5 +1,6 @@
 import { whoMakesRoom } from '../../../../../signaling/protocol/fair-share.ts';
 import { Budget } from '../../../../shared/base/budget.ts';
+import { RELEASE } from '../../../../shared/base/release.ts';
 import { OpenObjects } from '../../seam/inspection.ts';
 import type { Wire } from '../network/network.ts';
 import { guestIdOf, tabOf, type Grant } from '../protocol/grants.ts';
@@ -10,7 +11,6 @@ import {
   type StreamOwner,
 } from '../protocol/message-stream.ts';
 import {
-  GUEST_PROTOCOL,
   MAX_EARLY_CHARS,
   MAX_EARLY_REQUESTS,
   MAX_REQUEST_CHARS,
@@ -23,8 +23,8 @@ import {
 import { GuestSession, hangUp, type AdmittedGuest, type DismissalReason } from './session/guest-session.ts';
 import { readTerms } from './session/read-terms.ts';
 import {
-  hasVersion,
   isOriginQuestion,
+  isSupported,
   parseHello,
   parseRequest,
   type ParsedRequest,
@@ -182,7 +182,7 @@ export class GuestAdmission<V> {
       );
       return;
     }
-    if (!hasVersion(message, GUEST_PROTOCOL)) {
+    if (!isSupported(message)) {
       this.#turnAway(stranger, 'version');
       return;
     }
@@ -262,6 +262,7 @@ export class GuestAdmission<V> {
     const time = member.sharedClock.estimate();
     stream.send({
       type: 'welcome',
+      release: RELEASE,
       terms: guest.terms,
       grantsOwnKeys: true,
       ...room,

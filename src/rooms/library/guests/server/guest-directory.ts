@@ -11,9 +11,9 @@ const FORGET_MS = 3.5 * REPEAT_MS;
 /** Limits the rate of announcements when many guests join at once. */
 const LISTS = { perSecond: 4, burst: 10 };
 
-/** A guest's connection. Without `tab`, which a member older than 1.0.0 omits, each connection counts as a tab. */
+/** A guest's connection. */
 interface ListedGrant extends Grant {
-  readonly tab?: string;
+  readonly tab: string;
 }
 
 interface GuestList {
@@ -63,8 +63,8 @@ export class GuestDirectory {
     const counted = new Set<string>();
     for (const { invitation, guest, tab } of grants) {
       // Two members list a tab while it moves from one to the other.
-      if (tab !== undefined && counted.has(tab)) continue;
-      if (tab !== undefined) counted.add(tab);
+      if (counted.has(tab)) continue;
+      counted.add(tab);
       const guests = byInvitation.get(invitation) ?? [];
       const last = guests.at(-1);
       if (last?.id === guest) last.tabs += 1;

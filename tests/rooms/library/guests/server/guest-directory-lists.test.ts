@@ -3,20 +3,25 @@ import { GuestDirectory } from '../../../../../src/rooms/library/guests/server/g
 import { ManualClock } from '../../../../support/manual-clock.ts';
 import { FakeTopics, times } from './fake-member.ts';
 
-const ADA = { invitation: 'first', guest: 'ada' };
-const BOB = { invitation: 'first', guest: 'bob' };
+const ADA = { invitation: 'first', guest: 'ada', tab: 'ada' };
+const BOB = { invitation: 'first', guest: 'bob', tab: 'bob' };
 
 function open() {
   const clock = new ManualClock();
   const topics = new FakeTopics();
-  const own: (typeof BOB & { tab?: string })[] = [BOB];
+  const own: (typeof BOB)[] = [BOB];
   return { clock, topics, own, directory: new GuestDirectory(clock, topics as never, () => [...own]) };
 }
 
 test('the guests of reachable members are grouped by invitation, sorted and counted', () => {
   const { directory, topics } = open();
-  topics.receive('guests', [ADA, BOB, { ...ADA, guest: 'cy' }, { ...ADA, invitation: 'second' }]);
-  topics.receive('guests', [ADA], 'unreachable');
+  topics.receive('guests', [
+    ADA,
+    { ...BOB, tab: 'b' },
+    { ...ADA, guest: 'cy', tab: 'c' },
+    { ...ADA, invitation: 'second', tab: 'd' },
+  ]);
+  topics.receive('guests', [{ ...ADA, tab: 'e' }], 'unreachable');
   expect(Object.fromEntries(directory.guests())).toEqual({
     first: [
       { id: 'ada', tabs: 1 },

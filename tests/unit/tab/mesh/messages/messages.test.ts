@@ -1,18 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { ControlSender, type ControlPath } from '../../../../../src/tab/mesh/messages/control-sender.ts';
-import { CAPABILITIES, parseControl } from '../../../../../src/tab/mesh/messages/messages.ts';
+import { parseControl } from '../../../../../src/tab/mesh/messages/messages.ts';
 import { PacedQueue } from '../../../../../src/tab/mesh/messages/paced-queue.ts';
 import { MAX_MESSAGE_CHARS, PartJoiner, splitMessage } from '../../../../../src/tab/mesh/messages/parts.ts';
 import { parseLabMessage } from '../../../../../src/lab/real/tabs/messages.ts';
 import { MAX_BUFFERED_BYTES } from '../../../../../src/node/transport/data-channel.ts';
+import { RELEASE } from '../../../../../src/shared/base/release.ts';
+import manifest from '../../../../../package.json' with { type: 'json' };
 import { ManualClock } from '../../../../support/manual-clock.ts';
 
-const HELLO = {
-  type: 'hello',
-  memberId: 'member-of-tests-1',
-  reads: CAPABILITIES,
-  node: { level: 7, frames: 9 },
-};
+const HELLO = { type: 'hello', memberId: 'member-of-tests-1', node: { level: 7 } };
 
 describe('control messages between pages', () => {
   it.each([
@@ -33,14 +30,18 @@ describe('control messages between pages', () => {
     expect(parseControl(text)).toEqual({ kind: 'own', message: HELLO });
   });
 
-  it.each([
-    ['lists no features', { type: 'hello', memberId: HELLO.memberId }],
-    [
-      'lacks the last feature of 1.0.0',
-      { ...HELLO, reads: CAPABILITIES.filter((each) => each !== 'updates') },
-    ],
-  ])('a hello message that %s is too old', (_, hello) => {
-    expect(parseControl(JSON.stringify(hello))).toEqual({ kind: 'too-old' });
+  it.each([RELEASE - 1, RELEASE, RELEASE + 1])('a hello message of release %i is accepted', (release) => {
+    expect(parseControl(JSON.stringify({ ...HELLO, release }))).toEqual({ kind: 'own', message: HELLO });
+  });
+
+  it('a hello message of an earlier release is too old, whatever else it contains', () => {
+    expect(parseControl(JSON.stringify({ type: 'hello', release: RELEASE - 2 }))).toEqual({
+      kind: 'too-old',
+    });
+  });
+
+  it('the release number is that of the package, or of its next major version', () => {
+    expect([RELEASE - 1, RELEASE]).toContain(Number.parseInt(manifest.version));
   });
 
   it('a page forwards messages of other types, which only the lab understands', () => {

@@ -129,7 +129,7 @@ it.each([
 
 it('ignores everything that follows the greeting of a page that is too old', () => {
   const { channel, circuit, received } = createEnd('a');
-  const messages = [{ ...channel.hello, reads: ['topic'] }, { type: 'first' }, channel.hello];
+  const messages = [{ ...channel.hello, release: 1 }, { type: 'first' }, channel.hello];
   for (const message of messages) channel.onText(circuit, JSON.stringify(message));
   expect([channel.isTooOld, channel.memberId, received]).toEqual([true, null, []]);
 });

@@ -4,9 +4,11 @@
  */
 
 import * as v from 'valibot';
+import { isTooOld } from '../../../../../shared/base/release.ts';
 import { decodeCall, MAX_GUEST_CALLS } from '../../../seam/action-protocol.ts';
 import { decodePacket } from '../../../topics/channel-packet.ts';
 import {
+  GUEST_PROTOCOL,
   MAX_EXTRA_SCOPES,
   type GuestRequest,
   type Hello,
@@ -55,14 +57,20 @@ const Calls = v.object({
   wantsResponse: v.boolean(),
 });
 
+/** Guests up to 0.9.0 omit `connection`, which this release needs. */
+const HelloHead = v.object({
+  version: v.literal(GUEST_PROTOCOL),
+  release: v.optional(Count),
+  connection: Count,
+});
+
 const HelloSchema = v.object({
   type: v.literal('hello'),
-  version: Count,
+  ...HelloHead.entries,
   token: Id,
   secret: Id,
   tab: Id,
   sighting: v.optional(v.string()),
-  connection: Count,
 });
 
 const OriginSchema = v.object({ type: v.literal('origin'), origin: Id, proof: Id });
@@ -97,12 +105,9 @@ export type ParsedRequest = v.InferOutput<typeof RequestSchema>;
 export type GuestChannelValue = v.InferOutput<typeof ChannelValue>;
 export type GuestCalls = v.InferOutput<typeof Calls>;
 
-/**
- * Whether a `hello` has this version, and comes from 1.0.0 or later, which number their connections. Call it before
- * parsing a `hello`, whose other fields may differ between versions.
- */
-export function hasVersion(message: unknown, version: number): boolean {
-  return v.is(v.object({ version: v.literal(version), connection: v.number() }), message);
+/** Whether a `hello` comes from a supported release. Call it first, because the other fields may differ between releases. */
+export function isSupported(message: unknown): boolean {
+  return v.is(HelloHead, message) && !isTooOld(message.release);
 }
 
 export function parseHello(message: unknown): Hello {
