@@ -1,12 +1,6 @@
 import type { Instruction } from '../../../core/kv/instruction.ts';
 import { rangeOfPrefix } from '../../../core/kv/range.ts';
-import {
-  GUEST_KEYS_KEY,
-  INVITATIONS_PREFIX,
-  ORIGIN_KEY,
-  RESTORED_AT_KEY,
-  restoreTimeOf,
-} from '../contract/room-keys.ts';
+import { INVITATIONS_PREFIX, ORIGIN_KEY, RESTORED_AT_KEY, restoreTimeOf } from '../contract/room-keys.ts';
 import { byKey, type ItemView } from '../../../node/contract/item-view.ts';
 import type { Revocations } from '../common/room-records.ts';
 import { commonIndex } from '../contract/fingerprint.ts';
@@ -79,14 +73,13 @@ async function repeatSeen<V>(tab: RoomTab<V>, seen: ReadonlySet<string>): Promis
 async function repeatUpdates<V>(tab: RoomTab<V>, updates: readonly DatedTerms[]): Promise<void> {
   if (updates.length === 0) return;
   const { data } = tab;
-  const keys = [GUEST_KEYS_KEY, ...updates.map(({ terms }) => invitationKeyOf(terms.id))];
+  const keys = updates.map(({ terms }) => invitationKeyOf(terms.id));
   for (;;) {
     const items = byKey(await data.withOwnTimeout((timeout) => data.items(keys, { timeout }, 'apart')));
-    const guestKeys = items.get(GUEST_KEYS_KEY);
     const transactions = updates.flatMap((update) => {
       const item = items.get(invitationKeyOf(update.terms.id));
-      if (item === undefined || guestKeys === undefined || !isNewer(update, invitationIn(item))) return [];
-      return [updateOf(item, narrowedBy(invitationIn(item), update), guestKeys)];
+      if (item === undefined || !isNewer(update, invitationIn(item))) return [];
+      return [updateOf(item, narrowedBy(invitationIn(item), update))];
     });
     if (transactions.length === 0) return;
     await commitEach(tab, transactions);

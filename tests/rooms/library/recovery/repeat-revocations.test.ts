@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { GUEST_KEYS_KEY, tombstoneKeyOf } from '../../../../src/rooms/library/contract/room-keys.ts';
+import { tombstoneKeyOf } from '../../../../src/rooms/library/contract/room-keys.ts';
 import { invitationKeyOf } from '../../../../src/rooms/library/guests/protocol/grants.ts';
 import { existenceOf } from '../../../../src/rooms/library/guests/protocol/invitation-writes.ts';
 import { NO_REVOCATIONS } from '../../../../src/rooms/library/member/known-revocations.ts';
@@ -115,21 +115,18 @@ test.each<[string, string[] | undefined, Arrange]>([
 });
 
 test('a lost update removes rights without adding any, and is retried until it is stored', async () => {
-  const { data, seeUpdate, repeat } = roomWith(itemOf(GUEST_KEYS_KEY), itemOf(A, 9, NARROWED));
-  const stale = [itemOf(GUEST_KEYS_KEY), itemOf(A)];
+  const { data, seeUpdate, repeat } = roomWith(itemOf(A, 9, NARROWED));
+  const stale = [itemOf(A)];
   data.items.mockResolvedValueOnce(stale).mockResolvedValueOnce(stale);
   seeUpdate();
   const transactions = await repeat();
   expect(transactions).toHaveLength(2);
   expect(transactions[1]).toContainEqual({ op: 'SET', key: A, val: JSON.stringify(NARROWED) });
-  expect(data.items).toHaveBeenCalledWith([GUEST_KEYS_KEY, A], { timeout: 123 }, 'apart');
+  expect(data.items).toHaveBeenCalledWith([A], { timeout: 123 }, 'apart');
 });
 
-test.each([
-  ['invitation', GUEST_KEYS_KEY],
-  ['guest keys', A],
-])('an update is skipped if the room lacks the %s', async (_, key) => {
-  const { seeUpdate, repeat } = roomWith(itemOf(key));
+test('an update is skipped if the room lacks the invitation', async () => {
+  const { seeUpdate, repeat } = roomWith();
   seeUpdate();
   expect(await repeat()).toEqual([]);
 });
@@ -145,7 +142,7 @@ test('a failed update does not prevent a rollback’s revocations', async () => 
 
 test('unreadable rollbacks do not prevent an update', async () => {
   const { data, platform, seeUpdate, repeat } = roomWith();
-  data.items.mockResolvedValueOnce([itemOf(GUEST_KEYS_KEY), itemOf(A)]);
+  data.items.mockResolvedValueOnce([itemOf(A)]);
   seeUpdate();
   vi.spyOn(platform.rollbacks, 'index').mockRejectedValue(new Error('Unreadable.'));
   await expect(repeat()).rejects.toThrow('Unreadable.');

@@ -17,17 +17,11 @@ export function existenceOf(key: string): Instruction {
   };
 }
 
-/** Replaces an invitation, unless it has changed. `keyPairIn` explains why this also writes the guest keys. */
-export function updateOf(
-  { key, revision }: ItemView,
-  updated: StoredInvitation,
-  guestKeys: ItemView,
-): Instruction[] {
-  const keys = JSON.parse(guestKeys.value) as object;
+/** Replaces an invitation, unless it has changed. */
+export function updateOf({ key, revision }: ItemView, updated: StoredInvitation): Instruction[] {
   return [
     { op: 'ASSERT_REVISION', key, revision },
     { op: 'SET', key, val: JSON.stringify(updated) },
-    { op: 'SET', key: guestKeys.key, val: JSON.stringify({ ...keys, stamp: revision }) },
   ];
 }
 

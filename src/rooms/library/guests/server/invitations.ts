@@ -73,7 +73,7 @@ export class Invitations<V> {
         const nameKey = `${NAMES_PREFIX}${terms.name}`;
         const isDone = await (differing.length === 0
           ? this.#confirm(namesake, nameKey, timeLeft())
-          : this.#update(namesake, terms, guestKeys, unchangedIn(items, nameKey), timeLeft()));
+          : this.#update(namesake, terms, unchangedIn(items, nameKey), timeLeft()));
         if (isDone) return link;
       } else {
         // A retry skips the other expired invitations, because a stale entry of that index may be its cause.
@@ -154,7 +154,6 @@ export class Invitations<V> {
   async #update(
     item: ItemView,
     wanted: WantedTerms,
-    guestKeys: ItemView,
     nameCondition: Instruction,
     timeout: Timeout,
   ): Promise<boolean> {
@@ -168,7 +167,7 @@ export class Invitations<V> {
       readSince: { ...readSinceAfter(item, wanted), updatedAt },
     };
     this.#checkSize(updated);
-    const instructions = [nameCondition, ...updateOf(item, updated, guestKeys)];
+    const instructions = [nameCondition, ...updateOf(item, updated)];
     const fence = data.checkVersion(instructions);
     const { applied, revision } = await data.commit(instructions, timeout, 'first', { fence });
     channelGate.onRevoked(revision);
