@@ -30,14 +30,23 @@ export type ChangeResult =
   | { readonly ok: true; readonly index: number }
   | { readonly ok: false; readonly reason: string };
 
-/** Appends the configuration that results from `changes`, if the leader may change it now. */
-export function changeConfiguration(raft: Raft, changes: readonly ConfigurationChange[]): ChangeResult {
+/**
+ * Appends the configuration that results from `changes`, if the leader may change it now. `absent` names the learners
+ * that the changes remove for their absence.
+ */
+export function changeConfiguration(
+  raft: Raft,
+  changes: readonly ConfigurationChange[],
+  absent: readonly MemberId[] = [],
+): ChangeResult {
   const { configuration } = configurationInForce(raft);
   if (!mayChange(raft) || configuration.outgoing !== null) {
     return { ok: false, reason: 'another change is in progress; try again in a moment' };
   }
   const next = applyChanges(configuration, changes, raft.options.memberNames);
   if (!next.ok) return next;
+  const notice = absent.length > 0 ? raft.rules.entryBeforeEviction(absent) : null;
+  if (notice !== null) appendAsLeader(raft, notice);
   const isDirect =
     raft.options.soleVoterSkipsJoint === true && raft.rules.isSoleVoter(voters(configuration), raft.id);
   if (!isDirect || next.configuration.outgoing === null)
@@ -76,7 +85,9 @@ export function maintainConfiguration(raft: Raft, leadership: Leadership): void 
     return;
   }
   const changes = dueChanges(raft, leadership);
-  if (changes.length > 0) changeConfiguration(raft, changes);
+  if (changes.length === 0) return;
+  const absent = changes.flatMap(({ kind, id }) => (kind === 'remove' ? id : []));
+  changeConfiguration(raft, changes, absent);
 }
 
 // ── Joining and leaving ─────────────────────────────────────────────────────────────────────────
@@ -184,8 +195,9 @@ function admit(raft: Raft, leadership: Leadership, { members }: Configuration, j
     send(raft, { type: 'forwardResponse', ...envelope, request: JOIN_REQUEST, attempt: 0, result });
     return;
   }
-  const changes: ConfigurationChange[] = leaving === null ? [] : [{ kind: 'remove', id: leaving }];
-  changeConfiguration(raft, [...changes, { kind: 'add-learner', id: joiner }]);
+  const absent = leaving === null ? [] : [leaving];
+  const removals = absent.map((id): ConfigurationChange => ({ kind: 'remove', id }));
+  changeConfiguration(raft, [...removals, { kind: 'add-learner', id: joiner }], absent);
 }
 
 /** Records why the leader rejected this server's join request. */

@@ -236,6 +236,9 @@ export const RULES = {
   /** For how long a learner may be silent before the leader removes it. */
   allowedAbsenceTicks: (usualTicks: number): number => usualTicks,
 
+  /** The entry that a leader appends just before it removes learners for their absence. Raft itself needs none. */
+  entryBeforeEviction: (() => null) as (absent: readonly MemberId[]) => Payload | null,
+
   /** Returns a command's uncompressed length. A node that compresses its commands overrides this default. */
   uncompressedLength: (command: Uint8Array): number => command.length,
 

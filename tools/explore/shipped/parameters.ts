@@ -39,6 +39,7 @@ export const RAFT_PARAMETERS: ParametersOf<Rules> = {
   whyUnreadable: ['command', 'clusterVersion'],
   firstEntry: [],
   allowedAbsenceTicks: ['usualTicks'],
+  entryBeforeEviction: ['absent'],
   uncompressedLength: ['command'],
   isReadConfirmed: ['configuration', 'confirmed'],
   logTimeOfLeader: ['own', 'newestInLog'],

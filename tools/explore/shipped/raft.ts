@@ -110,6 +110,7 @@ export const SHIPPED_RULES = {
   whyUnreadable: (() => null) as (command: Uint8Array, clusterVersion: number) => string | null,
   firstEntry: (): Payload => ({ kind: 'noop' }),
   allowedAbsenceTicks: (usualTicks: number): number => usualTicks,
+  entryBeforeEviction: (() => null) as (absent: readonly MemberId[]) => Payload | null,
   uncompressedLength: (command: Uint8Array): number => command.length,
   isReadConfirmed(configuration: Configuration, confirmed: (id: MemberId) => boolean): boolean {
     return isQuorum(this.electorates(configuration), confirmed);

@@ -91,6 +91,8 @@ export interface VotingStatus {
   readonly policy: VotingPolicy;
   /** The members that belong to keeper browsers. Absent if there are none. */
   readonly keepers?: readonly string[];
+  /** True if a browser was removed for its absence, and has neither returned nor left since. */
+  readonly hasAbsentBrowsers?: true;
   /** The sets of voters that each need a majority. There are two while the configuration is joint. */
   readonly electorates: readonly (readonly string[])[];
   /** True if no membership change is in progress: the configuration is committed and is not joint. */

@@ -54,6 +54,8 @@ export const CONNECTIONS_PREFIX = `${TRANSIENT}connections/`;
 export const MARKS = `${TRANSIENT}marks/`;
 /** Lists the members that run in keeper browsers (`src/rooms/library/worker/voters/keepers.ts`). */
 export const KEEPERS_KEY = `${TRANSIENT}keepers`;
+/** Lists the members that were removed for their absence (`src/rooms/library/worker/voters/absences.ts`). */
+export const ABSENT_KEY = `${TRANSIENT}absent`;
 /**
  * Lists the earlier rooms that this room replaced through `startAnew()`. A room sends its secret to the rooms in this
  * list, so backups must never include this key.

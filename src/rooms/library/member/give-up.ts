@@ -11,7 +11,7 @@ export type Verdict = 'spare' | 'kept' | null;
 /**
  * Makes the members in `runs` leave a room that the browser is deleting, and ends their runs. `stored` lists all of the
  * browser's members. A replica is spare if the room has confirmed its removal, if it has no vote, or if no other browser
- * has a member (docs/decisions/storage.md).
+ * has a member or is absent (docs/decisions/storage.md).
  *
  * A voter needs the confirmation even if the other voters could form a majority, because they may have signed out by
  * the same reasoning. The remaining voters commit the removal, so they have every acknowledged write.
@@ -24,7 +24,7 @@ export async function giveUp(runs: readonly AppHandle[], stored: readonly string
     known().some(({ memberId }) => memberId === id) ||
     runs.some(({ memberId, stopCode }) => memberId === id && stopCode === 'corrupt');
   const isComplete = (): boolean => stored.every(isKnown);
-  /** Whether a current log has no member of another browser. */
+  /** Whether a current log knows of no other browser. */
   const isOnlyBrowser = (statuses: readonly RoomStatus[]): boolean => {
     const newest = statuses.toSorted((one, other) => compareLogs(logEndOf(one), logEndOf(other))).at(-1);
     const isCurrent = isComplete() || (newest?.role === 'leader' && newest.hasQuorum);
@@ -32,16 +32,18 @@ export async function giveUp(runs: readonly AppHandle[], stored: readonly string
       newest !== undefined &&
       isCurrent &&
       !hasOthers(newest, stored) &&
+      !hasAbsent(newest) &&
       !runs.some(({ otherBrowsers }) => otherBrowsers.wereAway)
     );
   };
   const hasNoVote = (): boolean => isComplete() && !runs.some((run) => isNeeded(run, stored));
   const load = (): Promise<unknown> => Promise.all(runs.map(({ otherBrowsers }) => otherBrowsers.load()));
   await load();
-  // A member that was removed for its absence can take over once it has rejoined.
+  // A browser that was removed for its absence can take over once it has rejoined.
+  const lacksSuccessor = (run: AppHandle): boolean => isNeeded(run, stored) && !hasOthers(run.status, stored);
   for (const run of runs)
-    if (isNeeded(run, stored) && !hasOthers(run.status, stored) && (await findsOthers(run)))
-      await run.until(() => !run.isRunning || !run.otherBrowsers.wereAway, CONNECT_MS);
+    if (lacksSuccessor(run) && (await findsOthers(run)))
+      await run.until(() => !run.isRunning || !lacksSuccessor(run), CONNECT_MS);
   // A member without a vote leaves only so that the room stops expecting it.
   const needsNoLeave = async (): Promise<boolean> =>
     hasNoVote() && !(await Promise.all(runs.map(findsOthers))).includes(true) && hasNoVote();
@@ -87,7 +89,8 @@ export async function giveUpStored(
  * once it is committed, because the others may not have received it.
  */
 export function isNeeded({ status, otherBrowsers }: AppHandle, stored: readonly string[]): boolean {
-  if (status === null || !(hasOthers(status, stored) || otherBrowsers.wereAway)) return false;
+  if (status === null) return false;
+  if (!hasOthers(status, stored) && !hasAbsent(status) && !otherBrowsers.wereAway) return false;
   const { member, ballot } = logViewOf(status);
   return (
     ballot.flat().some(({ id }) => id === member) || status.voting?.formerVoters?.includes(member) === true
@@ -102,6 +105,10 @@ async function findsOthers(run: AppHandle): Promise<boolean> {
 
 function hasOthers(status: RoomStatus | null, stored: readonly string[]): boolean {
   return status !== null && othersOf(status, stored).length > 0;
+}
+
+function hasAbsent({ voting }: RoomStatus): boolean {
+  return voting?.hasAbsentBrowsers === true;
 }
 
 /** The options of a run that stands in for a stored member, unless another worker runs it. */

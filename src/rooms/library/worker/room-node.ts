@@ -37,6 +37,7 @@ class RoomExtension implements NodeExtension {
   rules(raft: () => Raft, run: number): Partial<Rules> {
     return {
       firstEntry: () => firstEntryOf(raft(), run),
+      entryBeforeEviction: (absent) => this.hooks?.departures.absences.entryFor(absent) ?? null,
       allowedAbsenceTicks: (usual) => this.hooks?.departures.keepers.allowedAbsenceTicks(usual) ?? usual,
     };
   }

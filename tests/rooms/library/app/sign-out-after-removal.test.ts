@@ -1,5 +1,6 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { APP_DEFAULTS } from '../../../../src/shared/config/node-config.ts';
+import { StorageSteps } from '../../../support/interrupted/storage-steps.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
 
 const APP = { app: 'test', signaling: '/signaling' };
@@ -38,27 +39,15 @@ describe('a sign-out after the other member was removed for its absence', () => 
     (state) =>
       inTabs(async (tabs) => {
         const tab = tabs.openTab();
-        const openCatalog = tab.browser.openCatalog.bind(tab.browser);
-        let isFull = false;
-        vi.spyOn(tab.browser, 'openCatalog').mockImplementation((page, app) => {
-          const catalog = openCatalog(page, app);
-          const reject = () => Promise.reject(new DOMException('', 'QuotaExceededError'));
-          return {
-            ...catalog,
-            setOthersAway: (...args) => (isFull ? reject() : catalog.setOthersAway(...args)),
-          };
-        });
+        const steps = new StorageSteps(tab.browser);
         const { cluster } = await tabs.open(tab);
         const bob = await tabs.open();
         await bob.cluster.put('seat', 'Bob');
-        isFull = true;
+        steps.isFull = true;
         bob.tab.closeWithGoodbye();
         await tabs.until(() => cluster.status.members.length === 1);
-        if (state === 'closed') {
-          isFull = false;
-          await cluster.put('seat', 'Ada');
-          await cluster.close();
-        }
+        steps.isFull = false;
+        if (state === 'closed') await cluster.close();
         await expect(tab.deleteAllClusters(APP)).rejects.toMatchObject({ code: 'not-handed-over' });
       }, SOON_REMOVED)(),
   );

@@ -123,7 +123,7 @@ function parseMark(text: string, index: number, term: number): StoredMark[] {
  * Decodes the key-value instructions of an entry. Returns an empty array if the entry is not a key-value transaction.
  * That includes envelopes of kind `epochs`, whose commands are for the quorum registers.
  */
-function instructionsOf(payload: Payload): Instruction[] {
+export function instructionsOf(payload: Payload): Instruction[] {
   if (payload.kind !== 'command') return [];
   try {
     const envelope = decodeEnvelope(payload.command);

@@ -2,6 +2,7 @@ import type { MemberId } from '../../../../core/common/ids.ts';
 import { allMembers, electorates, findMember, isVoter } from '../../../../core/raft/configuration.ts';
 import { configurationInForce, configurationUpTo, ownKind, type Raft } from '../../../../core/raft/state.ts';
 import type { DepartureIntent, VotingPolicy } from '../../../../core/session/voting.ts';
+import { Absences } from './absences.ts';
 import { EndedLeases } from './ended-leases.ts';
 import { HandOver } from './hand-over.ts';
 import { HandOverTimeout } from './hand-over-timeout.ts';
@@ -39,6 +40,7 @@ export class Departures {
   /** Incremented on each change of `status` that the page must act on at once. */
   version = 0;
   readonly keepers: Keepers;
+  readonly absences: Absences;
   readonly #roster: Roster;
   readonly #placer: VotePlacer;
   readonly #handOver: HandOver;
@@ -55,6 +57,7 @@ export class Departures {
     this.#roster = new Roster(core.raft.id, clock);
     const common = { ...core, clock, pinger, request: this.#request, roster: this.#roster };
     this.keepers = new Keepers(common);
+    this.absences = new Absences({ ...common, clusterId: deps.clusterId });
     const parts = { ...common, admission, keepers: this.keepers, policy: () => this.#policy };
     this.#placer = new VotePlacer(parts);
     this.#handOver = new HandOver(parts, this.#placer, {
@@ -62,7 +65,12 @@ export class Departures {
       lock: () => this.#siblings.lockCorrupt(),
     });
     this.#leases = new EndedLeases(parts);
-    this.#siblings = new Siblings({ ...deps, ...core, onChange: () => this.#changed() });
+    this.#siblings = new Siblings({
+      ...deps,
+      ...core,
+      absences: this.absences,
+      onChange: () => this.#changed(),
+    });
   }
 
   /** True if votes may have to move at any moment, so that the room must not become idle. */
@@ -116,6 +124,7 @@ export class Departures {
       if (hint.isLocal) this.#siblings.refresh();
     }
     this.#placer.review();
+    this.absences.review();
     this.#changed();
   }
 
@@ -131,11 +140,13 @@ export class Departures {
     if (index !== this.#settledIndex && index <= raft.commitIndex) {
       this.#settledIndex = index;
       this.version += 1;
+      this.absences.review();
       if (this.#siblings.list?.closed.length !== 0) this.#siblings.refresh();
     }
     this.#siblings.onTurn();
     this.#placer.onTurn();
     this.#leases.onTurn();
+    this.absences.onTurn();
   }
 
   /** Hands over this member's vote. The page must already have announced the same intent to the other tabs. */
@@ -175,6 +186,7 @@ export class Departures {
     return {
       policy: this.#policy,
       ...(keepers.length > 0 && { keepers }),
+      ...(!this.absences.isEmpty && { hasAbsentBrowsers: true }),
       electorates: electorates(configuration),
       isSettled,
       ...(!isSettled && { formerVoters: electorates(committed).at(-1) ?? [] }),

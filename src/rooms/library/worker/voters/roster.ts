@@ -1,5 +1,5 @@
 import type { MemberId } from '../../../../core/common/ids.ts';
-import type { Clock } from '../../../../shared/base/clock.ts';
+import { dateLeadOf, type Clock } from '../../../../shared/base/clock.ts';
 import type { DepartureIntent } from '../../../../core/session/voting.ts';
 import type { TabAnnouncement } from '../../contract/room-contract.ts';
 
@@ -15,6 +15,11 @@ interface MemberRecord {
    * there.
    */
   stored: readonly string[];
+  /**
+   * The device's time when the member announced that it is leaving, or a leaving tab listed it as closed. Null if the
+   * last announcement about it said otherwise.
+   */
+  leftAt: number | null;
   openedAt: number;
   /** When this node learned that the member's tab had closed. Null if the tab is connected or merely unresponsive. */
   closedAt: number | null;
@@ -75,12 +80,14 @@ export class Roster {
       page,
       announcedAt,
       stored: announcement.stored,
+      leftAt: announcement.wish === 'leave' ? this.#dateMs : null,
       openedAt: announcedAt - announcement.ageMs,
     });
     this.#browsers = null;
     if (announcement.wish === 'leave' && member !== this.self) this.#leaveSeenAt = announcedAt;
     for (const closed of announcement.closed) {
       this.onGoodbye(closed, null);
+      this.#recordOf(closed).leftAt = known.leftAt;
       // If the browser is leaving, discard the announcements of its closed members. A crashed tab may still appear
       // connected, so its announcement would otherwise remain in effect.
       if (announcement.wish === 'leave') this.#recordOf(closed).announcement = null;
@@ -171,6 +178,15 @@ export class Roster {
     return this.clock.now() - this.#leaveSeenAt < JOINT_LEAVE_MS;
   }
 
+  /**
+   * The members that have recently announced that they are leaving, and the closed ones of their browsers. They count
+   * for `KEPT_MS`, including sleep, because leaving can fail, and this node may miss their return.
+   */
+  get leavers(): string[] {
+    const isRecent = (at: number | null): boolean => at !== null && Math.abs(this.#dateMs - at) < KEPT_MS;
+    return [...this.#known].flatMap(([id, { leftAt }]) => (isRecent(leftAt) ? id : []));
+  }
+
   openedAt(member: string): number {
     return this.#recordOf(member).openedAt;
   }
@@ -182,10 +198,11 @@ export class Roster {
   }
 
   /**
-   * Whether the member is closed, according to a tab in the same browser that is staying open. The open tab has its own
-   * replica, so the leader removes the closed member after a while if it is a learner.
+   * Whether the member's browser no longer needs it: the browser has left, or has an open tab with its own replica that
+   * lists the member as closed. The leader removes such a member after a while if it is a closed learner.
    */
   isSpareCopy(member: string): boolean {
+    if (this.leavers.includes(member)) return true;
     return [...this.#linked].some((id) => {
       const announcement = this.#known.get(id)?.announcement;
       return announcement?.wish === 'stay' && announcement.closed.includes(member);
@@ -210,6 +227,11 @@ export class Roster {
     return rootOf(this.#browsers, member);
   }
 
+  /** Unlike `clock.now()`, this advances while the device sleeps. */
+  get #dateMs(): number {
+    return this.clock.now() + dateLeadOf(this.clock);
+  }
+
   /** Groups the members by browser with union-find. Returns each member's parent; the root stands for the browser. */
   #findBrowsers(): Map<string, string> {
     const parents = new Map<string, string>();
@@ -231,6 +253,7 @@ export class Roster {
       page: null,
       announcedAt: now,
       stored: [],
+      leftAt: null,
       openedAt: now,
       closedAt: null,
       isAway: false,

@@ -13,6 +13,7 @@ import type { OwnHistory } from '../copies/own-history.ts';
 import type { StoredCopies } from '../copies/stored-copies.ts';
 import type { WorkerPlatform } from '../../../../node/platform/platform.ts';
 import type { Replica } from '../../../../node/replica/replica.ts';
+import type { Absences } from './absences.ts';
 
 /** The polling interval doubles from `first` up to a limit that depends on whether there is a leader. */
 const POLL_MS = { first: 25, withoutLeader: 1000, withLeader: 10_000 };
@@ -38,6 +39,7 @@ interface SiblingsDeps extends Pick<Replica, 'raft' | 'driver'> {
   readonly copies: StoredCopies;
   readonly history: OwnHistory;
   readonly pinger: Pinger;
+  readonly absences: Pick<Absences, 'has'>;
   onChange(): void;
   onNotice?(notice: NodeNotice): void;
 }
@@ -227,15 +229,17 @@ export class Siblings {
   /**
    * Whether a closed copy is redundant, because its member was removed or now runs in another browser. A linearizable
    * read first ensures that this node's configuration and data are current. The caller holds the member's lock, so this
-   * browser cannot run the member, and any response to the ping must come from another browser.
+   * browser cannot run the member, and any response to the ping must come from another browser. A member that is listed
+   * as absent stays, because only its copy shows that this is the browser which has returned.
    */
   async #isSpare(member: MemberId): Promise<boolean> {
-    const { pinger } = this.deps;
+    const { pinger, absences } = this.deps;
     const [isCurrent, roundTripMs] = await Promise.all([
       this.#catchUp(),
       this.#isMember(member) ? pinger.ping(member, CONFIRM_MS) : null,
     ]);
-    return isCurrent && (!this.#isMember(member) || roundTripMs !== null);
+    if (!isCurrent || absences.has(member)) return false;
+    return !this.#isMember(member) || roundTripMs !== null;
   }
 
   /**

@@ -137,8 +137,8 @@ export class VotePlacer {
 
   /**
    * Returns the next step for `onTurn` to request, or null. Moving votes and leadership takes priority. After that, it
-   * removes learners that have been closed for `RELOAD_MS` and whose browser has another open tab. The simulator
-   * patches this method to insert mutants.
+   * removes learners that have been closed for `RELOAD_MS` and whose browser has another open tab, or has left. The
+   * simulator patches this method to insert mutants.
    */
   plan(leadership: Leadership): LeaderOperation | null {
     const { raft, roster } = this.deps;

@@ -23,7 +23,7 @@ class Rig extends VotingNode {
     core: {
       raft: this.raft,
       machine: this.machine,
-      values: { get: () => null, isOwner: () => true },
+      values: { get: () => null, revision: 0, isOwner: () => true },
       driver: { request: this.request, hurry: this.hurry, idleIndex: 7, isBetweenTurns: true },
     },
     pinger: this.pinger,

@@ -70,14 +70,29 @@ it('a roster forgets a disconnected non-member after a minute', () => {
   expect(intentsAfter(1)).toEqual(['stay', 'stay', null]);
 });
 
-it('a replica is spare only while a connected tab that is not leaving reports it as closed', () => {
+it('a replica is spare while a connected tab that is staying reports it as closed', () => {
   const { roster } = rig();
   roster.onAnnouncement(B, 'page', { ...STAYS, closed: [C] });
   expect([roster.isSpareCopy(C), roster.closedForMs(C)]).toEqual([false, 0]);
   roster.onLinks([B], isMember);
   expect([roster.isSpareCopy(C), roster.isSpareCopy(B)]).toEqual([true, false]);
-  roster.onAnnouncement(B, 'page', { ...STAYS, closed: [C], wish: 'leave' });
+  roster.onAnnouncement(B, 'page', { ...STAYS, closed: [C], wish: 'yield' });
   expect(roster.isSpareCopy(C)).toBe(false);
+});
+
+it('a leaving browser’s replicas are spare for a minute, which includes sleep, unless they return', () => {
+  const clock = new ManualClock();
+  let sleptMs = 0;
+  const roster = new Roster(id('A'), Object.assign(clock, { deviceNow: () => clock.now() + sleptMs }));
+  roster.onAnnouncement(B, 'page', { ...STAYS, closed: [C], wish: 'leave' });
+  roster.onGoodbye(B, 'page');
+  expect([roster.isSpareCopy(B), roster.isSpareCopy(C)]).toEqual([true, true]);
+  roster.onAnnouncement(B, 'next', STAYS);
+  const leaversAfter = (ms: number): string[] => {
+    sleptMs = ms;
+    return roster.leavers;
+  };
+  expect([59_999, 60_000, -60_000].map(leaversAfter)).toEqual([[C], [], []]);
 });
 
 it('a member that reconnects often waits longer for promotion, until it has stayed for two minutes', () => {

@@ -64,7 +64,8 @@ class Browser extends VotingNode {
       if (this.readOutcome !== 'pending') this.answer(this.readOutcome);
     };
     const platform = { clock, acquireLock, queryLocks: () => Promise.resolve({ held: [...this.held] }) };
-    const parts = { raft, copies, history, pinger, platform, onChange, onNotice };
+    const absences = { has: () => false };
+    const parts = { raft, absences, copies, history, pinger, platform, onChange, onNotice };
     const siblings = new Siblings({ ...parts, clusterId: 'cluster', driver: { request } } as never);
     await this.pass(0);
     return siblings;

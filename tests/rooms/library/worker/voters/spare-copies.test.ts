@@ -11,6 +11,7 @@ function rig(running: string, read?: { outcome: string }) {
   const stored = Array.from(running, (name) => id(name));
   const held = stored.map((member) => memberLock('cluster', member));
   const tried: string[] = [];
+  const absent = new Set<string>();
   const acquireLock = (name: string) => {
     tried.push(name);
     return Promise.resolve(read ? () => undefined : null);
@@ -27,6 +28,7 @@ function rig(running: string, read?: { outcome: string }) {
       delete: remove,
     },
     history,
+    absences: { has: (member: string) => absent.has(member) },
     driver: { request: (_: object, _ms: number, done: (result?: object) => void) => done(read) },
     pinger: { typicalMs: () => 0, isReachable: () => true },
     onChange: () => undefined,
@@ -37,7 +39,7 @@ function rig(running: string, read?: { outcome: string }) {
       await new Promise(setImmediate);
     }
   };
-  return { raft, clock, siblings, stored, tried, remove, pass };
+  return { raft, clock, siblings, stored, absent, tried, remove, pass };
 }
 
 it('a node watches its browser’s members until all of them are connected', async () => {
@@ -69,6 +71,19 @@ it('a node deletes a removed member’s replica only after a linearizable read h
   await pass(20_000);
   expect(remove).not.toHaveBeenCalled();
   read.outcome = 'ok';
+  await pass(20_000);
+  expect(remove.mock.calls).toEqual([[id('N')]]);
+});
+
+it('a node keeps a removed member’s replica while the room lists that member as absent', async () => {
+  const { siblings, stored, absent, remove, pass } = rig('A', { outcome: 'ok' });
+  await pass(100);
+  stored.push(id('N'));
+  absent.add(id('N'));
+  siblings.refresh();
+  await pass(20_000);
+  expect(remove).not.toHaveBeenCalled();
+  absent.clear();
   await pass(20_000);
   expect(remove.mock.calls).toEqual([[id('N')]]);
 });
