@@ -23,11 +23,11 @@ export function showRecovery(cluster) {
   const tabLine = document.getElementById('tab');
 
   function update() {
-    const { advice, isEssential, name } = cluster.status;
+    const { advice, fork, isEssential, name } = cluster.status;
     button.textContent = STEPS[advice]?.label;
     button.hidden = !(advice in STEPS);
-    // The messages in other tabs call this tab by its name.
-    tabLine.textContent = name && `This is tab ${name}.`;
+    // The messages in other tabs call this tab by its name. The other side of a fork uses the same names.
+    tabLine.textContent = name && !fork?.isOtherSideOpen ? `This is tab ${name}.` : '';
     if (isEssential) tabLine.append(' Keep it open, because others depend on it.');
   }
 

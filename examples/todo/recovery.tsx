@@ -34,7 +34,7 @@ const STEPS: Partial<Record<Advice, Step>> = {
  * `status.message`, in a component that calls `useStatus`.
  */
 export function Recovery({ room }: { room: Room }) {
-  const { advice, isEssential, name } = room.status;
+  const { advice, fork, isEssential, name } = room.status;
   const step = advice && STEPS[advice];
   const rollbackUrl = useRollbackUrl(room, advice);
 
@@ -61,9 +61,10 @@ export function Recovery({ room }: { room: Room }) {
           Download the replaced version
         </a>
       )}
-      {/* The messages in other tabs call this tab by its name. */}
+      {/* The messages in other tabs call this tab by its name. The other side of a fork uses the same names. */}
       <small>
-        {name && `This is tab ${name}.`} {isEssential && 'Keep it open, because others depend on it.'}
+        {name && !fork?.isOtherSideOpen && `This is tab ${name}.`}{' '}
+        {isEssential && 'Keep it open, because others depend on it.'}
       </small>
     </div>
   );
