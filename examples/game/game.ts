@@ -13,6 +13,8 @@ export const OPTIONS = {
 } as const;
 
 const TURN_MS = 60_000;
+/** At most this much of an outage counts against a turn. */
+const TICK_MS = 1000;
 
 const GameSchema = z.object({
   /** The player of each side, as a key of the presence. So two tabs of one browser can play each other. */
@@ -41,18 +43,22 @@ async function readGame(tx: Tx): Promise<Game> {
   return entry?.value ?? NEW_GAME;
 }
 
-/** Writes the game, and starts the turn's timer. The timer runs from the first move to the last. */
+/** Writes the game, and starts the turn's clock. The clock runs from the first move to the last. */
 function startTurn(tx: Tx, game: Game): void {
   const hasBegun = game.cells.some((cell) => cell !== EMPTY);
   const isOver = !game.cells.includes(EMPTY) || winningCells(game.cells).length > 0;
   if (hasBegun && !isOver) {
-    const endsAt = tx.now + TURN_MS;
-    tx.put('game', { ...game, endsAt });
-    tx.schedule('turn', { action: 'pass', at: endsAt });
+    runClock(tx, game, tx.now + TURN_MS);
   } else {
     tx.put('game', { ...game, endsAt: null });
     tx.cancel('turn');
   }
+}
+
+function runClock(tx: Tx, game: Game, endsAt: number): void {
+  tx.put('game', { ...game, endsAt });
+  tx.schedule('turn', { action: 'pass', at: endsAt });
+  tx.schedule('tick', { action: 'tick', at: tx.now + TICK_MS });
 }
 
 // Actions run one after the other, in one tab. So each can check the rules, and then write.
@@ -73,6 +79,13 @@ const actions = {
     const cell = landingCell(game.cells, column);
     if (cell === undefined) throw new Error('This column is full.');
     startTurn(tx, { ...game, cells: game.cells.with(cell, game.turn), turn: otherSide(game.turn) });
+  },
+
+  /** No timer fires during an outage, and no player can move. So the turn gets back the time by which a tick is late. */
+  async tick(tx: Tx) {
+    const game = await readGame(tx);
+    const lateMs = tx.now - tx.arrivedAt;
+    if (game.endsAt !== null) runClock(tx, game, game.endsAt + lateMs);
   },
 
   /** The turn's timer runs this. */
@@ -99,5 +112,5 @@ export const {
   useStatus,
 } = createHooks({
   options: { ...OPTIONS, schemas },
-  actions: (room) => withActions(room, { version: 2, actions }),
+  actions: (room) => withActions(room, { version: 3, actions }),
 });

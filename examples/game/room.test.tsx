@@ -1,11 +1,16 @@
 // @vitest-environment jsdom
-import { fireEvent, render, within } from '@testing-library/react';
+import { cleanup, fireEvent, render, within } from '@testing-library/react';
 import { listClusters, type Json } from 'tabraft';
 import { createTestNetwork, type ClusterTab } from 'tabraft/testing';
-import { expect, test, vi } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { ClusterProvider, OPTIONS } from './game.ts';
 import { RoomList } from './room-list.tsx';
 import { Room } from './room.tsx';
+
+afterEach(() => {
+  cleanup();
+  vi.restoreAllMocks();
+});
 
 /** Renders the page of one simulated tab, and returns the queries for it. */
 function show({ cluster }: ClusterTab<Json>, name: string) {
@@ -35,8 +40,46 @@ test('a spectator replaces a player whose tab has crashed, and an unused turn is
   await network.until(() => bob.queryByText('Your turn.'));
   fireEvent.click(bob.getByLabelText('Column 4'));
   await network.until(() => bob.queryByText('The turn ends in 60 s.'));
-  await network.until(() => bob.queryByText('Your turn.'), { timeoutMs: 65_000 });
+  await network.sleep(55_000);
+  await network.until(() => bob.queryByText('Your turn.'), { timeoutMs: 10_000 });
   await network.verify();
+});
+
+// The first outage ends just before the turn would, and the second after it.
+test.each([50_000, 90_000])('an outage of %i ms does not count against the turn', async (outageMs) => {
+  const network = createTestNetwork({ seed: 1 });
+  const [host, guest] = await network.openTabs(2, OPTIONS);
+  const ada = show(host, 'Ada');
+  const bob = show(guest, 'Bob');
+  await network.until(() => bob.queryByText(/^Watching: .*Ada/));
+  fireEvent.click(ada.getByText('Play Red'));
+  fireEvent.click(bob.getByText('Play Yellow'));
+  await network.until(() => ada.queryByText('Your turn.') && ada.queryByText('Bob'));
+  fireEvent.click(ada.getByLabelText('Column 4'));
+  await network.until(() => bob.queryByText('Your turn.'));
+
+  await host.browser.sleep();
+  await network.sleep(outageMs);
+  expect(bob.getByRole('timer').textContent).toBe('The clock is stopped.');
+  await host.browser.wake();
+  await network.sleep(50_000);
+  expect(bob.getByRole('status').textContent).toBe('Your turn.');
+  await network.until(() => ada.queryByText('Your turn.'), { timeoutMs: 20_000 });
+  await network.verify();
+});
+
+test('a player leaves the room only after agreeing', async () => {
+  const network = createTestNetwork({ seed: 1 });
+  const [, guest] = await network.openTabs(2, OPTIONS);
+  const bob = show(guest, 'Bob');
+  const confirm = vi.spyOn(window, 'confirm').mockReturnValue(false);
+  fireEvent.click(bob.getByText('Leave'));
+  await network.sleep(10_000);
+  expect(guest.cluster.status.phase).toBe('ready');
+
+  confirm.mockReturnValue(true);
+  fireEvent.click(bob.getByText('Leave'));
+  await network.until(() => guest.cluster.status.phase === 'closed');
 });
 
 test('a keeper is not listed as a spectator', async () => {
@@ -71,8 +114,10 @@ test('a player cannot take the other side, and an error ends with the next move'
     await network.sleep(1000);
   }
   for (const player of [ada, bob, ada, bob, ada, bob, ada]) await move(player, 1);
+  await network.sleep(5000);
   expect(ada.getByRole('alert').textContent).toBe('This column is full.');
-  await network.until(() => bob.queryByText('Your turn.'), { timeoutMs: 65_000 });
+  await network.sleep(50_000);
+  await network.until(() => bob.queryByText('Your turn.'), { timeoutMs: 10_000 });
   await network.until(() => !ada.queryByRole('alert'));
 
   await guest.close();

@@ -16,6 +16,8 @@ import { Recovery } from './recovery.tsx';
 import { Side } from './side.tsx';
 
 const COLOURS = ['Red', 'Yellow'];
+const LEAVE =
+  'Leave this room? If others stay, it is removed from this browser, and you need its invitation to return.';
 
 export function Room({ name }: { name: string }) {
   const room = useCluster();
@@ -31,8 +33,9 @@ export function Room({ name }: { name: string }) {
 
   // An error ends when the game moves on, or when an outage ends.
   const [problem, setProblem] = useState<Error | null>(null);
-  const confirmedGame = useKey('game').value;
-  useEffect(() => setProblem(null), [confirmedGame, hasQuorum]);
+  const confirmed = useKey('game').value ?? NEW_GAME;
+  const position = [confirmed.turn, confirmed.players, confirmed.cells].join();
+  useEffect(() => setProblem(null), [position, hasQuorum]);
 
   const result = resultOf(game);
   const isMyTurn = hasQuorum && result === null && game.players[game.turn] === me;
@@ -53,6 +56,7 @@ export function Room({ name }: { name: string }) {
   }
 
   async function leave() {
+    if (!confirm(LEAVE)) return;
     try {
       await room.leave();
     } catch {
@@ -78,7 +82,7 @@ export function Room({ name }: { name: string }) {
       </nav>
       <p role="status">{message ?? result ?? nextMove}</p>
       <Recovery room={room} />
-      <p role="timer">{leftMs !== null && `The turn ends in ${leftMs / 1000} s.`}</p>
+      <p role="timer">{leftMs !== null && clockText(leftMs, hasQuorum)}</p>
       <Board cells={game.cells} isPending={pending || stale} isMyTurn={isMyTurn} onDrop={dropDisc} />
       {problem && <p role="alert">{problem.message}</p>}
       <p>Watching: {spectators.join(', ') || 'nobody'}</p>
@@ -119,6 +123,10 @@ function Board({ cells, isPending, isMyTurn, onDrop }: BoardProps) {
       ))}
     </div>
   );
+}
+
+function clockText(leftMs: number, isRunning: boolean): string {
+  return isRunning ? `The turn ends in ${leftMs / 1000} s.` : 'The clock is stopped.';
 }
 
 /** Null: the game goes on. */

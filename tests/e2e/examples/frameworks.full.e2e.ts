@@ -69,6 +69,7 @@ test('three browsers play the game to its end while the host leaves', async ({ t
   await play([host, 4], [guest, 1], [host, 4], [guest, 2]);
   await guest.reload();
 
+  host.once('dialog', (dialog) => void dialog.accept());
   await click(host, 'Leave');
   await expect(host.getByRole('button', { name: 'New room' })).toBeVisible();
   await click(spectator, 'Play Red');
