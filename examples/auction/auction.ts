@@ -5,6 +5,10 @@ import { actions, BidSchema, NEW_SALE, schemas } from './rules.ts';
 
 export const REACTIONS = ['😍', '😮', '😂', '😭'] as const;
 
+/** A bid waits for a host who is away. A host's own call must not open a lot minutes later. */
+const GUEST_TIMEOUT_MS = 5 * 60_000;
+const HOST_TIMEOUT_MS = 30_000;
+
 /** The provider and the hooks of this app, for hosts and guests alike. */
 export const auction = createHooks({
   options: {
@@ -20,8 +24,14 @@ export const auction = createHooks({
   // Only hosts need the whole library. A guest's page never loads it.
   members: () => import('tabraft'),
   channels: { reactions: z.enum(REACTIONS) },
-  // A guest can send any arguments, so `bid` has a schema for them.
-  actions: (room) => withActions(room, { version: 1, actions, args: { bid: [BidSchema] } }),
+  actions: (room) =>
+    withActions(room, {
+      version: 2,
+      actions,
+      // A guest can send any arguments, so `bid` has a schema for them.
+      args: { bid: [BidSchema] },
+      timeoutMs: room.self.isGuest ? GUEST_TIMEOUT_MS : HOST_TIMEOUT_MS,
+    }),
 });
 
 export function useSale() {

@@ -1,7 +1,7 @@
 import { useState, type ChangeEvent, type SyntheticEvent } from 'react';
 import { ClusterError } from 'tabraft/guest';
 import { auction, useSale } from './auction.ts';
-import { bidKey } from './rules.ts';
+import { bidKey, type Bid } from './rules.ts';
 import { Stage } from './stage.tsx';
 import { useErrorUntil } from './use-error-until.ts';
 
@@ -11,11 +11,12 @@ export function Bidder() {
   const name = typedName.trim() || 'Anonymous';
   const { winners, endsAt } = useSale();
   const lot = winners.length;
-  const { hasQuorum } = auction.useStatus();
   const bid = auction.useAction('bid');
-  const error = useErrorUntil(bid.error, hasQuorum && endsAt !== null);
+  const [sent, setSent] = useState<Bid | null>(null);
+  // An error stays until the next bid, or until a lot opens.
+  const error = useErrorUntil(bid.error, endsAt !== null);
   // A bidder may read their own key, so the page also shows the bid after a reload.
-  const ownBid = auction.useKey(bidKey(lot, auction.useClient().self.id)).value;
+  const ownBid = auction.useKey(bidKey(error && sent ? sent.lot : lot, auction.useClient().self.id)).value;
 
   // The hosts see this name in their list of guests.
   auction.usePresence('people', name);
@@ -28,13 +29,20 @@ export function Bidder() {
   function submitBid(event: SyntheticEvent<HTMLFormElement>) {
     event.preventDefault();
     const price = Number(new FormData(event.currentTarget).get('price'));
+    setSent({ lot, name, price });
     // The hook keeps the error, so nothing is awaited here.
     void bid.run({ lot, name, price });
   }
 
-  const answer = error ? errorText(error) : ownBid && `You have bid $${ownBid.price} for lot ${lot + 1}.`;
+  function answer(): string {
+    if (bid.pending) return 'Bidding…';
+    // A bid whose outcome is unknown may have arrived after all.
+    if (error && sent && ownBid?.price !== sent.price) return errorText(sent, error);
+    return ownBid ? `You have bid $${ownBid.price} for lot ${ownBid.lot + 1}.` : '';
+  }
+
   return (
-    <Stage className="bidder">
+    <Stage className="bidder" answer={answer()}>
       <form onSubmit={submitBid}>
         <label>
           Your name <input value={typedName} maxLength={20} onChange={changeName} />
@@ -44,13 +52,13 @@ export function Bidder() {
         </label>
         <button className="main">Seal the bid</button>
       </form>
-      <p role="status">{bid.pending ? 'Bidding…' : answer}</p>
     </Stage>
   );
 }
 
 /** The errors that the rules throw are written for bidders. All others are written for developers. */
-function errorText(error: Error): string {
-  if (error instanceof ClusterError && error.outcome === 'unknown') return 'Your bid may not have arrived.';
-  return error.name === 'Error' ? error.message : 'Your bid was not placed. Try again, or tell a host.';
+function errorText({ lot, price }: Bid, error: Error): string {
+  const bid = `Your bid of $${price} for lot ${lot + 1}`;
+  if (error instanceof ClusterError && error.outcome === 'unknown') return `${bid} may not have arrived.`;
+  return `${bid} was not placed. ${error.name === 'Error' ? error.message : 'Try again, or tell a host.'}`;
 }

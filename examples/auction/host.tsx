@@ -22,11 +22,10 @@ export default function Host() {
 
   return (
     <>
-      <Stage>
+      <Stage answer={endsAt === null && openError?.message}>
         <button className="main" aria-disabled={endsAt !== null} onClick={openLot}>
           Open lot {winners.length + 1}
         </button>
-        <p role="status">{endsAt === null && openError?.message}</p>
       </Stage>
       <aside>
         <Recovery room={room} />

@@ -12,6 +12,8 @@ export const LOTS = [
 ];
 
 export const COUNTDOWN_MS = 15_000;
+/** A timer that is later than this has waited for the end of an outage. */
+const MAX_LATE_MS = 2000;
 
 /** The rights of each kind of guest. None may read the sealed bid of another, or run any action but `bid`. */
 export const RIGHTS = {
@@ -70,23 +72,31 @@ async function readBids(tx: Tx, lot: number) {
   return entries.map(({ value }) => value);
 }
 
+function startCountdown(tx: Tx, sale: Sale): void {
+  const endsAt = tx.now + COUNTDOWN_MS;
+  tx.put('sale', { ...sale, endsAt });
+  // A timer is stored with the data, so it also fires if this tab is gone by then.
+  tx.schedule('hammer', { action: 'close', at: endsAt });
+}
+
 // Actions run one after the other, in a host's tab. So they can read the bids that their caller may not.
 export const actions = {
   async open(tx: Tx) {
     const sale = await readSale(tx);
     const isOpen = sale.endsAt !== null;
     if (isOpen || sale.winners.length >= LOTS.length) return;
-    const endsAt = tx.now + COUNTDOWN_MS;
-    tx.put('sale', { ...sale, endsAt });
-    // A timer is stored with the data, so it also fires if this tab is gone by then.
-    tx.schedule('hammer', { action: 'close', at: endsAt });
+    startCountdown(tx, sale);
   },
 
   async bid(tx: Tx, bid: Bid) {
     const sale = await readSale(tx);
     if (sale.endsAt === null || bid.lot !== sale.winners.length) throw new Error('This lot is not open.');
     // A guest cannot choose `tx.caller`, so it cannot replace the bid of another.
-    tx.put(bidKey(bid.lot, tx.caller), { ...bid, at: tx.arrivedAt });
+    const key = bidKey(bid.lot, tx.caller);
+    const earlier = await tx.get(key);
+    // The earlier bid wins a tie, so sealing the same price again keeps its time.
+    const at = earlier?.value.price === bid.price ? earlier.value.at : tx.arrivedAt;
+    tx.put(key, { ...bid, at });
     const bids = await readBids(tx, bid.lot);
     tx.put('sale', { ...sale, bids: bids.length });
   },
@@ -102,7 +112,13 @@ export const actions = {
 
   async close(tx: Tx) {
     if (tx.timer === null) throw new Error('Only the timer can close a lot.');
-    const { winners } = await readSale(tx);
+    const sale = await readSale(tx);
+    if (tx.now - tx.arrivedAt > MAX_LATE_MS) {
+      // No bid can arrive during an outage, so the bidders get another countdown.
+      startCountdown(tx, sale);
+      return;
+    }
+    const { winners } = sale;
     const bids = await readBids(tx, winners.length);
     // The highest price wins. Of equal prices, the earlier bid does.
     const best = bids.sort((a, b) => b.price - a.price || a.at - b.at).at(0);

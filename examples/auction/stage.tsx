@@ -7,18 +7,19 @@ interface StageProps {
   className?: string;
   /** The controls of a host or a bidder. They go once the auction is over. */
   children?: ReactNode;
+  /** The result of using those controls. It stays, because the last lot can end before a bid arrives. */
+  answer?: ReactNode;
 }
 
 /** What everybody sees. The projector shows nothing else. */
-export function Stage({ className, children }: StageProps) {
-  const { message } = auction.useStatus();
+export function Stage({ className, children, answer }: StageProps) {
+  const { message, hasQuorum } = auction.useStatus();
   // After a reload, the page first shows what this browser has kept.
   const { value: sale = NEW_SALE, stale } = auction.useKey('sale');
   const { winners, bids, endsAt } = sale;
   // The countdown follows the cluster's clock, so it ends at the same moment on every device.
   const leftMs = auction.useCountdown(endsAt, 100);
   const lot = LOTS.at(winners.length);
-  const state = endsAt === null ? 'Not open yet' : 'Open';
 
   return (
     <div className={className}>
@@ -28,13 +29,20 @@ export function Stage({ className, children }: StageProps) {
         <h2>{lot?.title ?? 'The auction is over'}</h2>
         <strong>{bids === 1 ? '1 sealed bid' : `${bids} sealed bids`}</strong>
         <progress aria-hidden max={COUNTDOWN_MS} value={leftMs ?? 0} />
-        <span role="timer">{leftMs === null ? state : `${(leftMs / 1000).toFixed(1)} s`}</span>
+        <span role="timer">{timerText(endsAt, leftMs, hasQuorum)}</span>
         {lot && children}
+        {children && <p role="status">{answer}</p>}
         <Reactions />
       </section>
       <LotList />
     </div>
   );
+}
+
+function timerText(endsAt: number | null, leftMs: number | null, hasQuorum: boolean): string {
+  if (endsAt === null) return 'Not open yet';
+  if (leftMs === 0 && !hasQuorum) return 'Waiting for a host';
+  return leftMs === null ? 'Open' : `${(leftMs / 1000).toFixed(1)} s`;
 }
 
 function LotList() {

@@ -154,15 +154,17 @@ test('five browsers finish a sealed-bid auction on 200 ms links, although the ho
   for (const page of [bob, projector]) await expect(page.getByRole('main')).not.toContainText('900');
   coHost.once('dialog', (dialog) => void dialog.accept());
   await coHost.getByRole('button', { name: 'Remove Eve' }).click();
-  // Bob's last bid waits for the host, who has the only vote. It either arrives in time, or finds the lot closed.
+  // Bob's last bid waits for the host, who has the only vote. If the host returns too soon for an extension,
+  // the bid may find the lot closed.
   const lastBid = bid(bob, 150, 0.5);
   await expect(eve.getByRole('alert')).toHaveText('A host has removed you from this room.');
   await eve.reload();
   await expect(eve.getByRole('alert')).toHaveText('A host has removed you from this room.');
   const [answer] = await Promise.all([lastBid, killed]);
   // The page shows no bid once the next lot is up.
-  expect(['You have bid $150 for lot 1.', '', 'This lot is not open.']).toContain(answer);
-  const price = answer.startsWith('This') ? 120 : 150;
+  const tooLate = 'Your bid of $150 for lot 1 was not placed. This lot is not open.';
+  expect(['You have bid $150 for lot 1.', '', tooLate]).toContain(answer);
+  const price = answer === tooLate ? 120 : 150;
   // A second close would have ended the next lot.
   const results = [`Sold to <b>Bob</b> for $${price}`];
   for (const page of [reopened, coHost, bob, projector])
