@@ -1,14 +1,16 @@
-import { useState, type FocusEvent, type KeyboardEvent } from 'react';
+import { useEffect, useState, type ChangeEvent, type FocusEvent, type KeyboardEvent } from 'react';
 import { useAskBeforeLeaving } from './ask-before-leaving.ts';
 import { list, type Todo } from './data.ts';
 
 interface ItemProps {
   todo: Todo & { id: string };
-  onChange: (changes: Partial<Todo>) => void;
+  onMark: (completed: boolean) => void;
   onRemove: () => void;
+  /** Receives what the user types, and null once no text is unsaved. */
+  onDraft: (text: string | null) => void;
 }
 
-export function Item({ todo, onChange, onRemove }: ItemProps) {
+export function Item({ todo, onMark, onRemove, onDraft }: ItemProps) {
   // The title with which the editor opened. Null: the editor is closed.
   const [original, setOriginal] = useState<string | null>(null);
   const isEditing = original !== null;
@@ -17,7 +19,18 @@ export function Item({ todo, onChange, onRemove }: ItemProps) {
   const shownTitle = title.loaded ? title.value : todo.title;
   const classes = [todo.completed && 'completed', isEditing && 'editing'].filter(Boolean).join(' ');
   const error = title.error ?? note.error;
-  useAskBeforeLeaving(title.pending || note.pending);
+  const isSaving = title.pending || note.pending;
+  useAskBeforeLeaving(isSaving);
+
+  const hasDraft = isEditing || isSaving || error !== null;
+  useEffect(() => {
+    if (!hasDraft) onDraft(null);
+  }, [hasDraft]);
+
+  function changeNote(event: ChangeEvent<HTMLInputElement>) {
+    note.onChange(event);
+    onDraft(event.target.value);
+  }
 
   function save({ target }: FocusEvent<HTMLInputElement>) {
     const text = target.value.trim();
@@ -42,7 +55,7 @@ export function Item({ todo, onChange, onRemove }: ItemProps) {
           type="checkbox"
           aria-label="Toggle Todo"
           checked={todo.completed}
-          onChange={({ target }) => onChange({ completed: target.checked })}
+          onChange={({ target }) => onMark(target.checked)}
         />
         <label
           data-testid="todo-title"
@@ -60,6 +73,7 @@ export function Item({ todo, onChange, onRemove }: ItemProps) {
           aria-label="Edit"
           defaultValue={original}
           autoFocus
+          onChange={({ target }) => onDraft(target.value)}
           onBlur={save}
           onKeyDown={endOnKey}
         />
@@ -69,7 +83,7 @@ export function Item({ todo, onChange, onRemove }: ItemProps) {
         aria-label="Note"
         placeholder="Add a note"
         value={note.value}
-        onChange={note.onChange}
+        onChange={changeNote}
         disabled={!note.loaded}
       />
       {error && (

@@ -1,19 +1,20 @@
-import { useEffect, useState, type MouseEvent } from 'react';
+import type { MouseEvent } from 'react';
 import { useAskBeforeLeaving } from './ask-before-leaving.ts';
-import { list, useTodos } from './data.ts';
+import { useChanges, type Row } from './changes.ts';
+import { list } from './data.ts';
+import { LostDrafts, useDrafts } from './drafts.tsx';
 import { Footer, useFilter } from './footer.tsx';
 import { Item } from './item.tsx';
 import { NewTodoField } from './new-todo.tsx';
 import { Recovery } from './recovery.tsx';
-import { Unsaved, type NewTodo } from './unsaved.tsx';
+import { Unsaved } from './unsaved.tsx';
 
 export function Todos() {
   const room = list.useCluster();
-  const { todos, pending, error: readError, add, change, remove } = useTodos();
+  const { todos, pending, error, unsaved, add, mark, remove, forget } = useChanges();
+  const { drafts, setDraft } = useDrafts();
   const title = list.useField('title');
   const { message } = list.useStatus();
-  const { error, attempt } = useAttempt();
-  const [unsaved, setUnsaved] = useState<NewTodo[]>([]);
   const filter = useFilter();
 
   const completed = todos.filter((todo) => todo.completed);
@@ -21,10 +22,14 @@ export function Todos() {
   const isSaving = pending || title.pending || unsaved.length > 0;
   useAskBeforeLeaving(isSaving);
 
-  function addTodo(text: string) {
-    const id = `${Date.now()}-${crypto.randomUUID()}`;
-    const value = { title: text, completed: false };
-    attempt(add(id, value).catch(() => setUnsaved((others) => [...others, { id, value }])));
+  // A row with a draft stays, even if another person's tick takes it out of the filter.
+  const shown = todos.filter((todo) => filter.shows(todo) || drafts.has(todo.id));
+  const ids = new Set([...todos, ...unsaved].map(({ id }) => id));
+  const lostDrafts = Array.from(drafts).filter(([id]) => !ids.has(id));
+
+  function removeTodo(todo: Row) {
+    setDraft(todo.id, null);
+    remove(todo);
   }
 
   return (
@@ -40,12 +45,10 @@ export function Todos() {
             onChange={title.onChange}
             disabled={!title.loaded}
           />
-          <NewTodoField onAdd={addTodo} />
+          <NewTodoField onAdd={add} />
         </header>
-        <Unsaved
-          todos={unsaved}
-          onDone={(done) => setUnsaved((all) => all.filter((todo) => todo !== done))}
-        />
+        <Unsaved changes={unsaved} onDone={forget} />
+        <LostDrafts drafts={lostDrafts} onDismiss={(id) => setDraft(id, null)} />
         {todos.length > 0 && (
           <section className="main">
             <input
@@ -53,54 +56,31 @@ export function Todos() {
               className="toggle-all"
               type="checkbox"
               checked={left === 0}
-              onChange={({ target }) =>
-                attempt(...todos.map(({ id }) => change(id, { completed: target.checked })))
-              }
+              onChange={({ target }) => todos.forEach((todo) => mark(todo, target.checked))}
             />
             <label htmlFor="toggle-all">Mark all as complete</label>
             <ul className="todo-list">
-              {todos.filter(filter.shows).map((todo) => (
+              {shown.map((todo) => (
                 <Item
                   key={todo.id}
                   todo={todo}
-                  onChange={(changes) => attempt(change(todo.id, changes))}
-                  onRemove={() => attempt(remove(todo.id))}
+                  onMark={(isCompleted) => mark(todo, isCompleted)}
+                  onRemove={() => removeTodo(todo)}
+                  onDraft={(text) => setDraft(todo.id, text)}
                 />
               ))}
             </ul>
           </section>
         )}
         {todos.length > 0 && (
-          <Footer
-            left={left}
-            canClear={completed.length > 0}
-            onClear={() => attempt(...completed.map(({ id }) => remove(id)))}
-          />
+          <Footer left={left} canClear={completed.length > 0} onClear={() => completed.forEach(removeTodo)} />
         )}
       </section>
-      <p role="alert">{(error ?? title.error ?? readError)?.message}</p>
+      <p role="alert">{(title.error ?? error)?.message}</p>
       <p role="status">{message ?? (isSaving ? 'Saving…' : 'Saved')}</p>
       <Recovery room={room} />
     </>
   );
-}
-
-/** `error` says why the last writes have failed, or is null. */
-function useAttempt() {
-  const { hasQuorum } = list.useStatus();
-  const [error, setError] = useState<Error | null>(null);
-
-  // The errors of an outage end with it.
-  useEffect(() => {
-    if (hasQuorum) setError(null);
-  }, [hasQuorum]);
-
-  function attempt(...writes: Promise<unknown>[]) {
-    setError(null);
-    Promise.all(writes).catch(setError);
-  }
-
-  return { error, attempt };
 }
 
 /** The first click of a double click can remove a row, and the second would then hit the next one. */

@@ -1,42 +1,39 @@
 import { useEffect, useState } from 'react';
-import { list, type Todo } from './data.ts';
+import { applyChange, type Change } from './changes.ts';
+import { list } from './data.ts';
 
-export interface NewTodo {
-  id: string;
-  value: Todo;
-}
+const LABELS = { add: 'Added', complete: 'Completed', reopen: 'Reopened', delete: 'Deleted' };
 
-/** New todos whose write has failed. They stay on the page, and are saved once the list accepts writes again. */
-export function Unsaved({ todos, onDone }: { todos: NewTodo[]; onDone: (todo: NewTodo) => void }) {
+/** The changes whose write has failed. They stay on the page, and are saved once the list accepts writes again. */
+export function Unsaved({ changes, onDone }: { changes: Change[]; onDone: (change: Change) => void }) {
   return (
     <ul className="unsaved" aria-label="Unsaved todos">
-      {todos.map((todo) => (
-        <UnsavedItem key={todo.id} todo={todo} onDone={() => onDone(todo)} />
+      {changes.map((change) => (
+        <UnsavedItem key={change.id} change={change} onDone={() => onDone(change)} />
       ))}
     </ul>
   );
 }
 
-function UnsavedItem({ todo, onDone }: { todo: NewTodo; onDone: () => void }) {
+function UnsavedItem({ change, onDone }: { change: Change; onDone: () => void }) {
   const room = list.useCluster();
   const { hasQuorum } = list.useStatus();
   const [error, setError] = useState<Error | null>(null);
 
   function save() {
-    const key = `todo/${todo.id}` as const;
-    const { value } = todo;
+    const added = change.isNew ? { title: change.title, completed: false } : undefined;
     setError(null);
-    // The first write may have happened after all. The condition protects what others have changed since.
-    room.transact({ if: [{ key, value: null }], then: [{ put: key, value }] }).then(onDone, setError);
+    // The first write may have happened after all. Starting from the stored todo keeps what others have changed since.
+    room.update(`todo/${change.id}`, (stored) => applyChange(stored ?? added, change)).then(onDone, setError);
   }
 
   useEffect(() => {
     if (hasQuorum) save();
-  }, [hasQuorum]);
+  }, [hasQuorum, change]);
 
   return (
     <li>
-      <bdi>{todo.value.title}</bdi> <small>Not saved yet. Keep this page open.</small>
+      <bdi>{change.title}</bdi> <small>{LABELS[change.kind]}. Not saved yet. Keep this page open.</small>
       {hasQuorum && error && (
         <p role="alert">
           {error.message} <button onClick={save}>Retry</button> <button onClick={onDone}>Discard</button>

@@ -54,7 +54,7 @@ for (const [name, extension] of Object.entries({ seats: 'js', game: 'ts', auctio
 
 test('the unit tests of the todo app pass', async () => {
   const { code, output } = await runAsUser(await placeExample(installation, 'todo'), 'npm', 'test');
-  expect([code, output]).toEqual([0, expect.stringMatching(/Tests +\d passed/)]);
+  expect([code, output]).toEqual([0, expect.stringMatching(/Tests +\d+ passed/)]);
 });
 
 const GET_THEN_PUT = `const applied = (await cluster.get(seat)) === null;
