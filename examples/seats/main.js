@@ -1,6 +1,6 @@
 import { openCluster, takeLink } from 'tabraft';
 import { showRecovery } from './recovery.js';
-import { buy, errorText, soldText } from './seats.js';
+import { buy, errorText, ownerText, soldText } from './seats.js';
 
 const SEAT_COUNT = 24;
 
@@ -41,6 +41,8 @@ async function open() {
     return await openCluster({ app: 'seats', signaling: './signaling', invitation: takeLink() });
   } catch (error) {
     clusterLine.textContent = error.message;
+    document.body.classList.add('failed');
+    document.getElementById('bad-link').hidden = error.code !== 'bad-invitation';
     throw error;
   }
 }
@@ -76,11 +78,12 @@ function resetMessage() {
 }
 
 /** After a reload, the view first has this tab's own copy. That is `stale` until the other tabs have confirmed it. */
-function showSeats({ entries, stale }) {
+function showSeats(snapshot) {
+  const { entries, stale } = snapshot;
   seatList.classList.toggle('stale', stale);
   const owners = new Map(entries.map(({ key, value }) => [key, value]));
   for (const button of seatList.children) {
-    button.querySelector('span').textContent = owners.get(button.id) ?? 'free';
+    button.querySelector('span').textContent = ownerText(button.id, snapshot);
     button.classList.toggle('sold', owners.has(button.id));
   }
   if (unanswered && owners.has(unanswered.seat)) {

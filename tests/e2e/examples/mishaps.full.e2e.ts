@@ -119,6 +119,33 @@ test('the seats app keeps its name, shows its result on a phone, and recovers', 
   await expect(bob.getByRole('status')).toHaveText('You have seat 2.');
 });
 
+test('a newcomer with a damaged link can go on, and sees no free seat while the host is away', async ({
+  page: ada,
+  otherBrowser,
+}) => {
+  const url = await serve('seats');
+  await ada.goto(url);
+  await button(ada, 'seat 1 free').click();
+  await expect(ada.getByRole('status')).toHaveText('You have seat 1.');
+  const link = url + ((await ada.locator('#invitation').getAttribute('href')) ?? '');
+  answer(ada, true);
+  await ada.goto('about:blank');
+
+  const bob = await (await otherBrowser()).newPage();
+  await bob.setViewportSize({ width: 390, height: 664 });
+  await bob.goto(link.slice(0, -5));
+  await expect(bob.getByText('The link is damaged')).toBeInViewport({ ratio: 1 });
+  await expect(bob.getByText('Choose a seat.')).toBeHidden();
+  await bob.getByRole('link', { name: 'own hall' }).press('Enter');
+  await expect(button(bob, 'seat 1 free')).toBeVisible();
+
+  await bob.goto(link);
+  await expect(bob.getByText('looking for other tabs')).toBeInViewport({ ratio: 1 });
+  await expect(button(bob, 'unknown')).toHaveCount(24);
+  await ada.goto(url);
+  await expect(button(bob, 'free')).toHaveCount(23);
+});
+
 test('a player keeps their side while their page is away, and the game recovers without its host', async ({
   page: ada,
   otherBrowser,
