@@ -147,6 +147,16 @@ describe('the status after the refusal', () => {
     }
   });
 
+  it('follows the key of the last refusal', async () => {
+    const { network, room, other } = await setUp();
+    await other.put('task2', ARCHIVED);
+    await expect(update(room)).rejects.toMatchObject(REFUSED);
+    await expect(room.update('task2', renamed)).rejects.toMatchObject(REFUSED);
+    await other.delete('task2');
+    await network.sleep(1000);
+    expect(room.status.advice).toBeNull();
+  });
+
   it('asks the site’s owner for a migration if a reload has not helped', async () => {
     const { network, tab, room, open } = await setUp();
     await expect(update(room)).rejects.toMatchObject(REFUSED);
