@@ -34,9 +34,11 @@ export interface Deletion {
   readonly replicas: readonly string[];
   readonly force: boolean;
   /** The secrets of the rooms that no later call may find without a link. */
-  readonly hidden: readonly string[];
+  hidden: readonly string[];
   /** The openings whose views must become empty. */
   readonly open: readonly Opening[];
+  /** The call has resolved, or thrown `not-handed-over`. */
+  isSettled?: true;
   isComplete: boolean;
 }
 
@@ -57,6 +59,7 @@ export class Ledger {
   readonly leaks: string[] = [];
   /** A replica dates from the start of the worker that creates it. */
   readonly #bornAt = new Map<string, number>();
+  wasKilled = false;
   #now = 0;
 
   constructor(
@@ -135,6 +138,12 @@ export class Ledger {
     deletion.isComplete = true;
     const left = deletion.replicas.filter((member) => this.browser.storage.members.includes(member));
     if (left.length > 0) throw new Error(`${LEFT_BEHIND} a replica that existed at its request.`);
+  }
+
+  /** A killed browser may lose the calls that have not settled. */
+  onKilled(): void {
+    this.wasKilled = true;
+    for (const deletion of this.#deletions) if (!deletion.isSettled) deletion.hidden = [];
   }
 
   /** Records that a call without a link has found a room. */

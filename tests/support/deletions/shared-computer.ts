@@ -6,7 +6,7 @@ import type { SimTab } from '../../../src/rooms/simulated-browser/tab.ts';
 import { fragmentOf } from '../../../src/tab/net/fragment.ts';
 import type { ClusterKeys } from '../../../src/tab/net/secret.ts';
 import { SimTabs } from '../sim-tabs.ts';
-import { isOpen, Ledger, LEFT_BEHIND, LOST_WRITE, STILL_VISIBLE, STRANDED, type Opening } from './ledger.ts';
+import { isOpen, Ledger, LEFT_BEHIND, LOST_WRITE, STILL_VISIBLE, STRANDED, type Deletion, type Opening } from './ledger.ts';
 import { withSteps } from './stepped-platform.ts';
 
 const APP = { app: 'test', signaling: '/signaling' };
@@ -21,6 +21,7 @@ const FAULTS = [
   ...(['freeze', 'freeze', 'freeze', 'hang', 'hang', 'crash', 'close'] as const),
   ...(['offline', 'offline', 'worker fails', 'worker fails', 'no worker loads'] as const),
 ];
+const STORAGE_LAG_MS = [0, 3, 20];
 const PAUSE_MS = [0, 10, 100, 500, 1500, 3000];
 
 export interface Tally {
@@ -43,7 +44,8 @@ export type TabFactory = (tabs: SimTabs, browser: SimBrowser) => SimTab;
 /**
  * The tabs of one browser create, join, leave and delete rooms at random, without waiting for each other. Another browser
  * hosts one room. A third comes and goes in a room whose votes this browser holds at first. After any of its steps, a
- * page can freeze, crash, or lose its network or its workers.
+ * page can freeze, crash, or lose its network or its workers. Tabs see each other's changes to `localStorage` late, and a
+ * killed browser loses its recent ones.
  */
 export class SharedComputer {
   readonly #tabs: SimTabs;
@@ -66,14 +68,16 @@ export class SharedComputer {
   /** When each guest id was first seen. */
   readonly #guestIds = new Map<string, number>();
   #signedOutAt = 0;
+  /** The last sign-out that a killed browser must not undo, because its call has settled. */
+  #settledSignOutAt = 0;
 
-  /** Earlier releases have no `force` option. */
+  /** Without `hasDurableRequests`, the browser is never killed, and the app never clears `localStorage`. */
   constructor(
     seed: number,
     createTab: TabFactory = (tabs, browser) => tabs.openTab(browser),
-    private readonly canForce = true,
+    private readonly hasDurableRequests = true,
   ) {
-    this.#tabs = new SimTabs({ seed });
+    this.#tabs = new SimTabs({ seed, storageLagMs: STORAGE_LAG_MS[seed % STORAGE_LAG_MS.length] ?? 0 });
     this.#browser = this.#tabs.openTab().browser;
     this.#visitor = this.#tabs.openTab();
     this.#ledger = new Ledger(this.#browser, APP.app, this.#tabs.time);
@@ -104,6 +108,8 @@ export class SharedComputer {
     }
     await tabs.sleep(9000);
     await tabs.until(() => !this.#browser.locks.query().held.some(isDeleting));
+    // Only a call can remove the keys that a killed browser has brought back.
+    if (this.#ledger.wasKilled) await this.#list(tabs.openTab(this.#browser));
     const deletedRooms = this.#ledger.checkDeletedRooms();
     this.#ledger.checkViews();
     await this.#list(tabs.openTab(this.#browser));
@@ -165,8 +171,17 @@ export class SharedComputer {
     this.#guestIds.set(guest.self.id, seenAt);
     if (seenAt < signedOutAt) this.#ledger.leaks.push(`${STILL_VISIBLE} acts as the former guest.`);
     if (this.#tabs.time.draw([0, 3]) > 0) return guest.close();
-    this.#signedOutAt = this.#ledger.tick();
-    return guest.forget();
+    const calledAt = this.#ledger.tick();
+    this.#signedOutAt = calledAt;
+    await guest.forget();
+    this.#settledSignOutAt = Math.max(this.#settledSignOutAt, calledAt);
+  }
+
+  #killBrowser(): void {
+    for (const tab of this.#own) tab.crash();
+    this.#browser.onKilled();
+    this.#ledger.onKilled();
+    this.#signedOutAt = this.#settledSignOutAt;
   }
 
   #act(tab: SimTab): Promise<void> {
@@ -207,11 +222,32 @@ export class SharedComputer {
       // The page closes in the task of the call.
       () => {
         const deleting = this.#delete(tab, this.#pick([null, known?.secret ?? null]));
+        // Many apps do this when they sign out.
+        if (this.#tabs.time.draw([0, 3]) === 0 && this.hasDurableRequests) this.#browser.localStorage.clear();
         tab.closeWithGoodbye();
         return deleting;
       },
+      ...(this.hasDurableRequests ? this.#killingActions(tab, create) : []),
     ];
     return Promise.resolve(this.#pick(actions)()).then(() => undefined);
+  }
+
+  #killingActions(tab: SimTab, create: () => Promise<unknown>): (() => unknown)[] {
+    const kill = (): void => {
+      if (this.#hasFaults) this.#killBrowser();
+    };
+    const signOutAndClose = async (): Promise<void> => {
+      this.#delete(tab, null).catch((error: unknown) => this.#onRejected(error));
+      tab.closeWithGoodbye();
+      await tab.page.sleep(this.#pick(PAUSE_MS));
+    };
+    const save = (): void => this.#browser.saveWebStorage();
+    return [
+      kill,
+      save,
+      () => signOutAndClose().then(save).then(create).then(kill),
+      () => this.#visitAsGuest(tab).then(save).then(() => this.#visitAsGuest(tab)).then(kill),
+    ];
   }
 
   /** Opens a room and writes to it. Some users close it at once, which leaves no tab to protect the write. */
@@ -247,7 +283,7 @@ export class SharedComputer {
   }
 
   async #delete(tab: SimTab, secret: string | null): Promise<void> {
-    const force = this.#tabs.time.draw([1, 8]) === 1 && this.canForce;
+    const force = this.#tabs.time.draw([1, 8]) === 1;
     const deletion = this.#ledger.onRequested(secret, force);
     if (secret === null) this.#signedOutAt = deletion.requestedAt;
     const options = { app: APP.app, ...(force && { force }) };
@@ -259,9 +295,17 @@ export class SharedComputer {
       if ((error as ClusterError).code !== 'not-handed-over') throw error;
       if (force) throw new Error('A forced deletion has waited for a handover.', { cause: error });
       this.#refusals += 1;
+      this.#onSettled(deletion);
       return;
     }
+    this.#onSettled(deletion);
     this.#ledger.onCompleted(deletion);
+  }
+
+  #onSettled(deletion: Deletion): void {
+    deletion.isSettled = true;
+    if (deletion.secret === null)
+      this.#settledSignOutAt = Math.max(this.#settledSignOutAt, deletion.requestedAt);
   }
 
   /** Deletes each listed room, and creates a new one while the last deletion is in progress. */

@@ -15,7 +15,7 @@ import {
 import { keptFaults } from '../../../../src/sim/common/schedule.ts';
 import { INJECTS, type Injects } from '../tabs/injects.ts';
 import { healedTabsOf } from '../tabs/member.ts';
-import type { Inject, FaultTargets } from '../tabs/nemesis.ts';
+import { INJECT, type Inject, type FaultTargets } from '../tabs/nemesis.ts';
 import type { Person } from '../tabs/person.ts';
 import type { Thread } from '../../../../src/sim/threads/thread.ts';
 import type { SimBrowser } from '../../../../src/rooms/simulated-browser/device/browser.ts';
@@ -63,6 +63,8 @@ export const MUST_HAPPEN_WITH_GUESTS = [
   TIMER_BLOCKS,
   'error overloaded',
   'error session-expired',
+  'browser killed',
+  'guest signed out',
   'guest list checked',
   'invitation revoked',
   'invitation expired',
@@ -107,6 +109,7 @@ class GuestRun {
     this.#schedule = options.faults ?? keptFaults(seed, 'guests', options.keep);
     this.#network = new TabNetwork({
       ...drawNetwork(seed, shape.voters, false),
+      storageLagMs: 10 * (seed % 4),
       onReplica: (replica, _worker, clusterId, browser) => {
         referee.follow(replica, clusterId, browser);
         referee.oracle.follow(replica);
@@ -269,7 +272,7 @@ class GuestRun {
       page === undefined
         ? stage.users[Math.floor(pick / 3) % stage.users.length]
         : [...this.hosts, ...this.#present].find(({ tab }) => tab.page === page);
-    const injects: Injects = { ...INJECTS, ...this.#cuts, ...INJECT_IN_CALLS };
+    const injects: Injects = { ...INJECTS, ...this.#cuts, ...this.#kills, ...INJECT_IN_CALLS };
     const inject = injects[kind];
     if (person === undefined || inject === undefined) return;
     this.runner.strike(fault, person, () => inject(person, fault, stage));
@@ -300,6 +303,27 @@ class GuestRun {
         if (this.#hosts.length < HOSTS.length) this.#addHost(browser).reload(0);
       },
     };
+  }
+
+  /** Some crashes kill the whole browser, and a guest that has a browser to itself leaves by signing out. */
+  readonly #kills: Record<'reload' | 'leave', Inject> = {
+    reload: (person, fault, stage) => {
+      if (fault.strength < 0.4) return INJECT.reload(person, fault, stage);
+      for (const each of this.#usersOf(person.tab.browser)) each.reload(fault.forMs);
+      person.tab.browser.onKilled();
+      this.scenario.referee.note('browser killed', person.name);
+      return null;
+    },
+    leave: (person, fault, stage) => {
+      if (!(person instanceof Visitor) || this.#usersOf(person.tab.browser).length > 1)
+        return INJECT.leave(person, fault, stage);
+      person.tab.page.run(() => void person.signOutAndKill(fault.forMs));
+      return null;
+    },
+  };
+
+  #usersOf(browser: SimBrowser): Person[] {
+    return [...this.hosts, ...this.#present].filter(({ tab }) => tab.browser === browser);
   }
 
   readonly #cuts: Record<(typeof CUT_FAULT_KINDS)[number], Inject> = {

@@ -2,7 +2,6 @@ import { STORAGE_KEYS } from '../../../../src/shared/base/storage-keys.ts';
 import type { Guest } from '../../../../src/rooms/library/guest.ts';
 import { drawOne } from '../../../../src/core/common/random.ts';
 import { Person } from '../tabs/person.ts';
-import type { SimBrowser } from '../../../../src/rooms/simulated-browser/device/browser.ts';
 import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import { App } from '../../../../src/sim/workload/app.ts';
 import { guestDataOf } from '../../workload/tab-parts.ts';
@@ -10,7 +9,7 @@ import { EXPIRED, REVOKED, type Pass, type Stay } from './invitation-model.ts';
 import { GuestClient } from './guest-client.ts';
 import { OPTIONS, type GuestScenario } from './guest-scenario.ts';
 
-/** The key of `localStorage` that names a browser until its site data is cleared. */
+/** The key of `selfIds` that names a browser until it signs out, or its site data is cleared. */
 const BROWSER_KEY = 'simulated browser';
 
 /** A guest. It keeps its link across reloads, and gets another one some time after it was locked out. */
@@ -36,7 +35,7 @@ export class Visitor extends Person<Guest> {
     const stay: Stay = { name: `${this.name}${(this.#openings += 1)}`, pass, id: null };
     scenario.invitations.stays.set(stay.name, stay);
     scenario.wiretap.stays.set(page, stay);
-    const place = nameOf(browser, stay.name);
+    const place = browser.claimSelfId(BROWSER_KEY, stay.name);
     const guest = await tab.openGuest({ ...OPTIONS, invitation: pass.link, cache: this.#openings % 3 !== 0 });
     stay.id = guest.self.id;
     scenario.invitations.checkId(stay, stay.id, place);
@@ -61,6 +60,20 @@ export class Visitor extends Person<Guest> {
     });
   }
 
+  /** Signs out, after which the browser is killed. Its next user must be another guest. */
+  async signOutAndKill(afterMs: number): Promise<void> {
+    const { app, tab } = this;
+    if (app === null) return;
+    this.app = null;
+    app.isClosed = true;
+    tab.browser.saveWebStorage();
+    tab.browser.selfIds.delete(BROWSER_KEY);
+    await app.cluster.forget();
+    this.referee.note('guest signed out', this.name);
+    this.reload(afterMs);
+    tab.browser.onKilled();
+  }
+
   /** Reopens the guest after it has lost access, with a valid invitation or sometimes with its old link. */
   async #returnLater(app: App<Guest>): Promise<void> {
     const { referee, scenario } = this;
@@ -75,8 +88,3 @@ export class Visitor extends Person<Guest> {
   }
 }
 
-function nameOf({ localStorage }: SimBrowser, otherwise: string): string {
-  const name = localStorage.get(BROWSER_KEY) ?? otherwise;
-  localStorage.set(BROWSER_KEY, name);
-  return name;
-}
