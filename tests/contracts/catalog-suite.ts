@@ -33,6 +33,20 @@ export function catalogSuite(subject: CatalogSubject): void {
     }
   });
 
+  claim(
+    'replaces an entry in one step, and drops a deletion’s state with its redirect',
+    async (catalog, reopen) => {
+      await catalog.update('unknown', () => undefined);
+      await catalog.update('room', (entry) => entry ?? { secret: 'room', openedAt: 1, successor: 'room' });
+      await catalog.update('room', (entry) => entry && { ...entry, deletion: 'forced' });
+      expect(await reopen().list()).toEqual([
+        { secret: 'room', openedAt: 1, successor: 'room', deletion: 'forced' },
+      ]);
+      await catalog.undoRedirect('room');
+      expect(await catalog.list()).toEqual([{ secret: 'room', openedAt: 1 }]);
+    },
+  );
+
   claim('keeps a redirect when the old cluster is remembered again', async (catalog) => {
     await catalog.redirect('old', 'new');
     await catalog.remember('old');

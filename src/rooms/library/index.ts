@@ -65,7 +65,8 @@ export async function listClusters(options: { readonly app: string }): Promise<K
  * - `not-handed-over` means that this browser has a vote and no other member took it over. Members that were removed
  *   for their absence count too, if they were the last. Under `tabraft keep`, the call never hands over.
  * - `not-running` means that another tab is blocked, the worker did not start, or the browser did not delete the data.
- * - After an error, the copy stays hidden until you repeat the call or open the room's link.
+ * - After an error, the copy stays hidden. The room's link opens it again. Otherwise, a repeated call or the app's next
+ *   opening continues the handover.
  *
  * A deletion removes only what existed when you called it. Calls that are opening the room in any tab throw `closed`.
  * Later calls that might open it wait for the deletion and keep their room, or throw `not-running` after 30 seconds. If
@@ -82,7 +83,8 @@ export async function deleteCluster(options: DeleteOptions & { readonly invitati
  * Signs this browser out: does what `deleteCluster` does for all of the app's clusters, including those that a tab is
  * still creating, restoring or joining. It also erases the app's guest identities.
  *
- * A room that fails does not stop the others.
+ * A room that fails does not stop the others. Without `force`, it ignores a hidden copy that an earlier user's sign-out
+ * had to keep.
  */
 export async function deleteAllClusters(options: DeleteOptions): Promise<void> {
   return deleteRooms(options, 'deleteAllClusters');

@@ -14,6 +14,7 @@ export type {
   PageMesh,
   WorkerFailure,
 } from '../../tab/supervisor/platform.ts';
+export type { AppRecords, AppStore } from './common/app-records.ts';
 export type { RoomPlatform } from './common/room-platform.ts';
 export { PAGE_LIMITS, type PageLimits } from './contract/page-limits.ts';
 export type { MeshWeb } from '../../tab/webrtc/mesh-web.ts';

@@ -315,6 +315,11 @@ export class SimTab {
       tabStorage: this.sessionStorage.of(page),
       browserStorage: localStorage,
       storedKeys: () => localStorage.keys() as BrowserKey[],
+      openAppStore: (app) => browser.appStores.open(page, app),
+      tryToStore: (key, value) => {
+        localStorage.setItem(key, value);
+        return localStorage.getItem(key) === value;
+      },
       canShareHints: () => {
         const key = STORAGE_KEYS.probe.key();
         browser.localStorage.set(key, '');

@@ -65,19 +65,26 @@ export const STORAGE_KEYS = {
   tabMove: define('sessionStorage', 'tab', (app: string, roomId: string) => `tabraft/moved/${app}/${roomId}`),
   /**
    * The secrets of the joined rooms whose catalog entries are being written. If lost, a page that unloads during that
-   * write leaves its room unlisted until the link is opened again.
+   * write leaves its room unlisted until the link is opened again. An old value lists only rooms that have a replica.
    */
   pendingRooms: define('localStorage', 'room', (app: string) => `tabraft/pending/${app}`),
   /**
-   * The ids of the rooms that may have a replica, but no catalog entry. If lost, signing out leaves the replica of a room
-   * whose creation or first join was interrupted.
+   * The ids of the rooms that may have a replica, but no catalog entry. IndexedDB has them too, unless the disk was full.
+   * An old value names rooms that are listed or gone.
    */
   unlistedRooms: define('localStorage', 'room', (app: string) => `tabraft/unlisted/${app}`),
-  /** The deletions whose rooms are not hidden yet. If lost, a deletion whose page closes at once has no effect. */
+  /**
+   * A deletion or sign-out that is not carried out yet. If lost, one whose page closes at once may have no effect. If it
+   * returns, IndexedDB says that it is consumed.
+   */
+  request: define('localStorage', 'room', (id: string) => `tabraft/request/${id}`),
+  /** A copy of an app's requests to delete rooms, for tabs of 2.0.0 and `takeLink`. */
   deletionRequests: define('localStorage', 'room', (app: string) => `tabraft/deletions/${app}`),
-  /** How far a hidden room's deletion has come. If lost, the next opening repeats the handover, without `force`. */
+  /** Changes when a request of 2.0.0 is consumed. If lost, an equal request of such a tab may count as consumed. */
+  deletionEpoch: define('localStorage', 'site', (app: string) => `tabraft/deletion-epoch/${app}`),
+  /** A copy of how far a hidden room's deletion has come. It counts only if IndexedDB has no state for the room. */
   deletionState: define('localStorage', 'room', (clusterId: string) => `tabraft/deletion/${clusterId}`),
-  /** How the room last connected. If lost, deleting the closed room needs the `signaling` option to hand over. */
+  /** How the room last connected. If lost or old, deleting the closed room needs the `signaling` option to hand over. */
   roomNetwork: define('localStorage', 'room', ofRoom('network')),
   /** The member id for the tab's nth opening of a room. If lost, a reload may run a different stored member. */
   tabMember: define(
@@ -231,20 +238,25 @@ export const STORAGE_KEYS = {
 
   // ── Guests ────────────────────────────────────────────────────────────────────────────────────
 
-  /** The secret from which a guest's `self.id` is derived. If lost, the browser becomes a new guest. */
-  guestSecret: define('localStorage', 'room', (address: string) => `tabraft/guest/${address}`),
   /**
-   * The address of the last room that the browser opened as a guest of this app. If lost, a page without a link
-   * creates an empty room.
+   * A copy of the secret from which a guest's `self.id` is derived. If lost, IndexedDB has it. If it returns after a
+   * sign-out, the next opening removes it, together with the other keys of this section.
+   */
+  guestSecret: define('localStorage', 'room', (address: string) => `tabraft/guest/${address}`),
+  /** The checksum of the secret in `guestSecret`. If lost, a sign-out in a tab of 2.0.0 erases only that copy. */
+  guestCopied: define('localStorage', 'room', (address: string) => `tabraft/guest-copied/${address}`),
+  /**
+   * The address of the last room that the browser opened as a guest of this app. If lost, IndexedDB tells whether the
+   * browser is a guest.
    */
   lastGuestRoom: define('localStorage', 'room', (app: string) => `tabraft/guest-of/${app}`),
   /** The app to which a guest's secret belongs. If lost, signing out of any app erases the secret. */
   guestApp: define('localStorage', 'room', (address: string) => `tabraft/guest-app/${address}`),
   /** Like `seenHistories`, for the rooms that have served a guest. */
   guestHistories: define('localStorage', 'room', (address: string) => `tabraft/guest-histories/${address}`),
-  /** The guest's last `Sighting`. If lost, the guest cannot reveal a fork to the next room that serves it. */
+  /** The guest's last `Sighting`. If lost or old, the guest may not reveal a fork to the next room that serves it. */
   guestSighting: define('localStorage', 'room', (address: string) => `tabraft/guest-sighting/${address}`),
-  /** An invitation's cached views. If lost, views are empty until a member responds. */
+  /** An invitation's cached views. If lost, views are empty until a member responds. Old views are shown as stale until then. */
   guestCache: define('localStorage', 'room', (invitation: string) => `tabraft/guest-cache/${invitation}`),
   /** The invitations with a cache, most recently used first. If lost, their caches are no longer evicted. */
   guestCacheIndex: define('localStorage', 'site', () => 'tabraft/guest-cache'),

@@ -69,7 +69,14 @@ export class ClusterCatalog implements Catalog {
   }
 
   async forget(secret: string): Promise<void> {
-    await withStore(this.#address, 'readwrite', (store) => store.delete(secret));
+    await this.#write((store) => store.delete(secret));
+  }
+
+  async update(secret: string, change: Parameters<Catalog['update']>[1]): Promise<void> {
+    await this.#write(async (store) => {
+      const changed = change(await entryIn(store, secret));
+      if (changed !== undefined) await store.put(changed);
+    });
   }
 
   async withMostRecent<T>(open: (secret: string | null) => Promise<T>): Promise<T> {

@@ -76,9 +76,14 @@ export function storedKeys(): BrowserKey[] {
 
 export function canShareHints(): boolean {
   const key = STORAGE_KEYS.probe.key();
+  if (!tryToStore(key, ' '.repeat(PROBE_CHARS))) return false;
+  localStorage.removeItem(key);
+  return true;
+}
+
+export function tryToStore(key: BrowserKey, value: string): boolean {
   try {
-    localStorage.setItem(key, ' '.repeat(PROBE_CHARS));
-    localStorage.removeItem(key);
+    localStorage.setItem(key, value);
     return true;
   } catch {
     return false;

@@ -95,6 +95,16 @@ export interface WorkerFailure {
   readonly advice: StopAdvice;
 }
 
+/**
+ * How far a hidden room's deletion has come.
+ *
+ * - `requested`: its replicas must hand over first.
+ * - `forced`: its replicas try to hand over, and are erased in any case.
+ * - `spare`: no other browser needs its replicas, so they may be erased.
+ * - `kept`: the handover has failed. Another request repeats it, and so does a page that finds another member.
+ */
+export type DeletionState = 'requested' | 'forced' | 'spare' | 'kept';
+
 export interface CatalogEntry {
   readonly secret: string;
   readonly openedAt: number;
@@ -110,6 +120,10 @@ export interface CatalogEntry {
    * store this list.
    */
   readonly examined?: readonly ExaminedReplica[];
+  /** Counts only while the room is hidden. Release 2.0.0 kept this in `localStorage`. */
+  readonly deletion?: DeletionState;
+  /** Identifies the user whose sign-out first covered this hidden room. */
+  readonly signOut?: string;
   /** The log index at which a leader in this browser last found all members of other browsers unreachable. */
   readonly othersAwayIndex?: number;
 }
@@ -165,6 +179,11 @@ export interface Catalog {
   undoRedirect(secret: string): Promise<void>;
   /** Updates `othersAwayIndex`, if the cluster is in the catalog. */
   setOthersAway(secret: string, areAway: boolean, index: number): Promise<void>;
+  /** Replaces the cluster's entry in one durable transaction, unless `change` returns undefined. */
+  update(
+    secret: string,
+    change: (entry: CatalogEntry | undefined) => CatalogEntry | undefined,
+  ): Promise<void>;
   forget(secret: string): Promise<void>;
   /**
    * Calls `open` with the secret of the most recent cluster, or with null. Other pages wait until `open` is done, so

@@ -12,7 +12,8 @@ function createBrowser() {
 
 it('a killed browser loses the recent writes and removals in both kinds of Web Storage', async () => {
   const { browser, openPage, wait } = createBrowser();
-  const [page, session] = [openPage(), browser.createSessionStorage()];
+  const page = openPage();
+  const session = browser.createSessionStorage();
   page.setItem('removed', 'old');
   page.setItem('changed', 'old');
   await wait(10_000);
@@ -33,7 +34,8 @@ it('a killed browser loses the recent writes and removals in both kinds of Web S
 it('a page sees its own changes at once and those of other pages late, unless it has started since', async () => {
   const { browser, openPage, wait } = createBrowser();
   browser.localStorage.lagMs = 20;
-  const [writer, reader] = [openPage(), openPage()];
+  const writer = openPage();
+  const reader = openPage();
   writer.setItem('secret', 'old');
   await wait(100);
   writer.setItem('secret', 'new');

@@ -19,6 +19,7 @@ export function withSteps(platform: RoomPlatform, step: () => Promise<void>): Ro
   return {
     ...stepped(platform),
     rollbacks: stepped(platform.rollbacks),
+    openAppStore: (app) => stepped(platform.openAppStore(app)),
     openCatalog: (app) => stepped(platform.openCatalog(app)),
   };
 }

@@ -135,7 +135,7 @@ export const STEP_MUTANTS: readonly StepMutant[] = [
     bug: 'a room is recorded only after its replica, so signing out misses an interrupted restore',
     breaks: 'Signing out leaves data',
     caughtBy: { operation: 'restoring', tabs: 1, fault: 'a crash' },
-    patchTabs: patch(UnlistedRooms.prototype, 'add', () => () => undefined),
+    patchTabs: patch(UnlistedRooms.prototype, 'add', () => () => Promise.resolve()),
   },
 ];
 

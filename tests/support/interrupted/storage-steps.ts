@@ -13,8 +13,6 @@ export interface StorageStep {
 export class StorageSteps {
   /** Called before each step. An asynchronous step waits for the result. */
   onStep: (step: StorageStep) => Promise<void> | undefined = () => undefined;
-  /** The catalog and `localStorage` accept no more data. The quota covers only replicas and rollbacks. */
-  isFull = false;
   /** The error with which reading each damaged replica fails, by member. */
   readonly damaged = new Map<string, StorageError>();
   /** The page whose task is running. A simulated page finishes its task after a crash, but must store nothing more. */
@@ -26,6 +24,15 @@ export class StorageSteps {
     this.#watchRollbacks();
     this.#watchCatalog();
     this.#watchHints();
+  }
+
+  /** The catalog, the apps' records and `localStorage` accept no more data. The quota covers only replicas and rollbacks. */
+  get isFull(): boolean {
+    return this.browser.appStores.isFull;
+  }
+
+  set isFull(isFull: boolean) {
+    this.browser.appStores.isFull = isFull;
   }
 
   /** Reverts the browser, whose tabs are all closed. */
@@ -106,6 +113,7 @@ export class StorageSteps {
         ...real,
         remember: growing('remember a room', real.remember.bind(real)),
         redirect: growing('redirect a link', real.redirect.bind(real)),
+        update: growing('mark a deletion', real.update.bind(real)),
         undoRedirect: this.#step(page, 'undo a redirect', real.undoRedirect.bind(real)),
         rememberKnown: this.#step(page, 'reorder the rooms', real.rememberKnown.bind(real)),
         forget: this.#step(page, 'forget a room', real.forget.bind(real)),

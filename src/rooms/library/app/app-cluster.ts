@@ -13,7 +13,8 @@ import { findSelfId } from '../member/identity.ts';
 import { forgetTakenLink } from '../api/taken-link.ts';
 import { isNeeded } from '../member/give-up.ts';
 import { eraseViews } from '../data/views/view-store.ts';
-import { allRoomsOf, isNoticeOf, type OpeningNotices } from './deletion-notices.ts';
+import { eraseViewsLater } from '../data/views/closed-views.ts';
+import { allRoomsOf, isNoticeOf, noticesOf, type OpeningNotices } from './deletion-notices.ts';
 import { deletionErrorOf, RoomDeletion } from './room-deletion.ts';
 import { StatusModel } from './status-model.ts';
 import { TabRoom } from './tab-room.ts';
@@ -62,7 +63,7 @@ export interface AppSetup<V> extends RoomSetup<V> {
   /** Receives warnings and other notices. If `log` is set, they go to the log instead. */
   readonly onNotice: (notice: NodeNotice) => void;
   /** The deletions that have begun while the app was waiting for this room to open. */
-  readonly notices: Pick<OpeningNotices, 'noticeFor'>;
+  readonly notices: Pick<OpeningNotices, 'noticeFor' | 'addMissed'>;
   /** The value of `STORAGE_KEYS.roomNetwork`. */
   readonly savedNetwork?: string;
   /** Called before the tab starts. The test kits attach here. */
@@ -111,7 +112,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       return await openRoomTab(setup, async (tab) => {
         // A joining tab stores its id before its node starts, and a sign-out must find that too.
         if (!tab.bootstrap)
-          new UnlistedRooms(setup.platform.browserStorage, setup.app).add(tab.supervisor.keys.clusterId);
+          await new UnlistedRooms(setup.platform, setup.app).add(tab.supervisor.keys.clusterId);
         return new AppCluster(tab, setup, await findSelfId(tab)).#start();
       });
     } catch (error) {
@@ -210,6 +211,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       if (supervisor.run?.status === null) await supervisor.run.refresh();
       new OpenRooms(platform.clock, app).add(supervisor);
       await this.#rememberRoom();
+      await notices.addMissed();
       if (deletion() !== null) throw closed();
       platform.keepStorage?.();
       return this;
@@ -481,6 +483,8 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     await this.#tab.close(end).finally(this.#tab.data.waits.begin('hand-over'));
     await Promise.all([this.#standIns.close(), this.#recovery.close()]);
     if (returning !== null) await returning;
+    const notices = [allRoomsOf(app), ...noticesOf(app, this.#tab.supervisor.keys)];
+    if (!this.#isDeleted) eraseViewsLater(platform, this.#tab.data, notices);
     this.#stopListening();
     this.#model.close(this.#isDeleted ? DELETED : CLOSED);
   }

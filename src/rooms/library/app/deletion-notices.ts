@@ -1,8 +1,8 @@
 import type { ClusterKeys } from '../../../tab/net/secret.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
-import type { DeletionRequest } from './deletion-record.ts';
+import type { DeletionRequest, DeletionRequests } from './deletion-requests.ts';
 
-/** The deletion notice that stands for all of an app's rooms. It is no room's id, so earlier releases ignore it. */
+/** The deletion notice that stands for all of an app's rooms. It is no room's id. */
 export function allRoomsOf(app: string): string {
   return `app/${app}`;
 }
@@ -13,8 +13,12 @@ export function noticeOf(app: string, { secret, roomId }: Omit<DeletionRequest, 
 }
 
 /** Whether the notice is about this room in particular. */
-export function isNoticeOf(notice: string, app: string, { clusterId, secret, roomId }: ClusterKeys): boolean {
-  return [clusterId, noticeOf(app, { secret }), noticeOf(app, { secret, roomId })].includes(notice);
+export function isNoticeOf(notice: string, app: string, keys: ClusterKeys): boolean {
+  return noticesOf(app, keys).includes(notice);
+}
+
+export function noticesOf(app: string, { clusterId, secret, roomId }: ClusterKeys): string[] {
+  return [clusterId, noticeOf(app, { secret }), noticeOf(app, { secret, roomId })];
 }
 
 /** Resolves once this page has received its own notice, which then cannot close a room that the page opens next. */
@@ -38,8 +42,9 @@ export class OpeningNotices {
   #notices: string[] = [];
 
   constructor(
-    platform: RoomPlatform,
+    private readonly platform: RoomPlatform,
     private readonly app: string,
+    private readonly requests: DeletionRequests,
   ) {
     this.stopListening = platform.onDeletion((id) => this.#notices.push(id));
   }
@@ -48,6 +53,15 @@ export class OpeningNotices {
   noticeFor(keys?: ClusterKeys): string | null {
     if (this.#notices.includes(allRoomsOf(this.app))) return allRoomsOf(this.app);
     return keys && this.#notices.some((id) => isNoticeOf(id, this.app, keys)) ? keys.clusterId : null;
+  }
+
+  /**
+   * Adds the notices of the pending requests. If a page closes just before this call, its notice can arrive too early and
+   * its record in `localStorage` too late. That request would delete the room after the app has written to it.
+   */
+  async addMissed(): Promise<void> {
+    const pending = this.requests.pending(await this.platform.openAppStore(this.app).read());
+    this.#notices.push(...pending.map((request) => noticeOf(this.app, request)));
   }
 
   /**

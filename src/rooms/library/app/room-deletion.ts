@@ -1,7 +1,8 @@
 import { messageOf } from '../../../core/common/error-text.ts';
 import { STORAGE_KEYS } from '../../../shared/base/storage-keys.ts';
 import { ClusterError } from '../../../tab/api/cluster-error.ts';
-import { forgetGuests } from '../common/guest-identities.ts';
+import { RECORD_NAMES, type AppRecords } from '../common/app-records.ts';
+import { GuestIdentities } from '../common/guest-identities.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import { DeletionLocks } from '../member/deletion-locks.ts';
 import { giveUp, giveUpStored } from '../member/give-up.ts';
@@ -14,7 +15,8 @@ import { lastSuccessor, type CatalogEntry } from '../../../tab/supervisor/platfo
 import { Lineage } from '../successors/lineage.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
 import { announceAndWait, noticeOf } from './deletion-notices.ts';
-import { DeletionRecord, type DeletionRequest } from './deletion-record.ts';
+import { DeletionRequests, type DeletionRequest, type RecordedDeletion } from './deletion-requests.ts';
+import { DeletionStates, mayErase } from './deletion-states.ts';
 import { RoomEraser } from './room-eraser.ts';
 import { catalogOf, currentRooms, isHidden, keysOf, type Room } from './rooms.ts';
 import { TabRoom } from './tab-room.ts';
@@ -48,16 +50,18 @@ interface Family {
  * 1. Every opening and `listClusters` first waits for the recorded requests. Only a later call with the room's link
  *    reveals a hidden room. The notice closes the openings that began earlier, and empties their views.
  * 2. Only `giveUp` declares a room spare. Otherwise it is kept, and the call throws `not-handed-over`.
- * 3. A room's catalog entry and state are erased last. Notified tabs and later openings finish hidden rooms too, except
- *    for kept ones, or each page load would start workers for members that may never return.
- * 4. No node starts between a request and the hiding of its rooms, and a page erases a room only while it is hidden and
- *    locked. Timestamps would not do, because the date can be set back. A generation number would need space on a full
- *    disk, and outlast a sign-out.
+ * 3. A room's catalog entry and state are erased last. Notified tabs and later openings finish hidden rooms too. For a
+ *    kept room, they first wait for another member (`watchKeptRoom`).
+ * 4. No node starts between a request and the durable record that it is consumed, and a page erases a room only while it
+ *    is hidden and locked. Timestamps would not do, because the date can be set back.
  */
 export class RoomDeletion {
   readonly locks: DeletionLocks;
   readonly eraser: RoomEraser;
-  readonly record: DeletionRecord;
+  readonly requests: DeletionRequests;
+  readonly states: DeletionStates;
+  /** The requests that `hideRequested` has carried out, but could not end because the disk is full. */
+  unconsumed: readonly DeletionRequest[] = [];
   /**
    * A keeper's browser hands over only through `leave()`. With its vote, the members would go on writing to a room whose
    * link has leaked, or that a restore has replaced. A flag in the request would not do, because a crash can lose it.
@@ -72,44 +76,74 @@ export class RoomDeletion {
   ) {
     this.locks = new DeletionLocks(platform, app);
     this.eraser = new RoomEraser(platform, app, this.locks);
-    this.record = new DeletionRecord(platform.browserStorage, app);
+    this.requests = new DeletionRequests(platform, app);
+    this.states = new DeletionStates(platform, app);
   }
 
   /** Implements `deleteCluster` and `deleteAllClusters`. */
-  async delete(request: DeletionRequest): Promise<void> {
-    const { platform, app } = this;
-    // A page that has closed may have left a request for the same rooms, which contains a secret.
-    const earlier = this.record.requests.filter(({ secret }) => (request.secret ?? secret) === secret);
+  async delete(given: DeletionRequest): Promise<void> {
+    const deleting = this.#deleteRooms(given);
+    if (given.secret !== null) return deleting;
+    const guests = new GuestIdentities(this.platform, this.app);
+    const [rooms, identities] = await Promise.allSettled([deleting, guests.forget()]);
+    if (identities.status === 'rejected') throw identities.reason;
+    if (rooms.status === 'rejected') throw rooms.reason;
+  }
+
+  async #deleteRooms(given: DeletionRequest): Promise<void> {
+    const { platform, app, requests, locks } = this;
+    let carriedOut: RecordedDeletion[] = [];
     // Lock all rooms until the affected ones are hidden and locked. Other rooms need not wait for the rest.
-    const hiding = this.locks.whileDeleting('all', async () => {
-      await announced;
+    const locking = locks.lock('all');
+    const hiding = requests.whileRecorded(given, async (request) => {
+      // Send the notice in the task of the call, so that it closes exactly the openings that began earlier.
+      await Promise.all([announceAndWait(platform, noticeOf(app, request)), locking]);
+      // A page that has closed may have left a request for the same rooms, which contains a secret.
+      const earlier = requests
+        .pending(await platform.openAppStore(app).read())
+        .filter(({ id, secret }) => id !== request.id && (request.secret ?? secret) === secret);
       for (const each of earlier) await this.#hide(each);
-      const families = await this.#hide(request);
-      if (families.length === 0 && request.secret !== null)
-        throw new TypeError('deleteCluster: invitation and roomId name different clusters');
-      const strays = request.secret === null ? [] : await this.#strayRooms();
-      return { families, strays, release: await this.locks.lock(idsOf(families)) };
+      carriedOut = [...earlier, request];
+      return this.#hide({ ...given, id: request.id, app, kind: request.kind });
     });
-    if (request.secret === null) forgetGuests(platform, app);
-    this.record.add(request);
-    // Send the notice in the task of the call, so that it closes exactly the openings that began earlier.
-    const announced = announceAndWait(platform, noticeOf(app, request));
-    const { families, strays, release } = await hiding;
-    await this.#finishAll(families, request.force).finally(release);
+    const lockRooms = async (families: Family[]): Promise<[Family[], Room[], () => void]> => {
+      if (await requests.consume(carriedOut)) carriedOut = [];
+      if (families.length === 0 && given.secret !== null)
+        throw new TypeError('deleteCluster: invitation and roomId name different clusters');
+      const strays = given.secret === null ? [] : await this.#strayRooms();
+      return [families, strays, await locks.lock(idsOf(families))];
+    };
+    const [families, strays, release] = await hiding.then(lockRooms).finally(async () => (await locking)());
+    try {
+      await this.#finishAll(families, given.force).finally(release);
+    } finally {
+      // The erasure may have freed a full disk.
+      if (carriedOut.length > 0) await requests.consume(carriedOut);
+    }
     if (strays.length === 0 || (await currentRooms(platform, app)).length > 0) return;
     for (const room of strays) await this.eraser.eraseIf(room, () => this.#isAbandoned(room));
   }
 
-  /** Waits until the rooms of all earlier requests are hidden, and hides them if the requesting page has closed. */
-  async hideRequested(): Promise<void> {
-    if (this.record.requests.length === 0) return;
-    await this.locks.untilDeleted(() => false);
-    if (this.record.requests.length === 0) return;
-    await this.locks.whileDeleting('all', async () => {
-      for (const request of this.record.requests)
-        // A failure leaves the room hidden, for `resume`.
-        for (const { head } of await this.#hide(request)) this.#finishIfErased(head).catch(() => undefined);
-    });
+  /**
+   * Waits until the rooms of all earlier requests are hidden, and hides them if the requesting page has closed. Returns
+   * the app's records.
+   */
+  async hideRequested(): Promise<AppRecords> {
+    const { requests, locks } = this;
+    const store = this.platform.openAppStore(this.app);
+    const records = await store.read();
+    requests.dropConsumed(records);
+    if (requests.pending(records).length === 0) return records;
+    await locks.untilDeleted(() => false);
+    if (requests.pending(await store.read()).length > 0)
+      await locks.whileDeleting('all', async () => {
+        const pending = requests.pending(await store.read());
+        for (const request of pending)
+          // A failure leaves the room hidden, for `resume`.
+          for (const { head } of await this.#hide(request)) this.#finishIfErased(head).catch(() => undefined);
+        if (!(await requests.consume(pending))) this.unconsumed = pending;
+      });
+    return store.read();
   }
 
   /** Hiding a room stores its entry again if another page has just erased it. That page's call may have resolved. */
@@ -117,17 +151,28 @@ export class RoomDeletion {
     if (!(await this.platform.hasReplica(room.clusterId))) await this.finishIfHidden(room);
   }
 
-  /** Finishes the deletions whose pages have closed. */
-  async resume(): Promise<void> {
+  /** Finishes the deletions whose pages have closed, and returns the rooms that the browser has to keep. */
+  async resume(): Promise<ClusterKeys[]> {
     const known = await catalogOf(this.platform, this.app);
     const hidden = known.flatMap(({ secret, successor }) => (successor === secret ? secret : []));
-    const unlisted = this.#unlistedRooms().filter(({ clusterId }) => this.record.stateOf(clusterId) !== null);
+    const unlisted = await this.#withState(await this.#unlistedRooms(), true);
+    const kept: ClusterKeys[] = [];
     for (const { head } of await this.#familiesOf(hidden, known, unlisted)) {
-      if (this.record.stateOf(head.clusterId) === 'kept') continue;
+      const isDue = (await this.states.of(head)) !== 'kept';
       // A failure leaves the room hidden, and the next request reports it.
-      if (!(await this.locks.isDeleting((id) => id === head.clusterId)))
+      if (isDue && !(await this.locks.isDeleting((id) => id === head.clusterId)))
         await this.finishIfHidden(head).catch(() => undefined);
+      if ('secret' in head && this.#mayHandOver && (await this.states.of(head)) !== null) kept.push(head);
     }
+    return kept;
+  }
+
+  /** Repeats the handover of a kept room. */
+  async retry(room: ClusterKeys): Promise<void> {
+    await this.locks.whileDeleting([room.clusterId], async () => {
+      await this.states.advance(room, (state) => (state === 'kept' ? 'requested' : state));
+      await this.finishIfHidden(room);
+    });
   }
 
   /** Before a link opens a room, finishes its deletion. If the browser must keep the room, it is listed again. */
@@ -136,18 +181,26 @@ export class RoomDeletion {
     const family = await this.#hiddenFamilyOf(keys);
     if (family === null) return;
     const { head, rooms } = family;
-    if (this.record.stateOf(head.clusterId) !== 'kept')
-      await this.finishIfHidden(head).catch(() => undefined);
+    if ((await this.states.of(head)) !== 'kept') await this.finishIfHidden(head).catch(() => undefined);
     const reveal = async (): Promise<void> => {
       if ('secret' in head) await platform.openCatalog(app).undoRedirect(head.secret);
-      for (const { clusterId } of rooms) this.record.setState(clusterId, null);
+      for (const { clusterId } of rooms) await this.states.set(clusterId, null);
     };
     await this.locks.whileStarting(head.clusterId, reveal, isWanted);
   }
 
+  /** Whether the browser has deleted the room, or is deleting it. */
+  async isDeleted(keys: ClusterKeys, records: AppRecords): Promise<boolean> {
+    if ((await this.#hiddenFamilyOf(keys)) !== null) return true;
+    const known = await catalogOf(this.platform, this.app);
+    return (
+      known.every(({ secret }) => secret !== keys.secret) && this.eraser.isErased(records, keys.clusterId)
+    );
+  }
+
   /**
    * Ends the run of a tab that has got a deletion notice. The caller holds the room's deletion lock. If the room is not
-   * hidden, the notice is late or from an earlier release, and the member leaves only if it has a quorum.
+   * hidden, the notice is late, and the member leaves only if it has a quorum.
    */
   async giveUpOwn(run: AppHandle, keys: ClusterKeys): Promise<void> {
     const { clusterId } = keys;
@@ -157,7 +210,7 @@ export class RoomDeletion {
       // The status of a run without a worker is outdated, because another worker may have run its member since.
       if (!this.#mayHandOver || !run.hasNode || (!isDue && run.status?.hasQuorum !== true)) return;
       const verdict = await giveUp([run], await this.platform.listReplicas(clusterId));
-      if (isDue && verdict !== null && !this.locks.isLost) this.record.settle(clusterId, verdict);
+      if (isDue && verdict !== null && !this.locks.isLost) await this.states.settle(keys, verdict);
     });
   }
 
@@ -176,48 +229,73 @@ export class RoomDeletion {
     });
   }
 
-  /** Replaces a request by the rooms that it covers, and tells their tabs to close. The caller has locked all rooms. */
-  async #hide(request: DeletionRequest): Promise<Family[]> {
-    const { platform, app, record } = this;
+  /** Hides the rooms that a request covers, and tells their tabs to close. The caller has locked all rooms. */
+  async #hide(request: RecordedDeletion): Promise<Family[]> {
+    const { platform, app, states } = this;
     const { secret, roomId, force } = request;
     const isVoid = secret !== null && roomId !== undefined && roomId !== (await platform.roomIdOf(secret));
     // A room goes from unlisted to pending and then listed, so reading in that order cannot miss it.
-    const unlisted = secret === null ? this.#unlistedRooms() : [];
+    const unlisted = secret === null ? await this.#unlistedRooms() : [];
     const pending = new PendingRooms(platform, app).secrets;
     const known = await catalogOf(platform, app);
     const secrets = secret === null ? [...pending, ...known.map((entry) => entry.secret)] : [secret];
-    const families = isVoid ? [] : await this.#familiesOf(secrets, known, unlisted);
-    for (const family of families) {
+    const found = isVoid ? [] : await this.#familiesOf(secrets, known, unlisted);
+    const user = secret === null && found.length > 0 ? await this.#leavingUser(request) : undefined;
+    const families: Family[] = [];
+    for (const family of found) {
       const { head } = family;
-      this.locks.assertHeld();
-      const isDecided =
-        'secret' in head ? isHidden(known, head.secret) && record.mayErase(head.clusterId) : false;
+      const entry = known.find((each) => 'secret' in head && each.secret === head.secret);
+      const former = await states.of(head);
+      if (entry !== undefined && former === null && this.requests.spares(request, entry)) continue;
+      // An earlier user's sign-out has kept this room. It is no failure of this one, and the openings continue it.
+      const isInherited = former !== null && user !== undefined && (entry?.signOut ?? user) !== user;
+      if (isInherited && !force && !mayErase(former)) continue;
       // A room that was never listed has never had a leader with other members, so it needs no handover.
-      const isUnused =
-        !('secret' in head) && (record.stateOf(head.clusterId) === null || record.mayErase(head.clusterId));
-      const state = force || isUnused ? 'forced' : 'requested';
-      if (!isDecided) for (const { clusterId } of family.rooms) record.setState(clusterId, state);
-      await this.#hideFamily(family);
+      const isUnused = !('secret' in head) && former === null;
+      const state = former !== null && mayErase(former) ? former : force || isUnused ? 'forced' : 'requested';
+      this.locks.assertHeld();
+      for (const { clusterId } of family.rooms) await states.set(clusterId, state);
+      await this.#hideFamily(family, { deletion: state, ...(user !== undefined && { signOut: user }) });
+      families.push(family);
     }
     this.locks.assertHeld();
     // A room that was never listed can have set this flag. The next new room would be reported as lost data.
     if (secret === null) platform.browserStorage.removeItem(STORAGE_KEYS.appCopyFlag.key(app));
     await Promise.all(idsOf(families).map((clusterId) => announceAndWait(platform, clusterId)));
-    record.remove(request);
     return families;
   }
 
-  async #hideFamily({ head, rooms }: Family): Promise<void> {
+  /** Identifies the user who signs out. All sign-outs up to the next opening are that user's. Undefined on a full disk. */
+  async #leavingUser({ id }: RecordedDeletion): Promise<string | undefined> {
+    const { signOut } = RECORD_NAMES;
+    const store = this.platform.openAppStore(this.app);
+    const records = await store
+      .update((each) => each.set(signOut, each.get(signOut) ?? id))
+      .catch(() => null);
+    return records?.get(signOut);
+  }
+
+  async #hideFamily(
+    { head, rooms }: Family,
+    marks: Pick<CatalogEntry, 'deletion' | 'signOut'>,
+  ): Promise<void> {
     const { platform, app } = this;
     const catalog = platform.openCatalog(app);
-    if ('secret' in head)
-      await catalog.redirect(head.secret, head.secret).catch(async () => {
-        // A full disk can still delete the entry. It must stay if nothing else can record the room for a later call.
-        if (!platform.canShareHints()) return;
-        platform.browserStorage.removeItem(STORAGE_KEYS.roomCopyFlag.key(head.clusterId));
-        new UnlistedRooms(platform.browserStorage, app).add(head.clusterId);
-        await catalog.forget(head.secret);
-      });
+    const openedAt = Math.floor(platform.clock.deviceNow());
+    this.locks.assertHeld();
+    if ('secret' in head) {
+      const { secret } = head;
+      const hidden = { secret, openedAt, successor: secret, isWhole: true, examined: [], ...marks };
+      await catalog
+        .update(secret, (entry) => ({ ...entry, ...hidden }))
+        .catch(async () => {
+          // A full disk can still delete the entry. It must stay if nothing else can record the room for a later call.
+          if (!platform.canShareHints()) return;
+          platform.browserStorage.removeItem(STORAGE_KEYS.roomCopyFlag.key(head.clusterId));
+          new UnlistedRooms(platform, app).addHint(head.clusterId);
+          await catalog.forget(secret);
+        });
+    }
     // If the page was cached during that call, it may have hidden the next user's room.
     const isInUse = platform.browserStorage.getItem(STORAGE_KEYS.roomCopyFlag.key(head.clusterId)) !== null;
     if (this.locks.isLost && isInUse && 'secret' in head) await catalog.undoRedirect(head.secret);
@@ -249,20 +327,20 @@ export class RoomDeletion {
 
   /** Hands over and erases a hidden family. The caller holds its deletion locks, and has waited for its tabs. */
   async #finish({ head, rooms }: Family, force = false): Promise<void> {
-    const { platform, record } = this;
+    const { platform, states } = this;
     const { clusterId } = head;
-    const mayErase = (): boolean => force || record.mayErase(clusterId);
-    // The verdict is also returned, because `localStorage` may be full.
+    const isDecided = async (): Promise<boolean> => force || mayErase(await states.of(head));
+    // The verdict is also returned, because the disk may be full.
     const isSpare =
       'secret' in head
-        ? await this.#giveUpClosed(head).catch((error: unknown) => {
-            if (mayErase()) return true;
+        ? await this.#giveUpClosed(head).catch(async (error: unknown) => {
+            if (await isDecided()) return true;
             const message = `It could not be handed over: ${messageOf(error)} ${REPEAT}`;
             throw new ClusterError('not-running', 'failed', message, { cause: error });
           })
-        : record.stateOf(clusterId) === null;
+        : (await states.of(head)) === null;
     this.locks.assertHeld();
-    if (!isSpare && !mayErase() && (await platform.hasReplica(clusterId))) {
+    if (!isSpare && !(await isDecided()) && (await platform.hasReplica(clusterId))) {
       const copy = (await this.#hiddenFamilyOf(head)) === null ? NOT_HIDDEN : HIDDEN;
       throw new ClusterError('not-handed-over', 'failed', `${STILL_NEEDED} ${copy} ${REPEAT_ONLINE}`);
     }
@@ -274,24 +352,24 @@ export class RoomDeletion {
    * a verdict needs all replicas.
    */
   async #giveUpClosed(keys: ClusterKeys): Promise<boolean> {
-    const { platform, record, eraser } = this;
+    const { platform, states, eraser } = this;
     const { clusterId } = keys;
-    const isSettled = (): boolean => ['spare', 'kept'].includes(record.stateOf(clusterId) ?? '');
-    if (!this.#mayHandOver || isSettled() || !(await platform.hasReplica(clusterId))) return false;
+    const isSettled = async (): Promise<boolean> => ['spare', 'kept'].includes((await states.of(keys)) ?? '');
+    if (!this.#mayHandOver || (await isSettled()) || !(await platform.hasReplica(clusterId))) return false;
     let isSpare = false;
     const handOver = async (): Promise<void> => {
       const stored = await platform.listReplicas(clusterId);
       this.locks.assertHeld();
       const verdict = await giveUpStored(stored, (options) => this.createRun({ ...options, keys }));
       this.locks.assertHeld();
-      record.settle(clusterId, verdict);
       isSpare = verdict === 'spare';
+      await states.settle(keys, verdict);
     };
     let turn: 'awaited' | 'taken' | 'missed' = 'awaited';
     const working = platform.withLock(`tabraft/finishing/${clusterId}`, undefined, async () => {
       if (turn === 'missed') return;
       turn = 'taken';
-      if (!isSettled()) await eraser.whileHandingOver(clusterId, handOver);
+      if (!(await isSettled())) await eraser.whileHandingOver(clusterId, handOver);
     });
     working.catch(() => undefined); // It is awaited below, if it runs.
     if (await eraser.until(clusterId, () => turn === 'taken')) return working.then(() => isSpare);
@@ -307,7 +385,7 @@ export class RoomDeletion {
   async #hiddenFamilyOf(room: Room): Promise<Family | null> {
     const { platform, app } = this;
     const known = await catalogOf(platform, app);
-    const hasState = ({ clusterId }: Room): boolean => this.record.stateOf(clusterId) !== null;
+    const hasState = async (each: Room): Promise<boolean> => (await this.states.of(each)) !== null;
     const isKnown = (each: Room): boolean =>
       'secret' in each && known.some(({ secret }) => secret === each.secret);
     if (!('secret' in room)) {
@@ -317,12 +395,13 @@ export class RoomDeletion {
         known.map(({ secret }) => secret),
       );
       const isListed = listed.some(({ clusterId }) => clusterId === room.clusterId);
-      return hasState(room) && !isListed ? { head: room, rooms: [room] } : null;
+      return !isListed && (await hasState(room)) ? { head: room, rooms: [room] } : null;
     }
-    if (!isHidden(known, room.secret) && (isKnown(room) || !hasState(room))) return null;
+    if (!isHidden(known, room.secret) && (isKnown(room) || !(await hasState(room)))) return null;
     const { head, rooms } = await this.#familyOf(room.secret, known);
     // A link may have opened one of the unlisted relatives since the request.
-    return { head, rooms: rooms.filter((each) => isKnown(each) || hasState(each)) };
+    const marked = await this.#withState(rooms, true);
+    return { head, rooms: rooms.filter((each) => isKnown(each) || marked.includes(each)) };
   }
 
   /** Returns the families of `secrets`, and one for each `unlisted` room that belongs to none of them. */
@@ -366,8 +445,8 @@ export class RoomDeletion {
     const replaced = known.flatMap(({ secret, successor }) =>
       successor === undefined || isHidden(known, secret) ? [] : [successor, secret],
     );
-    const rooms = [...this.#unlistedRooms(), ...(await keysOf(this.platform, this.app, replaced))];
-    return rooms.filter(({ clusterId }) => this.record.stateOf(clusterId) === null);
+    const rooms = [...(await this.#unlistedRooms()), ...(await keysOf(this.platform, this.app, replaced))];
+    return this.#withState(rooms, false);
   }
 
   /** A room goes from open to pending and then listed, so checking in that order cannot miss one that is in use. */
@@ -380,9 +459,14 @@ export class RoomDeletion {
     return (await keysOf(platform, app, [...pending, ...used])).every((each) => each.clusterId !== clusterId);
   }
 
-  #unlistedRooms(): Room[] {
-    const { clusterIds } = new UnlistedRooms(this.platform.browserStorage, this.app);
-    return clusterIds.map((clusterId) => ({ clusterId }));
+  async #unlistedRooms(): Promise<Room[]> {
+    return (await new UnlistedRooms(this.platform, this.app).list()).map((clusterId) => ({ clusterId }));
+  }
+
+  /** The rooms that are being deleted, or those that are not. */
+  async #withState(rooms: readonly Room[], hasState: boolean): Promise<Room[]> {
+    const states = await Promise.all(rooms.map((room) => this.states.of(room)));
+    return rooms.filter((_, at) => (states[at] !== null) === hasState);
   }
 }
 

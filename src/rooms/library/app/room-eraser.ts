@@ -5,14 +5,12 @@ import type { DeletionLocks } from '../member/deletion-locks.ts';
 import { UnlistedRooms } from '../member/unlisted-rooms.ts';
 import type { ClusterKeys } from '../../../tab/net/secret.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
-import { DeletionRecord } from './deletion-record.ts';
+import { addToList, listIn, RECORD_NAMES, type AppRecords } from '../common/app-records.ts';
+import { DeletionStates } from './deletion-states.ts';
 import { catalogOf, keysOf, type Room } from './rooms.ts';
 import { TabRoom } from './tab-room.ts';
 
-/**
- * How long a deletion waits for a tab that gives no sign of life. Tabs of early releases stop only when their database
- * is deleted.
- */
+/** How long a deletion waits for a tab that gives no sign of life. */
 const SILENCE_MS = 8000;
 const HEARTBEAT_MS = 1000;
 const POLL_MS = 50;
@@ -76,13 +74,37 @@ export class RoomEraser {
     const catalog = platform.openCatalog(app);
     await this.locks.ifNotStored(clusterId, async () => {
       // The browser keeps its `self.id` for a return to the room, so a sign-out must still find it.
-      new UnlistedRooms(platform.browserStorage, app).add(clusterId);
+      await new UnlistedRooms(platform, app).add(clusterId);
       await this.#eraseShared(clusterId);
       await catalog.forget(secret);
-      // A tab of an earlier release ignores the lock, and may have joined meanwhile. It stores its replica before its
-      // entry, so if its entry was just deleted, this check finds its replica.
-      if (await platform.hasReplica(clusterId)) await catalog.remember(secret);
     });
+  }
+
+  /** Removes the erased rooms' `localStorage` keys, which a crash may have brought back. */
+  async removeReturnedKeys(records: AppRecords): Promise<void> {
+    const { platform, app } = this;
+    const { browserStorage } = platform;
+    const erased = new Set(listIn(records, RECORD_NAMES.erasedRooms));
+    if (erased.size === 0) return;
+    const found = new Set(platform.storedKeys().map((key) => key.split('/')[1] ?? ''));
+    for (const clusterId of [...found].filter((each) => erased.has(each))) {
+      if (!(await this.isErased(records, clusterId))) continue;
+      for (const key of platform.storedKeys())
+        if (key.startsWith(roomPrefix(clusterId))) browserStorage.removeItem(key);
+    }
+    const appKeys = [STORAGE_KEYS.appCopyFlag.key(app), STORAGE_KEYS.seenHistories.key(app)];
+    if (appKeys.some((key) => browserStorage.getItem(key) !== null) && (await this.#secrets()).length === 0)
+      for (const key of appKeys) browserStorage.removeItem(key);
+  }
+
+  /** Whether the room was erased, and the browser has not opened it again. */
+  async isErased(records: AppRecords, clusterId: string): Promise<boolean> {
+    return (
+      listIn(records, RECORD_NAMES.erasedRooms).includes(clusterId) &&
+      !records.has(RECORD_NAMES.unlisted(clusterId)) &&
+      !(await this.isOpen(clusterId)) &&
+      !(await this.platform.hasReplica(clusterId))
+    );
   }
 
   /** Runs a handover, however long it takes. Meanwhile, the room counts as open, and other pages keep waiting for it. */
@@ -142,6 +164,12 @@ export class RoomEraser {
       await this.#eraseShared(room.clusterId);
       assertLocked();
     }
+    const ids = rooms.map(({ clusterId }) => clusterId);
+    // A disk that is still full must not keep the room's secret in the catalog.
+    await platform
+      .openAppStore(app)
+      .update((records) => addToList(records, RECORD_NAMES.erasedRooms, ids))
+      .catch(() => undefined);
     // The records by which a later page finds the rooms are deleted last, so that it can finish an interrupted erasure.
     const catalog = platform.openCatalog(app);
     for (const room of rooms) {
@@ -154,8 +182,8 @@ export class RoomEraser {
         if (this.locks.isLost && (await platform.hasReplica(room.clusterId))) await catalog.remember(secret);
       }
       assertLocked();
-      new DeletionRecord(platform.browserStorage, app).setState(room.clusterId, null);
-      new UnlistedRooms(platform.browserStorage, app).remove(room.clusterId);
+      new DeletionStates(platform, app).setHint(room.clusterId, null);
+      await new UnlistedRooms(platform, app).remove(room.clusterId);
     }
   }
 

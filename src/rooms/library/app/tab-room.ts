@@ -7,10 +7,12 @@ import { lastSuccessor } from '../../../tab/supervisor/platform.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
 import { PendingRooms } from '../member/pending-rooms.ts';
 import { setCopyFlags } from './copy-flags.ts';
+import { DeletionStates } from './deletion-states.ts';
 import { isHidden } from './rooms.ts';
 
 const UNKNOWN_ROOM = 'This browser does not have this room. Ask a member for the room’s link.';
 const NO_ROOM = 'This browser has no room yet. Ask a member for a link.';
+const SIGNED_OUT = 'A sign-out is unfinished: keep this page open until another member has taken over.';
 const ONLY_GUEST = 'This browser is a guest, and this page has no link. Open your link again.';
 
 type RoomRequest = Pick<ParsedOptions<unknown>, 'secret' | 'roomId' | 'create'>;
@@ -38,13 +40,11 @@ export class TabRoom {
    * there is no room and none may be created. A guest creates one only if `create` is true, because its user would take
    * the empty room for the host's.
    */
-  async choose({ secret, roomId, create }: RoomRequest, hasGuestLink = false): Promise<string | null> {
-    const { tabStorage, browserStorage } = this.platform;
+  async choose({ secret, roomId, create }: RoomRequest, isGuest = false): Promise<string | null> {
+    const { tabStorage } = this.platform;
     await new PendingRooms(this.platform, this.app).finish();
     if (roomId === undefined) {
       const chosen = secret ?? (await this.#findSecret(tabStorage.getItem(this.#key)));
-      const isGuest =
-        hasGuestLink || browserStorage.getItem(STORAGE_KEYS.lastGuestRoom.key(this.app)) !== null;
       const mayCreate: boolean = create ?? !isGuest;
       if (chosen !== null || mayCreate) return chosen;
       return this.#lastOfBrowser(isGuest ? ONLY_GUEST : NO_ROOM);
@@ -151,11 +151,11 @@ export class TabRoom {
 
   /** Returns the secret of the browser's last room, or throws. It waits for a tab that is creating the first room. */
   async #lastOfBrowser(advice: string): Promise<string> {
-    const secret = await this.platform
-      .openCatalog(this.app)
-      .withMostRecent((known) => Promise.resolve(known));
-    if (secret === null) throw badInvitation(advice);
-    return secret;
+    const catalog = this.platform.openCatalog(this.app);
+    const secret = await catalog.withMostRecent((known) => Promise.resolve(known));
+    if (secret !== null) return secret;
+    const isUnfinished = (await catalog.list()).some(({ deletion }) => deletion === 'kept');
+    throw badInvitation(isUnfinished ? `${advice} ${SIGNED_OUT}` : advice);
   }
 
   /**
@@ -180,9 +180,9 @@ export class TabRoom {
     const listed = known.map(({ secret }) => secret).filter((secret) => !isHidden(known, secret));
     if (own === null) return listed;
     if (known.every(({ secret }) => secret !== own)) {
-      const { clusterId } = await platform.deriveKeys(own, app);
-      const isDeleted = platform.browserStorage.getItem(STORAGE_KEYS.deletionState.key(clusterId)) !== null;
-      if (!isDeleted && (await platform.hasReplica(clusterId))) return [...listed, own];
+      const keys = await platform.deriveKeys(own, app);
+      const isDeleted = (await new DeletionStates(platform, app).of(keys)) !== null;
+      if (!isDeleted && (await platform.hasReplica(keys.clusterId))) return [...listed, own];
     }
     platform.tabStorage.removeItem(this.#secretKey);
     return listed;

@@ -3,9 +3,10 @@ import { rollbackDatabase } from '../rollbacks/rollback-database.ts';
 import { roomIdOf } from '../../../tab/net/secret.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
 import { PAGE_LIMITS } from '../contract/page-limits.ts';
+import { openAppStore } from './app-database.ts';
 import { announceDeletion, onDeletion } from './deletion-notices.ts';
 import { eraseRoom, hasReplica, listReplicas } from './deletion.ts';
-import { canShareHints, storedKeys } from '../../../tab/browser/hint-storage.ts';
+import { canShareHints, storedKeys, tryToStore } from '../../../tab/browser/hint-storage.ts';
 import { hasServiceWorker } from '../../../tab/browser/page.ts';
 import { browserPlatform } from '../../../tab/browser/platform.ts';
 import { withEarlySocket } from './early-socket.ts';
@@ -27,6 +28,8 @@ export function browserRoomPlatform(...given: Parameters<typeof browserPlatform>
       isPersistent: await navigator.storage.persisted(),
     }),
     keepStorage,
+    openAppStore,
+    tryToStore,
     canShareHints,
     storedKeys,
     hasServiceWorker,

@@ -2,6 +2,7 @@ import type { BrowserKey } from '../../../shared/base/storage-keys.ts';
 import type { PageLimits } from '../contract/page-limits.ts';
 import type { RollbackStore } from '../rollbacks/rollbacks.ts';
 import type { RecordStore } from './room-records.ts';
+import type { AppStore } from './app-records.ts';
 import type { Platform } from '../../../tab/supervisor/platform.ts';
 
 /** Extends `Platform` with the browser services that the library needs. */
@@ -20,6 +21,9 @@ export interface RoomPlatform extends Platform {
   siteStorage?(): Promise<StorageEstimate & { readonly isPersistent: boolean }>;
   /** Asks the browser not to evict this site's data. Absent: this platform evicts nothing. */
   keepStorage?(): void;
+  openAppStore(app: string): AppStore;
+  /** Writes to `browserStorage`, and returns false if that is full or blocked. */
+  tryToStore(key: BrowserKey, value: string): boolean;
   /** Lists the keys in `browserStorage`. */
   storedKeys(): BrowserKey[];
   /** Returns false if `browserStorage` is full or blocked, so that other pages cannot see the values written to it. */

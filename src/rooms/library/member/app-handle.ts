@@ -11,7 +11,8 @@ import { Survivors } from '../successors/survivors.ts';
 import { Announcements } from './announcements.ts';
 import { DeletionLocks } from './deletion-locks.ts';
 import { handOver } from './hand-over.ts';
-import { HistoryRecord } from './history-record.ts';
+import type { HistoryRecord } from '../common/history-record.ts';
+import { historyRecordOf } from './history-record.ts';
 import { LastVoters } from './last-voters.ts';
 import { OtherBrowsers } from './other-browsers.ts';
 import { MemberRevisions } from './member-revisions.ts';
@@ -73,7 +74,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     private readonly isKeeper = false,
   ) {
     super({ ...options, ...ROOM_OPTIONS });
-    this.#unlistedRooms = new UnlistedRooms(options.platform.browserStorage, options.app);
+    this.#unlistedRooms = new UnlistedRooms(options.platform, options.app);
     const { isDeleted, onCreated } = options;
     this.#deletion = { isDeleted, onCreated, locks: new DeletionLocks(options.platform, options.app) };
     this.lineage = new Lineage(options.platform, options.keys.clusterId, () =>
@@ -85,7 +86,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
       this.#sendHint(hint),
     );
     const isShown = options.memoryKey !== undefined;
-    this.#historyRecord = new HistoryRecord(options.platform, options.app, options.keys.clusterId);
+    this.#historyRecord = historyRecordOf(options.platform, options.app, options.keys.clusterId);
     this.revisions = new MemberRevisions(
       options.platform.browserStorage,
       options.app,
@@ -120,7 +121,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     // A stand-in runs a member that is already stored, and a handover during a deletion may need its vote.
     if (isStandIn === true) return super.start();
     const startNode = async (): Promise<string | null> => {
-      this.#unlistedRooms.add(keys.clusterId);
+      await this.#unlistedRooms.add(keys.clusterId);
       const started = await super.start();
       if (this.isNewMember && this.memberId !== null) onCreated(this.memberId);
       return started;
@@ -241,7 +242,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     await this.#historyRecord.close();
     // Wiping a room's creator undoes the creation.
     if (wipe && problem === null && this.options.bootstrap)
-      this.#unlistedRooms.remove(this.options.keys.clusterId);
+      await this.#unlistedRooms.remove(this.options.keys.clusterId);
     return problem;
   }
 

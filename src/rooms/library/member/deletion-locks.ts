@@ -12,9 +12,6 @@ const STILL_DELETING =
 
 const INTERRUPTED = 'The user left this page before the deletion had finished. Delete the rooms again.';
 
-/** Release 1.0.0 appends this to some of its locks. */
-const DECIDED = '/decided';
-
 type LockPlatform = Pick<RoomPlatform, 'clock' | 'holdLock' | 'heldLocks' | 'hasReplica' | 'onPageEvent'>;
 
 /**
@@ -115,7 +112,7 @@ export class DeletionLocks {
   async isDeleting(matches: RoomFilter): Promise<boolean> {
     for (const name of await this.platform.heldLocks()) {
       if (!name.startsWith(this.#prefix)) continue;
-      const id = name.slice(this.#prefix.length).replace(DECIDED, '');
+      const id = name.slice(this.#prefix.length);
       if (id === '' || (await matches(id))) return true;
     }
     return false;

@@ -44,6 +44,8 @@ export class PendingRooms {
   async #list(secret: string, clusterId: string): Promise<void> {
     const { platform, app } = this;
     const catalog = platform.openCatalog(app);
+    // A crash can bring back an old record, which must not make its room the most recent one.
+    if ((await catalog.list()).some((entry) => entry.secret === secret)) return;
     await catalog.remember(secret);
     if (await platform.hasReplica(clusterId)) return;
     await new DeletionLocks(platform, app).ifNotStored(clusterId, () => catalog.forget(secret));

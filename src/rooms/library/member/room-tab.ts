@@ -29,7 +29,7 @@ export function openRoomTab<T, V>(setup: RoomSetup<V>, start: (tab: RoomTab<V>) 
   const trackJoin = (secret: string, write: Promise<void>): Promise<void> =>
     setup.app === null ? write : new PendingRooms(setup.platform, setup.app).track(secret, write);
   const onListed = ({ clusterId }: ClusterKeys): void => {
-    if (setup.app !== null) new UnlistedRooms(setup.platform.browserStorage, setup.app).remove(clusterId);
+    if (setup.app !== null) void new UnlistedRooms(setup.platform, setup.app).remove(clusterId);
   };
   // Do not wipe a removed member's replica immediately. The next node deletes it after downloading the room's data.
   const complete = { ...setup, keepsRemoved: true, listCatalog, trackJoin, onListed };

@@ -9,9 +9,13 @@ import { AppCluster, type AppSetup } from '../app/app-cluster.ts';
 import { OpeningNotices } from '../app/deletion-notices.ts';
 import { deletionErrorOf, RoomDeletion } from '../app/room-deletion.ts';
 import { AppHandle } from '../member/app-handle.ts';
+import { watchKeptRoom } from '../app/kept-rooms.ts';
+import { RECORD_NAMES, type AppRecords } from '../common/app-records.ts';
+import { GuestIdentities } from '../common/guest-identities.ts';
+import type { ClusterKeys } from '../../../tab/net/secret.ts';
 import { listRooms } from '../app/rooms.ts';
 import { TabRoom } from '../app/tab-room.ts';
-import { linkUseOf, onRoomCreated } from '../api/taken-link.ts';
+import { forgetTakenLink, linkUseOf, onRoomCreated } from '../api/taken-link.ts';
 import { workerStarter } from '../browser/find-worker.ts';
 import { browserWeb } from '../../../tab/browser/web.ts';
 import { guestNetworkOf } from '../guests/network/guest-network.ts';
@@ -22,6 +26,9 @@ import { openOrReload } from './hot-updates.ts';
 import { keeperHook, type RoomOpening } from './keeper-hook.ts';
 import { testHook } from './test-hook.ts';
 import type { Cluster, KnownCluster } from '../api/types.ts';
+
+const UNRECORDED =
+  'The storage is too full to record that this browser has deleted a room. Free some space, and try again.';
 
 type Hook = ReturnType<typeof testHook>;
 
@@ -38,7 +45,9 @@ interface PreparedCall<V> extends Prepared<V> {
   readonly notices: OpeningNotices;
   readonly call: OpeningCall;
   readonly options: unknown;
-  readonly ignoresGuestLink: boolean;
+  readonly records: AppRecords;
+  /** Whether the browser or the tab's link is a guest's. */
+  readonly isGuest: boolean;
   readonly hook: Hook;
 }
 
@@ -48,28 +57,70 @@ interface PreparedCall<V> extends Prepared<V> {
  */
 export async function open<V>(options: unknown, call: OpeningCall): Promise<Cluster<V>> {
   const hook = testHook();
-  const { ignoresGuestLink, ...prepared } = prepareOpening<V>(options, call);
+  const { ignoresGuestLink, isUsedLink, ...prepared } = prepareOpening<V>(options, call);
   const { parsed, platform, deletion } = prepared;
-  const notices = new OpeningNotices(platform, parsed.app);
+  const notices = new OpeningNotices(platform, parsed.app, deletion.requests);
   try {
     await prepared.checkStorage();
-    await deletion.hideRequested();
-    await deletion.locks.untilDeleted((clusterId) => mightOpen(prepared, call, clusterId));
+    const { records, isGuest } = await catchUp(prepared);
+    const isOutdated =
+      isUsedLink && parsed.secret !== null && (await isOutdatedLink(prepared, parsed.secret, records));
+    const asked = isOutdated ? { ...prepared, parsed: { ...parsed, secret: null } } : prepared;
+    await deletion.locks.untilDeleted((clusterId) => mightOpen(asked, call, clusterId));
     notices.discardIds();
-    return await openPrepared({ ...prepared, call, hook, options, notices, ignoresGuestLink });
+    // The request would be repeated, and delete the room that this call opens.
+    if (deletion.unconsumed.some(({ secret }) => secret === null || secret === asked.parsed.secret))
+      throw new ClusterError('not-running', 'failed', UNRECORDED);
+    return await openPrepared({
+      ...asked,
+      call,
+      hook,
+      options,
+      notices,
+      records,
+      isGuest: isGuest || ignoresGuestLink,
+    });
   } finally {
     notices.stopListening();
     // The opening has reported any problem of the storage, and the next one tries again.
-    deletion.resume().catch(() => undefined);
+    resumeDeletions(prepared, hook).catch(() => undefined);
   }
 }
 
 /** Implements `listClusters`. */
 export async function list(options: unknown): Promise<KnownCluster[]> {
-  const { parsed, platform, checkStorage, deletion } = prepare(options, 'listClusters');
-  await checkStorage();
-  await deletion.hideRequested();
-  return listRooms(platform, parsed.app);
+  const prepared = prepare(options, 'listClusters');
+  await prepared.checkStorage();
+  await catchUp(prepared);
+  return listRooms(prepared.platform, prepared.parsed.app);
+}
+
+/** Applies the recorded deletions, and removes from `localStorage` what a crash has brought back after earlier ones. */
+async function catchUp<V>({
+  parsed,
+  platform,
+  deletion,
+}: Prepared<V>): Promise<{ records: AppRecords; isGuest: boolean }> {
+  const records = await deletion.hideRequested();
+  await deletion.eraser.removeReturnedKeys(records);
+  return { records, isGuest: await new GuestIdentities(platform, parsed.app).review(records) };
+}
+
+/** A tab that is restored after a crash can have the link that a deletion has removed. This removes it again. */
+async function isOutdatedLink<V>(
+  { parsed, platform, deletion }: Prepared<V>,
+  secret: string,
+  records: AppRecords,
+): Promise<boolean> {
+  if (!(await deletion.isDeleted(await platform.deriveKeys(secret, parsed.app), records))) return false;
+  forgetTakenLink(platform.tabStorage, secret);
+  return true;
+}
+
+async function resumeDeletions<V>({ parsed, platform, deletion }: Prepared<V>, hook: Hook): Promise<void> {
+  const watch = (room: ClusterKeys): Promise<void> =>
+    watchKeptRoom(handOverSetupOf(parsed, platform, hook, room), deletion, room);
+  await Promise.all((await deletion.resume()).map(watch));
 }
 
 /** Implements `deleteCluster` and `deleteAllClusters`. */
@@ -98,7 +149,7 @@ async function mightOpen<V>(
 ): Promise<boolean> {
   if (call === 'createCluster') return false;
   if (parsed.secret === null || parsed.roomId !== undefined)
-    return deletion.record.stateOf(clusterId) === null;
+    return deletion.states.hintOf(clusterId) === null;
   return (await platform.deriveKeys(parsed.secret, parsed.app)).clusterId === clusterId;
 }
 
@@ -109,12 +160,16 @@ async function openPrepared<V>({
   hook,
   options,
   notices,
-  ignoresGuestLink,
+  records,
+  isGuest,
   deletion,
 }: PreparedCall<V>): Promise<Cluster<V>> {
   const isNew = call === 'createCluster';
   const tabRoom = new TabRoom(platform, parsed.app);
-  const secret = isNew ? null : await tabRoom.choose(parsed, ignoresGuestLink);
+  const secret = isNew ? null : await tabRoom.choose(parsed, isGuest);
+  // From now on, a sign-out is the next user's.
+  if (records.has(RECORD_NAMES.signOut) && notices.noticeFor() === null)
+    await platform.openAppStore(parsed.app).update((each) => each.delete(RECORD_NAMES.signOut));
   if (secret !== null && secret === parsed.secret) {
     const keys = await platform.deriveKeys(secret, parsed.app);
     const isWanted = (): boolean => notices.noticeFor(keys) === null;
@@ -162,7 +217,7 @@ function commonSetupOf<V>(parsed: ParsedOptions<V>, platform: RoomPlatform, hook
   return {
     ...parsed,
     askedSecret: null,
-    notices: { noticeFor: () => null },
+    notices: { noticeFor: () => null, addMissed: () => Promise.resolve() },
     platform,
     config: { ...APP_DEFAULTS, voting, storage: { kind: storage } },
     network: openNetwork(parsed, hook?.simulated !== undefined),
@@ -171,6 +226,18 @@ function commonSetupOf<V>(parsed: ParsedOptions<V>, platform: RoomPlatform, hook
 }
 
 /** A deletion connects as the room last did, unless the call names a signaling server. */
+function handOverSetupOf<V>(
+  parsed: ParsedOptions<V>,
+  platform: RoomPlatform,
+  hook: Hook,
+  { clusterId }: ClusterKeys,
+): AppSetup<V> {
+  const key = STORAGE_KEYS.roomNetwork.key(clusterId);
+  const saved = parsed.signalingUrl === null ? platform.browserStorage.getItem(key) : null;
+  const connection = JSON.parse(saved ?? '{}') as Partial<ParsedOptions<V>>;
+  return commonSetupOf({ ...parsed, ...connection }, platform, hook);
+}
+
 function deletionOf<V>(
   parsed: ParsedOptions<V>,
   platform: RoomPlatform,
@@ -178,10 +245,7 @@ function deletionOf<V>(
   options: unknown,
 ): RoomDeletion {
   return new RoomDeletion(platform, parsed.app, (run) => {
-    const key = STORAGE_KEYS.roomNetwork.key(run.keys.clusterId);
-    const saved = parsed.signalingUrl === null ? platform.browserStorage.getItem(key) : null;
-    const connection = JSON.parse(saved ?? '{}') as Partial<ParsedOptions<V>>;
-    const setup = commonSetupOf({ ...parsed, ...connection }, platform, hook);
+    const setup = handOverSetupOf(parsed, platform, hook, run.keys);
     const { app, config, network } = hook?.adjust(setup, options) ?? setup;
     const ignore = (): void => undefined;
     const callbacks = { isDeleted: () => true, onCreated: ignore, onChange: ignore, onNotice: ignore };
@@ -196,7 +260,7 @@ function deletionOf<V>(
 function prepareOpening<V>(
   options: unknown,
   call: OpeningCall,
-): Prepared<V> & { readonly ignoresGuestLink: boolean } {
+): Prepared<V> & { readonly ignoresGuestLink: boolean; readonly isUsedLink: boolean } {
   const given = Object(options) as { readonly invitation?: string };
   const tabStorage =
     testHook()?.simulated?.platform.tabStorage ?? hintStorage('sessionStorage', () => undefined);
@@ -204,7 +268,7 @@ function prepareOpening<V>(
   const isGuest = use === 'used' && isGuestLink(given.invitation ?? '');
   const ignoresLink = isGuest || use === 'other-app';
   const prepared = prepare<V>(ignoresLink ? { ...given, invitation: '' } : options, call);
-  return { ...prepared, ignoresGuestLink: isGuest };
+  return { ...prepared, ignoresGuestLink: isGuest, isUsedLink: use === 'used' };
 }
 
 /**

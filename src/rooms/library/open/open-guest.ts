@@ -1,9 +1,11 @@
+import { messageOf } from '../../../core/common/error-text.ts';
 import { STORAGE_KEYS, type BrowserKey } from '../../../shared/base/storage-keys.ts';
 import { APP_DEFAULTS } from '../../../shared/config/node-config.ts';
 import { createId } from '../../../shared/base/base64url.ts';
 import { pageClock } from '../../../tab/browser/page-clock.ts';
 import { findMissingPage } from '../../../tab/net/needs.ts';
-import { hintStorage, storedKeys, type OwnHints } from '../../../tab/browser/hint-storage.ts';
+import { hintStorage, storedKeys, tryToStore, type OwnHints } from '../../../tab/browser/hint-storage.ts';
+import { openAppStore } from '../browser/app-database.ts';
 import { withEarlySocket } from '../browser/early-socket.ts';
 import { announceDeletion, onDeletion } from '../browser/deletion-notices.ts';
 import { forgetTakenLink, linkUseOf, onLinkOpened } from '../api/taken-link.ts';
@@ -22,10 +24,17 @@ import type { Guest } from '../api/guest-types.ts';
 import { CacheStore } from '../guests/cache/cache-store.ts';
 import { GuestRevisions } from '../guests/client/guest-revisions.ts';
 import { LastSighting } from '../guests/client/last-sighting.ts';
-import { allGuestsOf, identityKeysOf } from '../common/guest-identities.ts';
-import { SeenHistories } from '../common/seen-histories.ts';
+import {
+  allGuestsOf,
+  GuestIdentities,
+  identityKeysOf,
+  type GuestIdentity,
+  type IdentityPlatform,
+} from '../common/guest-identities.ts';
 import { AppGuest, type GuestSetup } from '../guests/client/app-guest.ts';
 import { PAGE_LIMITS } from '../contract/page-limits.ts';
+
+type GuestPlatform = GuestSetup<unknown>['platform'] & IdentityPlatform;
 
 /** An in-memory fallback for `localStorage`, so that a page's guests share their id even if storage is blocked. */
 const ownHints: OwnHints = new Map();
@@ -39,6 +48,27 @@ function forgetOwnHints(notice: string): void {
       for (const each of identityKeysOf(key.slice(prefix.length))) ownHints.delete(each);
 }
 
+function browserGuestPlatform(onWarning: (text: string) => void): GuestPlatform {
+  // Clear the in-memory copy of a guest secret when any tab signs out. The listener is never removed, because that can
+  // happen after this page has closed its guest.
+  if (!isListening) onDeletion(forgetOwnHints);
+  isListening = true;
+  return {
+    clock: pageClock,
+    limits: PAGE_LIMITS,
+    createSecret: createId,
+    onPageEvent,
+    hasServiceWorker,
+    announceDeletion,
+    onDeletion,
+    openAppStore,
+    tryToStore,
+    storedKeys: () => [...new Set([...storedKeys(), ...(ownHints.keys() as Iterable<BrowserKey>)])],
+    tabStorage: hintStorage('sessionStorage', () => undefined),
+    browserStorage: hintStorage('localStorage', onWarning, ownHints),
+  };
+}
+
 export async function open<V>(options: unknown): Promise<Guest<V>> {
   const hook = testHook();
   const simulated = hook?.simulated;
@@ -49,40 +79,24 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   if (typeof invitation !== 'string') throw new TypeError('invitation: expected a guest’s link');
   const { address, token } = parseGuestLink(invitation);
   if (!simulated) await checkX25519(crypto);
-  // Clear the in-memory copy of a guest secret when any tab signs out. The listener is never removed, because that can
-  // happen after this page has closed its guest.
-  if (!simulated && !isListening) {
-    isListening = true;
-    onDeletion(forgetOwnHints);
-  }
-  const platform = simulated?.platform ?? {
-    clock: pageClock,
-    limits: PAGE_LIMITS,
-    createSecret: createId,
-    onPageEvent,
-    hasServiceWorker,
-    announceDeletion,
-    onDeletion,
-    storedKeys: () => [...new Set([...storedKeys(), ...(ownHints.keys() as Iterable<BrowserKey>)])],
-    tabStorage: hintStorage('sessionStorage', () => undefined),
-    browserStorage: hintStorage('localStorage', (text) => warn(parsed, text), ownHints),
-  };
+  const platform = simulated?.platform ?? browserGuestPlatform((text) => warn(parsed, text));
   if (linkUseOf(platform.tabStorage, { app: parsed.app, invitation }) === 'other-app')
     throw badInvitation('This tab’s link belongs to another app. Open a guest’s link to this one.');
   const given = simulated?.guestNetwork ?? guestSideOf(withEarlySocket(browserWeb, 'tabraft/early-socket'));
   const network = hook?.adjustGuestNetwork?.(given, platform.clock) ?? given;
-  // The guest's id is derived from this secret. It is stored per cluster, so the id is the same for every invitation.
   const secretKey = STORAGE_KEYS.guestSecret.key(address);
-  const stored = platform.browserStorage.getItem(secretKey) ?? '';
-  const secret = /^[\w-]{16,32}$/.test(stored) ? stored : platform.createSecret();
-  platform.browserStorage.setItem(secretKey, secret);
-  platform.browserStorage.setItem(STORAGE_KEYS.guestApp.key(address), parsed.app);
-  platform.browserStorage.setItem(STORAGE_KEYS.lastGuestRoom.key(parsed.app), address);
-  onLinkOpened(platform.tabStorage, address, secretKey, parsed.app);
+  const signOutNotices = [secretKey, allGuestsOf(parsed.app)];
+  const identities = new GuestIdentities(platform, parsed.app);
   const paths = openNetwork(parsed, simulated !== undefined);
-  const [id, digest] = await Promise.all([network.digest(token), network.digest(secret)]);
-  // The guest does not listen for a sign-out yet.
-  if (platform.browserStorage.getItem(secretKey) === null) throw closed();
+  const notices: string[] = [];
+  const stopListening = platform.onDeletion((notice) => notices.push(notice));
+  const identify = async (): Promise<[GuestIdentity, string, string]> => {
+    const identity = await identities.claim(address);
+    return [identity, ...(await Promise.all([network.digest(token), network.digest(identity.secret)]))];
+  };
+  const [{ secret, isDurable, histories }, id, digest] = await identify().finally(stopListening);
+  if (notices.some((notice) => signOutNotices.includes(notice))) throw closed();
+  onLinkOpened(platform.tabStorage, address, secretKey, parsed.app);
   const grant = { invitation: id, guest: guestIdOf(digest) };
   const cacheStore = new CacheStore({
     // Bypass `hintStorage`, whose in-memory copy of a failed write would survive when another tab erases the cache.
@@ -91,7 +105,6 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
     grant,
     warn: (text) => warn(parsed, text),
   });
-  const historiesKey = STORAGE_KEYS.guestHistories.key(address);
   const sightingKey = STORAGE_KEYS.guestSighting.key(address);
   const setup: GuestSetup<V> = {
     ...parsed,
@@ -99,23 +112,30 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
     platform,
     grant,
     cacheStore,
-    revisions: new GuestRevisions(new SeenHistories(platform.browserStorage, historiesKey)),
+    revisions: new GuestRevisions(histories),
     lastSighting: new LastSighting(platform.browserStorage, sightingKey),
     token,
     secret,
-    secretKey,
-    forgetSecret() {
-      // Remove the secret only if it is unchanged. A frozen tab may learn of the sign-out after a new guest stored its
-      // own.
-      if (platform.browserStorage.getItem(secretKey) === secret)
-        for (const key of identityKeysOf(address)) platform.browserStorage.removeItem(key);
-      forgetTakenLink(platform.tabStorage, address);
-    },
+    signOutNotices,
+    forgetIdentities: () =>
+      identities.forget().catch((error: unknown) => {
+        // A browser without IndexedDB can do no more.
+        if (!isDurable) return;
+        const message = `The sign-out is not saved, so a crash of the browser could undo it: ${messageOf(error)}`;
+        throw new ClusterError('not-running', 'unknown', message, { cause: error });
+      }),
+    forgetLink: () => forgetTakenLink(platform.tabStorage, address),
     search: (onChange) => network.search(address, { ...paths, app: parsed.app }, onChange),
   };
   return openOrReload(parsed.app, token, () => {
     const guest = new AppGuest(setup);
     hook?.adjustGuest?.(guest, options);
+    // The app learns of a failure through its own calls.
+    if (isDurable)
+      guest
+        .ready()
+        .then(() => identities.announceMissed())
+        .catch(() => undefined);
     return Promise.resolve(guest);
   });
 }

@@ -5,6 +5,7 @@ import {
   type CatalogEntry,
   type HintStorage,
 } from '../../library/platform.ts';
+import { SimAppStores } from './app-stores.ts';
 import { SiteStorage } from './site-storage.ts';
 import type { Device, Thread } from '../../../sim/threads/thread.ts';
 import { Uplink } from './uplink.ts';
@@ -34,6 +35,7 @@ export interface SimProfile {
   readonly records: ReadonlyMap<string, unknown>;
   readonly localStorage: ReadonlyMap<string, string>;
   readonly selfIds: ReadonlyMap<string, string>;
+  readonly appRecords: SimAppStores['records'];
   readonly catalogs: ReadonlyMap<string | null, CatalogEntry[]>;
 }
 
@@ -45,6 +47,7 @@ export class SimBrowser implements Device {
   /** The line from the internet, which queues data in the same way. */
   readonly downlink: Uplink;
   readonly locks = new WebLocks();
+  readonly appStores = new SimAppStores();
   readonly localStorage: SimWebStorage;
   /** The browser's own id in each cluster, keyed by cluster id. */
   readonly selfIds = new Map<string, string>();
@@ -174,6 +177,7 @@ export class SimBrowser implements Device {
     this.localStorage.clear();
     this.localStorage.save();
     this.selfIds.clear();
+    this.appStores.records = new Map();
     this.#catalogs.clear();
   }
 
@@ -184,6 +188,7 @@ export class SimBrowser implements Device {
       records: new Map(this.storage.records),
       localStorage: new Map(this.localStorage),
       selfIds: new Map(this.selfIds),
+      appRecords: new Map(this.appStores.records),
       catalogs: new Map(this.#catalogs),
     };
   }
@@ -191,7 +196,7 @@ export class SimBrowser implements Device {
   /**
    * Replaces the stored data with a profile, which may come from another browser. This browser must have no open tabs.
    */
-  restore({ disks, rollbacks, records, localStorage, selfIds, catalogs }: SimProfile): void {
+  restore({ disks, rollbacks, records, localStorage, selfIds, appRecords, catalogs }: SimProfile): void {
     this.clearSiteData();
     this.storage.restore(disks);
     this.storage.rollbacks = rollbacks;
@@ -199,6 +204,7 @@ export class SimBrowser implements Device {
     for (const [key, value] of localStorage) this.localStorage.set(key, value);
     this.localStorage.save();
     for (const [clusterId, id] of selfIds) this.selfIds.set(clusterId, id);
+    this.appStores.records = new Map(appRecords);
     for (const [app, entries] of catalogs) this.#catalogs.set(app, entries);
   }
 
@@ -249,6 +255,13 @@ export class SimBrowser implements Device {
           (each.secret === secret ? withOthersAway(each, areAway, index) : null) ?? each;
         if (page.isAlive) this.#catalogs.set(app, known().map(update));
         return Promise.resolve();
+      },
+      update: async (secret, change) => {
+        await page.sleep(2);
+        const changed = change(find(secret));
+        if (changed === undefined) return;
+        const others = known().map((each) => (each.secret === secret ? changed : each));
+        this.#catalogs.set(app, others.includes(changed) ? others : [changed, ...others]);
       },
       forget: async (secret) => {
         await page.sleep(1);

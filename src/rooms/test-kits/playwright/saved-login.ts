@@ -15,7 +15,7 @@ interface Named {
 }
 
 /** Matches the library's `localStorage` keys and databases. */
-const LIBRARY_NAME = /^tabraft(\/|-(app|scratch|trace)\/|-(self|reserve|rollbacks)$)/;
+const LIBRARY_NAME = /^tabraft(\/|-(app|scratch|trace)\/|-(self|sign-ins|records|reserve|rollbacks)$)/;
 const LIBRARY_PATH = /^\/?tabraft-(log|trace)(\/|$)/;
 
 /**

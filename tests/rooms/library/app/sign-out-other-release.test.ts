@@ -1,5 +1,6 @@
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
+import { MAX_UNSAVED_MS } from '../../../../src/rooms/simulated-browser/device/web-storage.ts';
 import { APP } from '../../../support/interrupted/scene.ts';
 import { expectSignedOut, signOut } from '../../../support/interrupted/sign-out.ts';
 import { hasReleases } from '../../../support/release-sources.ts';
@@ -67,6 +68,82 @@ describe.runIf(hasReleases())('in a browser that also has a tab of release 2.0.0
       await tabs.sleep(20_000);
       const { cluster } = await tabs.open(tabs.openTab(own.new.browser));
       expect((await cluster.get('essay'))?.value).toBe('finished');
+    }),
+  );
+
+  it.each([
+    ['new', 'old'],
+    ['old', 'new'],
+  ] as const)(
+    'the %s tab’s sign-out, whose page closes at once, is carried out once by the %s tab',
+    (signer, other) =>
+      inTabs(async (tabs) => {
+        const own = openTabs(tabs);
+        // The second request of the old tab equals its first.
+        for (const user of ['Bob', 'Cy']) {
+          const room = await own[signer].createCluster(APP);
+          await room.put('diary', 'Ada');
+          await room.close();
+          own[signer].deleteAllClusters(APP).catch(() => undefined);
+          own[signer].closeWithGoodbye();
+          const { browser } = own.new;
+          browser.saveWebStorage();
+          await tabs.sleep(1000);
+          const next = await own[other].openCluster(APP);
+          expect(await next.get('diary')).toBeNull();
+          await next.put('diary', user);
+          await tabs.sleep(1000);
+          own[other].crash();
+          // The old tab cannot record that it has carried out a request.
+          if (other === 'new') browser.onKilled(MAX_UNSAVED_MS);
+          const again = await own.new.openCluster(APP);
+          expect((await again.get('diary'))?.value).toBe(user);
+          await again.close();
+        }
+      })(),
+  );
+
+  it.each([
+    ['new', 'old'],
+    ['old', 'new'],
+  ] as const)(
+    'a guest of the %s tab has the same id in the %s tab, until either signs out',
+    (first, second) =>
+      inTabs(async (tabs) => {
+        const [host] = await tabs.gather('a');
+        const options = { ...APP, invitation: await host.cluster.invite({ read: [''] }) };
+        const own = openTabs(tabs);
+        const idIn = async (tab: SimTab): Promise<string> => {
+          const guest = await tab.openGuest(options);
+          await guest.close();
+          return guest.self.id;
+        };
+        const ids = new Set<string>();
+        for (const signer of [own.old, own.new, own.old]) {
+          const id = await idIn(own[first]);
+          expect([ids.has(id), await idIn(own[second])]).toEqual([false, id]);
+          ids.add(id);
+          await signer.deleteAllClusters(APP);
+          await tabs.sleep(10);
+        }
+      })(),
+  );
+
+  it(
+    'a new tab finishes a forced deletion that the old tab has begun',
+    inTabs(async (tabs) => {
+      const own = openTabs(tabs);
+      const { cluster } = await tabs.open(own.old);
+      const bob = await tabs.open();
+      await bob.cluster.ready();
+      await bob.cluster.close();
+      await cluster.close();
+      own.old.deleteAllClusters({ ...APP, force: true }).catch(() => undefined);
+      await tabs.sleep(500);
+      own.old.crash();
+      expect(own.new.browser.storage.members).toHaveLength(1);
+      await expect(own.new.openCluster({ ...APP, create: false })).rejects.toThrow('no room yet');
+      await tabs.until(() => own.new.browser.storage.members.length === 0);
     }),
   );
 });

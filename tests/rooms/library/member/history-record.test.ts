@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { HistoryRecord, restoreHistories } from '../../../../src/rooms/library/member/history-record.ts';
+import { historyRecordOf, restoreHistories } from '../../../../src/rooms/library/member/history-record.ts';
 import { fakeBrowser } from '../successors/support.ts';
 import { fakeRecords } from './fake-records.ts';
 
@@ -12,7 +12,7 @@ function open() {
   return {
     ...browser,
     platform,
-    record: new HistoryRecord(platform, 'app', 'room'),
+    record: historyRecordOf(platform, 'app', 'room'),
     update: vi.spyOn(platform.records, 'update'),
     wait: (ms: number) => clock.finish(clock.delay(ms, null)),
   };

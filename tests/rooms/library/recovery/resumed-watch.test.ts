@@ -141,27 +141,29 @@ it.each([
   })(),
 );
 
-it(
-  'a guest’s watch restarts if its link now leads to a sibling successor',
-  inTabs(async (tabs) => {
-    const tab = tabs.openTab();
-    let link = '';
-    let saved = 0;
-    const { bob } = await createTwins(
-      tabs,
-      async ({ cluster }) => {
-        saved = await write(cluster, 5);
-        const { guest } = await visit(tabs, link, tab);
-        await guest.entries({ prefix: 'order/' });
-        await guest.close();
-      },
-      async (room) => (link = await room.invite({ read: ['order/'] })),
-    );
-    const later = await write(bob.cluster, 30);
-    const { guest } = await visit(tabs, link, tab);
-    await expectResume(guest, saved, 'state');
-    await expectResume(guest, later - 1, 'changes');
-  }),
+it.each(['keeps', 'loses'])(
+  'a guest’s watch restarts if its link now leads to a sibling successor, and its browser %s localStorage',
+  (fate) =>
+    inTabs(async (tabs) => {
+      const tab = tabs.openTab();
+      let link = '';
+      let saved = 0;
+      const { bob } = await createTwins(
+        tabs,
+        async ({ cluster }) => {
+          saved = await write(cluster, 5);
+          const { guest } = await visit(tabs, link, tab);
+          await guest.entries({ prefix: 'order/' });
+          await guest.close();
+        },
+        async (room) => (link = await room.invite({ read: ['order/'] })),
+      );
+      const later = await write(bob.cluster, 30);
+      if (fate === 'loses') tab.browser.localStorage.clear();
+      const { guest } = await visit(tabs, link, tab);
+      await expectResume(guest, saved, 'state');
+      await expectResume(guest, later - 1, 'changes');
+    })(),
 );
 
 it(

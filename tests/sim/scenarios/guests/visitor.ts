@@ -87,4 +87,3 @@ export class Visitor extends Person<Guest> {
     else await this.reopen(0);
   }
 }
-

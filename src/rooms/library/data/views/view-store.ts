@@ -19,7 +19,7 @@ export const LOADING: Snapshot<never> = Object.freeze({
 });
 
 /** The data of an open room. */
-interface ViewOwner {
+export interface ViewOwner {
   readonly deps: { readonly platform: { readonly clock: Clock } };
 }
 
@@ -28,10 +28,12 @@ export interface Eraser {
   erase(): void;
 }
 
+export type Erasers = Set<WeakRef<Eraser>>;
+
 /** Each room's views. A closed view may still be on the screen, so it stays here until the app drops it. */
-const erasers = new WeakMap<ViewOwner, Set<WeakRef<Eraser>>>();
+const erasers = new WeakMap<ViewOwner, Erasers>();
 const collected = /* @__PURE__ */ new FinalizationRegistry<{
-  own: Set<WeakRef<Eraser>>;
+  own: Erasers;
   reference: WeakRef<Eraser>;
 }>(({ own, reference }) => own.delete(reference));
 
@@ -68,12 +70,16 @@ export function createViewStore<V, T extends Snapshot<V> = Snapshot<V>>(data: Vi
 
 /** Empties all views of a room for good, because the browser has signed out. */
 export function eraseViews(data: ViewOwner): void {
-  for (const eraser of erasers.get(data) ?? []) eraser.deref()?.erase();
+  for (const eraser of erasersOf(data)) eraser.deref()?.erase();
+}
+
+export function erasersOf(data: ViewOwner): Erasers {
+  return erasers.get(data) ?? new Set();
 }
 
 /** Makes `eraseViews` call `eraser`, for as long as the caller keeps a reference to it. */
 export function addEraser(data: ViewOwner, eraser: Eraser): void {
-  const own = erasers.get(data) ?? new Set();
+  const own = erasersOf(data);
   const reference = new WeakRef(eraser);
   erasers.set(data, own.add(reference));
   collected.register(eraser, { own, reference });

@@ -5,7 +5,7 @@ import type * as Data from '../../../../tab/api/types.ts';
 import type * as T from '../../api/types.ts';
 import { createLiveView } from '../../data/views/live.ts';
 import { eraseViews } from '../../data/views/view-store.ts';
-import { allGuestsOf, forgetGuests } from '../../common/guest-identities.ts';
+import { eraseViewsLater } from '../../data/views/closed-views.ts';
 import type { ReadDeps } from '../../../../tab/data/reads/readable-data.ts';
 import { createCommonSeam, TAB_PARTS, type TabParts } from '../../seam/common-seam.ts';
 import { remedyFor, remedyForHosts, type Remedy, type RemedyPlatform } from '../../status/remedy.ts';
@@ -44,16 +44,7 @@ import type { LastSighting } from './last-sighting.ts';
 
 export interface GuestSetup<V> extends ReadDeps<V> {
   readonly platform: RemedyPlatform &
-    Pick<
-      RoomPlatform,
-      | 'limits'
-      | 'createSecret'
-      | 'onPageEvent'
-      | 'announceDeletion'
-      | 'onDeletion'
-      | 'browserStorage'
-      | 'storedKeys'
-    >;
+    Pick<RoomPlatform, 'limits' | 'createSecret' | 'onPageEvent' | 'onDeletion'>;
   readonly app: string;
   readonly grant: Grant;
   /** The credentials. The invitation id is derived from the link's `token`, and the guest id from `secret`. */
@@ -63,10 +54,12 @@ export interface GuestSetup<V> extends ReadDeps<V> {
   readonly cacheStore: CacheStore;
   readonly revisions: GuestRevisions;
   readonly lastSighting: LastSighting;
-  /** The storage key of `secret`. It also identifies the guest in sign-out notices between tabs. */
-  readonly secretKey: string;
-  /** Removes `secret` and this tab's saved guest link from storage. */
-  forgetSecret(): void;
+  /** The notices with which a tab announces that this guest has signed out. */
+  readonly signOutNotices: readonly string[];
+  /** Signs the browser out of the app's guest rooms. */
+  forgetIdentities(): Promise<void>;
+  /** Removes this tab's saved guest link. */
+  forgetLink(): void;
   search(onChange: () => void): MemberSearch;
 }
 
@@ -174,7 +167,7 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
       if (event === 'departing') this.#dialer.hangUp();
     });
     this.#stopAwaitingSignOut = platform.onDeletion((id) => {
-      if (id === setup.secretKey || id === allGuestsOf(setup.app)) this.#signOut();
+      if (setup.signOutNotices.includes(id)) this.#signOut();
     });
     if (typeof Symbol.asyncDispose === 'symbol') this[Symbol.asyncDispose] = () => this.close();
     this.#status = this.#buildStatus();
@@ -238,6 +231,8 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   async close(): Promise<void> {
     const { openWrites } = this.#data;
     if (!openWrites.isIdle) await openWrites.drain(this.#data.startTimeout({}));
+    const { platform, signOutNotices } = this.#setup;
+    if (this.#status.phase !== 'closed') eraseViewsLater(platform, this.#data, signOutNotices);
     this.#closeNow();
   }
 
@@ -247,17 +242,18 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
   }
 
   forget(): Promise<void> {
-    forgetGuests(this.#setup.platform, this.#setup.app);
+    const forgetting = this.#setup.forgetIdentities();
     this.#signOut();
-    return Promise.resolve();
+    return forgetting;
   }
 
   /**
-   * Erases the guest's identity and cache, and then closes it. Closing comes last because it fires `change`, whose
-   * listeners may reload the page or open another guest.
+   * Erases the guest's link and cache, and then closes it. Closing comes last because it fires `change`, whose
+   * listeners may reload the page or open another guest. Only the calling tab erases the identity, because this one may
+   * not see the next guest's secret yet.
    */
   #signOut(): void {
-    this.#setup.forgetSecret();
+    this.#setup.forgetLink();
     this.#setup.cacheStore.erase();
     this.#closeNow();
     eraseViews(this.#data);
