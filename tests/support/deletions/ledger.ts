@@ -40,6 +40,8 @@ export interface Deletion {
   /** The call has resolved, or thrown `not-handed-over`. */
   isSettled?: true;
   isComplete: boolean;
+  /** The hidden rooms of earlier users, which a sign-out leaves to be handed over. */
+  inherited?: readonly ClusterKeys[];
 }
 
 export interface Write {
@@ -60,6 +62,7 @@ export class Ledger {
   /** A replica dates from the start of the worker that creates it. */
   readonly #bornAt = new Map<string, number>();
   wasKilled = false;
+  readonly #guestOpenings: number[] = [];
   #now = 0;
 
   constructor(
@@ -136,8 +139,24 @@ export class Ledger {
 
   onCompleted(deletion: Deletion): void {
     deletion.isComplete = true;
-    const left = deletion.replicas.filter((member) => this.browser.storage.members.includes(member));
+    deletion.inherited = this.rooms.filter((keys) => this.#isInherited(keys, deletion));
+    const { storage } = this.browser;
+    const kept = deletion.inherited.flatMap(({ clusterId }) => storage.replicasOf(clusterId));
+    const left = deletion.replicas.filter((id) => storage.members.includes(id) && !kept.includes(id));
     if (left.length > 0) throw new Error(`${LEFT_BEHIND} a replica that existed at its request.`);
+  }
+
+  onGuestOpening(): void {
+    this.#guestOpenings.push(this.tick());
+  }
+
+  /** Whether the room is hidden, and a user has opened the app between an unfinished sign-out and this one. */
+  #isInherited(room: ClusterKeys, { secret, force, requestedAt }: Deletion): boolean {
+    const isHidden = this.browser.catalogOf(this.app).some(({ successor }) => successor === room.secret);
+    const openedAt = Math.max(...this.#guestOpenings, ...this.openings.map(({ calledAt }) => calledAt));
+    const isUnfinished = (each: Deletion): boolean =>
+      each.secret === null && !each.isComplete && each.requestedAt < Math.min(requestedAt, openedAt);
+    return secret === null && !force && isHidden && this.#deletions.some(isUnfinished);
   }
 
   /** A killed browser may lose the calls that have not settled. */
@@ -221,6 +240,7 @@ export class Ledger {
     return (
       deletion.isComplete &&
       covers(deletion, room) &&
+      deletion.inherited?.some(({ secret }) => secret === room.secret) !== true &&
       !openings.some((each) => isLater(each) || isCutOff(each))
     );
   }

@@ -166,6 +166,7 @@ export class SharedComputer {
   /** Opens a guest link, and sometimes signs out there. */
   async #visitAsGuest(tab: SimTab): Promise<void> {
     const signedOutAt = this.#signedOutAt;
+    this.#ledger.onGuestOpening();
     const guest = await tab.openGuest({ ...APP, invitation: this.#pick(this.#guestLinks) });
     const seenAt = this.#guestIds.get(guest.self.id) ?? this.#ledger.tick();
     this.#guestIds.set(guest.self.id, seenAt);
