@@ -6,7 +6,16 @@ import type { SimTab } from '../../../src/rooms/simulated-browser/tab.ts';
 import { fragmentOf } from '../../../src/tab/net/fragment.ts';
 import type { ClusterKeys } from '../../../src/tab/net/secret.ts';
 import { SimTabs } from '../sim-tabs.ts';
-import { isOpen, Ledger, LEFT_BEHIND, LOST_WRITE, STILL_VISIBLE, STRANDED, type Deletion, type Opening } from './ledger.ts';
+import {
+  isOpen,
+  Ledger,
+  LEFT_BEHIND,
+  LOST_WRITE,
+  STILL_VISIBLE,
+  STRANDED,
+  type Deletion,
+  type Opening,
+} from './ledger.ts';
 import { withSteps } from './stepped-platform.ts';
 
 const APP = { app: 'test', signaling: '/signaling' };
@@ -68,6 +77,8 @@ export class SharedComputer {
   /** When each guest id was first seen. */
   readonly #guestIds = new Map<string, number>();
   #signedOutAt = 0;
+  /** Until then, the record of a request whose page closed at once may not have reached the other pages. */
+  #unseenUntilMs = 0;
   /** The last sign-out that a killed browser must not undo, because its call has settled. */
   #settledSignOutAt = 0;
 
@@ -159,13 +170,16 @@ export class SharedComputer {
 
   async #list(tab: SimTab): Promise<void> {
     const calledAt = this.#ledger.tick();
+    const isConcurrent = this.#tabs.time.now < this.#unseenUntilMs;
     for (const { invitation } of await tab.listClusters(APP))
-      this.#ledger.onFound(invitation.slice('#c='.length), calledAt, 'finds its room listed');
+      if (!isConcurrent)
+        this.#ledger.onFound(invitation.slice('#c='.length), calledAt, 'finds its room listed');
   }
 
   /** Opens a guest link, and sometimes signs out there. */
   async #visitAsGuest(tab: SimTab): Promise<void> {
-    const signedOutAt = this.#signedOutAt;
+    const isConcurrent = this.#tabs.time.now < this.#unseenUntilMs;
+    const signedOutAt = isConcurrent ? this.#settledSignOutAt : this.#signedOutAt;
     this.#ledger.onGuestOpening();
     const guest = await tab.openGuest({ ...APP, invitation: this.#pick(this.#guestLinks) });
     const seenAt = this.#guestIds.get(guest.self.id) ?? this.#ledger.tick();
@@ -174,6 +188,7 @@ export class SharedComputer {
     if (this.#tabs.time.draw([0, 3]) > 0) return guest.close();
     const calledAt = this.#ledger.tick();
     this.#signedOutAt = calledAt;
+    this.#noteClosingAtOnce(tab);
     await guest.forget();
     this.#settledSignOutAt = Math.max(this.#settledSignOutAt, calledAt);
   }
@@ -247,7 +262,11 @@ export class SharedComputer {
       kill,
       save,
       () => signOutAndClose().then(save).then(create).then(kill),
-      () => this.#visitAsGuest(tab).then(save).then(() => this.#visitAsGuest(tab)).then(kill),
+      () =>
+        this.#visitAsGuest(tab)
+          .then(save)
+          .then(() => this.#visitAsGuest(tab))
+          .then(kill),
     ];
   }
 
@@ -287,6 +306,7 @@ export class SharedComputer {
     const force = this.#tabs.time.draw([1, 8]) === 1;
     const deletion = this.#ledger.onRequested(secret, force);
     if (secret === null) this.#signedOutAt = deletion.requestedAt;
+    this.#noteClosingAtOnce(tab);
     const options = { app: APP.app, ...(force && { force }) };
     try {
       await (secret === null
@@ -301,6 +321,14 @@ export class SharedComputer {
     }
     this.#onSettled(deletion);
     this.#ledger.onCompleted(deletion);
+  }
+
+  #noteClosingAtOnce({ page }: SimTab): void {
+    const { time } = this.#tabs;
+    const calledAtMs = time.now;
+    page.onEnd(() => {
+      if (time.now === calledAtMs) this.#unseenUntilMs = calledAtMs + this.#browser.localStorage.lagMs;
+    });
   }
 
   #onSettled(deletion: Deletion): void {
