@@ -1,31 +1,36 @@
+/** How long a reload waits for a deploy before it starts the cached build. */
+const RELOAD_WAIT_MS = 5000;
+
 if (import.meta.env.PROD && 'serviceWorker' in navigator) {
   const { serviceWorker } = navigator;
   const button = document.getElementById('update');
   button.addEventListener('click', () => location.reload());
 
-  // A reload starts the cached build. If it finds a deploy, reload once more, unless the user has begun to work.
-  let mayReload = performance.getEntriesByType('navigation')[0]?.type === 'reload';
-  for (const type of ['pointerdown', 'keydown', 'input']) {
-    addEventListener(type, () => (mayReload = false), { capture: true });
-  }
-
   let isFirstInstallation = serviceWorker.controller === null;
+  let isWaiting = !isFirstInstallation && performance.getEntriesByType('navigation')[0]?.type === 'reload';
   serviceWorker.addEventListener('controllerchange', () => {
-    if (isFirstInstallation) isFirstInstallation = false;
-    else if (mayReload) location.reload();
-    else button.hidden = false;
+    if (isWaiting) location.reload();
+    else if (!isFirstInstallation) button.hidden = false;
+    isFirstInstallation = false;
   });
   serviceWorker.register('/sw.js');
 
   const lookForDeploy = async () => {
     const registration = await serviceWorker.ready;
     await registration.update().catch(() => {}); // fails while offline
-    if (registration.installing === null && registration.waiting === null) mayReload = false;
+    return registration.installing !== null;
   };
-  if (mayReload) lookForDeploy();
 
   // The browser looks for a deploy when a page loads, but an installed app may stay open for days.
   document.addEventListener('visibilitychange', () => {
     if (!document.hidden) lookForDeploy();
   });
+
+  // A reload gets the cached build. Do not start it if there is a deploy, because the user expects the new one.
+  if (isWaiting) {
+    const timeout = new Promise((resolve) => setTimeout(resolve, RELOAD_WAIT_MS));
+    const hasFoundDeploy = await Promise.race([lookForDeploy(), timeout]);
+    if (hasFoundDeploy) await timeout;
+    isWaiting = false;
+  }
 }

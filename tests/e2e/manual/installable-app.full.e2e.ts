@@ -191,7 +191,7 @@ test('two tabs of an installable app get a deploy, and then start offline', asyn
   });
 });
 
-test('one reload loads a deploy that the page has not looked for, unless the user has begun to work', async ({
+test('one reload loads a deploy that the page has not looked for, unless the server is too slow', async ({
   context,
   host,
 }) => {
@@ -212,14 +212,13 @@ test('one reload loads a deploy that the page has not looked for, unless the use
     await expectVersion(page, 3);
   });
 
-  await test.step('so does a deploy that is installed after a key press', async () => {
+  await test.step('so does a deploy that arrives after the cached build has started', async () => {
     expect(await tryToInstall(page)).toBeUndefined();
     let release = (): void => undefined;
     host.beforeWorker = new Promise((resolve) => (release = resolve));
     await host.deploy(4);
     await page.reload();
     await expectVersion(page, 3);
-    await page.keyboard.press('a');
     release();
     await expect(buttonIn(page)).toBeVisible();
     await expectVersion(page, 3);
