@@ -277,9 +277,10 @@ describe('finish rejects', () => {
     ],
     [
       'an earlier page’s write was in flight when it unloaded',
-      async ({ B }) => {
+      async ({ B }, lab) => {
         await B(holdB);
         void B((api) => api.raft.put('x', '1'));
+        await lab.time.sleep(0); // A browser unloads a page in a later task than the call's.
         await B.tab.loadAgain();
       },
       nothing,
