@@ -26,6 +26,8 @@ export class CallRecorder {
   #entering: Promise<void> | null;
   #following: Promise<void>;
   #lastState = '';
+  /** Resolves once the states that this page has noted in the running check are stored. Rejects if one was lost. */
+  #statesStored: Promise<void> = Promise.resolve();
   #lastCall = 0;
   #isClosed = false;
 
@@ -50,6 +52,7 @@ export class CallRecorder {
         if (check === this.#check) return;
         this.#check = check;
         this.#lastState = '';
+        this.#statesStored = Promise.resolve();
         this.#noteState();
         if (check !== null) await this.append(check, { kind: 'joined', openWrites: this.openWrites.scopes });
       })
@@ -90,6 +93,8 @@ export class CallRecorder {
       if (!('reason' in result) || result.code === 'assertion') await this.refresh();
       return result;
     } finally {
+      // Leave the call open if a state is missing, because a crash can undo the report of that in `labCheckError`.
+      await this.#statesStored;
       await this.append(check, { kind: 'result', id, result });
     }
   }
@@ -122,8 +127,10 @@ export class CallRecorder {
     if (text === this.#lastState) return;
     this.#lastState = text;
     const lastIndex = this.deps.member()?.status?.lastIndex ?? 0;
+    const stored = this.append(this.#check, { kind: 'state', state, lastIndex });
+    this.#statesStored = Promise.all([this.#statesStored, stored]).then(() => undefined);
     // `append` has reported the error to `finish`.
-    this.append(this.#check, { kind: 'state', state, lastIndex }).catch(() => undefined);
+    this.#statesStored.catch(() => undefined);
   }
 
   #owner(): Pick<TabState, 'clusterId' | 'memberId'> {

@@ -71,6 +71,28 @@ it('stores a call before it runs, and the new state and the result before it ret
   expect(entriesOf(entries, 'state').map(({ state }) => state.clusterId)).toEqual(['first', 'second']);
 });
 
+it('stores no result after a state was lost, until the next check', async () => {
+  const { entries, recorder, startCheck, moveTo } = await openPage();
+  const { journal } = recorder.deps;
+  const read = (during: () => unknown = () => undefined) =>
+    recorder.record({ f: 'get', algorithm: 'raft', key: 'x' }, () => {
+      during();
+      return Promise.resolve({ outcome: 'ok', value: null } as const);
+    });
+  await startCheck();
+  const loseState = () => {
+    moveTo('second');
+    vi.spyOn(journal, 'append').mockRejectedValueOnce(new DOMException('', 'QuotaExceededError'));
+  };
+  await expect(read(loseState)).rejects.toThrow('cannot store its history');
+  await expect(read(() => moveTo('third'))).rejects.toThrow('cannot store its history');
+  expect(entriesOf(entries, 'result')).toEqual([]);
+
+  await journal.take();
+  await startCheck();
+  expect(await read()).toEqual({ outcome: 'ok', value: null });
+});
+
 it('leaves no check running after a failed start', async () => {
   const { entries, startCheck } = await openPage();
   await expect(startCheck(() => Promise.reject(new Error('No quorum.')))).rejects.toThrow('No quorum.');
