@@ -48,6 +48,7 @@ export class FakeController implements PageController {
   nextError: Error | null = null;
   readonly api: Tabraft;
   carriedLink: string | null = null;
+  readonly tabLink = 'http://localhost:5173/#cluster=0123abcd';
   /** The code for another device. Null: this device has no network. */
   shownCode: ShownCode | null = {
     text: '0123456789ABCDEFGHJKMNPQRSTVWXYZ'.repeat(6),
@@ -157,6 +158,7 @@ export class FakeController implements PageController {
     return {
       ready: () => Promise.resolve(this.view.status),
       status: () => Promise.resolve(this.view.status),
+      link: () => this.view.joinLink,
       startAnew: () => this.#called('startAnew'),
       check: {
         start: () => this.#called('check.start'),

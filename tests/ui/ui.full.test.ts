@@ -1249,7 +1249,7 @@ describe('the member’s link', () => {
   test('opens in another tab with noopener', async () => {
     const open = vi.spyOn(window, 'open').mockReturnValue(null);
     await button('Open another tab').click();
-    expect(open).toHaveBeenCalledWith(controller.view.joinLink, '_blank', 'noopener');
+    expect(open).toHaveBeenCalledWith(controller.tabLink, '_blank', 'noopener');
   });
 });
 

@@ -239,6 +239,8 @@ interface ReadOptions extends Timeout {
 export interface Tabraft {
   ready(timeoutMs?: number): Promise<Status>;
   status(): Promise<Status>;
+  /** The member link, which _Invite_ shows too. Unlike the page's address, it has the cluster's secret. */
+  link(): string;
   /**
    * Creates a new cluster from this tab's data and leaves the old one, to recover from permanent quorum loss. Rejects
    * if this tab can reach a majority.

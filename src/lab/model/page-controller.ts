@@ -21,6 +21,11 @@ export interface PageController {
   readonly pairing: OpenPairing;
   /** The link by which this page was opened, if it carries another device's code. */
   readonly carriedLink: string | null;
+  /**
+   * Opens this cluster in another tab of this browser. It has the secret only if the browser has not stored that yet.
+   * Absent for simulated nodes.
+   */
+  readonly tabLink?: string;
   /** Lets others follow this page. Calls `onChange` when a follower joins, leaves or answers. */
   openClass(onChange: () => void): Promise<Classroom>;
   /** Calls `window.tabraft` in a member's tab. Absent for simulated nodes. */

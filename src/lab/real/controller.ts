@@ -2,16 +2,16 @@ import { partsOf } from '../node/custom/path.ts';
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import type { Classroom } from '../model/classroom.ts';
 import type { PageController } from '../model/page-controller.ts';
-import { pathTo, replaceFragment, replaceView } from '../site/address-bar.ts';
+import { replaceView } from '../site/address-bar.ts';
+import { addressedSecret, memberLinkOf, publicAddressOf, showInAddress } from './cluster-address.ts';
 import type { Pairing } from './pairing/pairing.ts';
 import {
-  DAMAGED_LINK,
-  fragmentOf,
   offerIn,
   parseFragment,
   browserPlatform,
   MemberTab,
   TEXT,
+  type ClusterKeys,
 } from '../../tab/index.ts';
 import type { PageConfig } from '../../shared/config/schema.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
@@ -57,7 +57,7 @@ export class LabController implements PageController {
   view: PageView;
   readonly api: Tabraft;
   readonly callMember: ClusterPort['call'];
-  readonly carriedLink = takeCarriedLink();
+  readonly carriedLink = carriedLinkIn(location.hash);
   readonly #tests: Tests;
   readonly #lessons: LessonPlayer;
   readonly #notices: NoticeLog;
@@ -87,10 +87,11 @@ export class LabController implements PageController {
     platform = browserPlatform(takeWorker),
     journal: Journal = new BrowserJournal(),
   ): Promise<void> {
-    const fragment = parseFragment(location.hash);
-    if (fragment.kind === 'invalid' || fragment.kind === 'foreign') throw new Error(DAMAGED_LINK);
-    const secret = fragment.kind === 'secret' ? fragment.secret : null;
-    const bootstrap = secret !== null && takeCreation(secret);
+    const entries = await platform.openCatalog(null).list();
+    const listed = new Set(entries.map((entry) => entry.secret));
+    const secret = await addressedSecret(platform, listed);
+    // A crash can bring back the request to create a cluster. Creating a listed one again would split it in two.
+    const bootstrap = secret !== null && takeCreation(secret) && !listed.has(secret);
     const setup = {
       platform,
       config,
@@ -100,9 +101,11 @@ export class LabController implements PageController {
       codec: TEXT,
       memoryKey: MEMBER_KEY,
       outlivesStops: true,
+      listCatalog: () => Promise.resolve(entries),
+      onListed: (keys: ClusterKeys) => void listed.add(keys.secret),
     };
     await MemberTab.open(setup, async (tab: MemberTab<LabHandle, PageConfig>) => {
-      const controller = new LabController(config, signalingUrl, copy, tab, journal);
+      const controller = new LabController(config, signalingUrl, copy, tab, journal, listed);
       onCreated(controller);
       await controller.#start();
     });
@@ -114,6 +117,8 @@ export class LabController implements PageController {
     private readonly copy: Pick<OfflineCopy, 'view' | 'onChange'>,
     private readonly tab: MemberTab<LabHandle, PageConfig>,
     private readonly journal: Journal,
+    /** The secrets that the browser's catalog is known to list. */
+    private readonly listed: ReadonlySet<string>,
   ) {
     this.#notices = new NoticeLog(config.servers, () => this.#member?.status?.name ?? null);
     const deps = this.#apiDeps();
@@ -136,6 +141,11 @@ export class LabController implements PageController {
   subscribe(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);
+  }
+
+  get tabLink(): string {
+    const { keys } = this.tab.supervisor;
+    return this.listed.has(keys.secret) ? publicAddressOf(keys) : memberLinkOf(keys);
   }
 
   async excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt> {
@@ -196,13 +206,15 @@ export class LabController implements PageController {
   #startOverIn(secret: string): void {
     if (!this.#canLoad || this.#isStartingOver) return;
     this.#isStartingOver = true;
-    setTimeout(() => {
+    const reload = async (): Promise<void> => {
+      const keys = await this.tab.setup.platform.deriveKeys(secret, null);
       removeEventListener('pagehide', this.#tests.onPageHide);
       forgetInputs();
       replaceView(null);
-      replaceFragment(fragmentOf(secret));
+      showInAddress(keys);
       location.reload();
-    }, RELOAD_DELAY_MS);
+    };
+    setTimeout(() => void reload(), RELOAD_DELAY_MS);
   }
 
   async keepData(): Promise<void> {
@@ -247,7 +259,7 @@ export class LabController implements PageController {
     let verdicts = this.#createVerdicts(keys.clusterId);
     let live: LiveFeed | null = null;
     await this.tab.start({
-      onNamed: (secret) => replaceFragment(fragmentOf(secret)),
+      onNamed: () => showInAddress(this.tab.supervisor.keys),
       onChange: () => this.#changed(),
       onNotice: (notice) => this.#notify(notice),
       createHandle: (options) => {
@@ -310,6 +322,7 @@ export class LabController implements PageController {
         ...statusOf(this.#member, this.tab.supervisor.keys.clusterId),
         ...(this.config.storage.kind === 'memory' && { isInMemory: true }),
       }),
+      link: () => memberLinkOf(this.tab.supervisor.keys),
       view: () => this.#buildView(),
       startedAt: () => this.tab.supervisor.startedAt,
       isCreating: () => this.tab.supervisor.isCreating,
@@ -386,11 +399,11 @@ export class LabController implements PageController {
   }
 
   #buildView(): PageView {
-    const { secret, clusterId } = this.tab.supervisor.keys;
+    const { keys } = this.tab.supervisor;
     return buildPageView(this.#member, {
-      clusterId,
+      clusterId: keys.clusterId,
       signalingUrl: this.signalingUrl,
-      joinLink: `${location.origin}${pathTo(null)}${fragmentOf(secret)}`,
+      joinLink: memberLinkOf(keys),
       notices: [...this.#notices.notices],
       offline: this.copy.view,
       targetVoters: this.config.servers.length,
@@ -432,11 +445,7 @@ export class LabController implements PageController {
   }
 }
 
-/** Removes another device's pairing code from the URL, so that a reload does not answer it again. */
-function takeCarriedLink(): string | null {
-  const { hash } = location;
-  const fragment = parseFragment(hash);
-  if (fragment.kind !== 'secret' || offerIn(hash) === null) return null;
-  replaceFragment(fragmentOf(fragment.secret));
-  return hash;
+/** Returns a link that has another device's pairing code. `showInAddress` drops it, so a reload does not answer it again. */
+function carriedLinkIn(hash: string): string | null {
+  return parseFragment(hash).kind === 'secret' && offerIn(hash) !== null ? hash : null;
 }

@@ -115,7 +115,7 @@ export class PageActions implements ReactiveController {
         return;
       case 'open-tab':
         // `noopener` stops the new tab from inheriting this tab's session storage, and with it this tab's member.
-        window.open(this.#controller?.view.joinLink, '_blank', 'noopener');
+        window.open(this.#controller?.tabLink, '_blank', 'noopener');
         return;
       case 'follow-link':
         location.hash = action.fragment; // the page reloads itself

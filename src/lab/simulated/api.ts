@@ -33,6 +33,7 @@ export function createSimulatedApi(parts: SimulatedParts, name: string): Tabraft
     ...createOperations(operationDeps(parts, name)),
     status,
     ready: status,
+    link: () => '', // A simulated cluster cannot be joined.
     startAnew: reject,
     check: { start: reject, finish: reject },
     // The page uses `cluster` only to put an ephemeral key, which the simulation does not support.

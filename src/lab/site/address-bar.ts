@@ -5,12 +5,14 @@
 
 const PARAMETER = 'view';
 
-/** Identifies the history entries created since a link was opened. They differ only in their view. */
+/** The state of the history entries created since a link was opened. They differ only in their view. */
 interface Visit {
   readonly id: number;
+  /** The secret fragment for which the address's fragment stands. Absent in the entries of 2.0.0 and earlier. */
+  readonly link?: string | undefined;
 }
 
-let visit: Visit | null = null;
+let visit: Visit = { id: 0 };
 /** The URL fragment that this page is currently using. */
 let fragment = '';
 
@@ -38,24 +40,33 @@ export function replaceView(view: string | null): void {
   history.replaceState(visit, '', location.origin + pathTo(view) + location.hash);
 }
 
-/** Changes the fragment without a reload. */
-export function replaceFragment(hash: string): void {
+/** The `link` that `replaceFragment` has stored in the current history entry, possibly before a reload. */
+export function hiddenLink(): string | undefined {
+  return visitOfEntry()?.link;
+}
+
+/**
+ * Changes the fragment without a reload. If `hash` stands for a fragment that must not be shown, pass that as `link`.
+ * The history entry then keeps it for as long as it keeps the address, even if the site's storage is full or cleared.
+ */
+export function replaceFragment(hash: string, link?: string): void {
   fragment = hash;
+  visit = { id: visit.id, link };
   history.replaceState(visit, '', location.origin + location.pathname + location.search + hash);
 }
 
 /** Calls `onMove` when Back or Forward changes the view. Opening a different link in this tab reloads the page. */
 export function followHistory(onMove: () => void): void {
   visit = visitOfEntry() ?? { id: Math.random() };
-  replaceFragment(location.hash);
+  replaceFragment(location.hash, visit.link);
   // Browsers also send this event when a link changes only the fragment.
   addEventListener('popstate', () => {
-    if (visitOfEntry()?.id !== visit?.id && location.hash !== fragment) {
+    if (visitOfEntry()?.id !== visit.id && location.hash !== fragment && location.hash !== visit.link) {
       location.reload();
       return;
     }
     // Keep the current fragment, because this history entry may name a cluster that the tab has since left.
-    replaceFragment(fragment);
+    replaceFragment(fragment, visit.link);
     onMove();
   });
 }

@@ -270,7 +270,10 @@ export const STORAGE_KEYS = {
 
   /** The tab's member. If lost, a reload may run another stored member. */
   labMember: define('sessionStorage', 'tab', () => 'tabraft.member'),
-  /** The secret of the cluster that the tab's next page creates. If lost, that page waits for other members instead. */
+  /**
+   * The secret of the cluster that the tab's next page creates. If lost, that page waits for other members instead. An
+   * old value is ignored once the catalog lists the cluster.
+   */
   labNewCluster: define('sessionStorage', 'tab', () => 'tabraft.founds'),
   /** The last known state of each node. If lost, the logs of unreachable nodes are unknown after a reload. */
   labLastSeen: define('sessionStorage', 'tab', () => 'tabraft.seen'),
@@ -282,19 +285,31 @@ export const STORAGE_KEYS = {
   labRunningTest: define('sessionStorage', 'tab', () => 'tabraft.interrupted-test'),
   /** The results of this tab's consistency tests. If lost, a reload erases them. */
   labTestResults: define('sessionStorage', 'tab', () => 'tabraft.test-results'),
-  /** Why a tab could not store the running check's history. If lost, the check omits the calls that threw for that reason. */
+  /**
+   * Why a tab could not store the running check's history, which is why this is not in IndexedDB. If lost or seen late,
+   * the check omits the calls that threw for that reason. An old value leaves the running check without a verdict.
+   */
   labCheckError: define('localStorage', 'site', () => 'tabraft.check-error'),
-  /** The keys of a member's writes with unknown outcomes. If lost, a check may blame the algorithm for such a write. */
+  /**
+   * The keys of a member's writes with unknown outcomes. If lost, a check may blame the algorithm for such a write. An old
+   * value does the same for the keys that it lacks, and a check that uses one of its extra keys has no verdict.
+   */
   labOpenWrites: define('localStorage', 'member', ofMember('open-writes')),
   /** A component's inputs. If lost, a reload resets them. */
   labInputs: define('sessionStorage', 'tab', (component: string) => `tabraft.typed.${component}`),
-  /** The chosen theme. `public/theme.js` reads it too. If lost, the page follows the system. */
+  /**
+   * The chosen theme. `public/theme.js` reads it too. If lost, the page follows the system. An old value restores the
+   * earlier theme.
+   */
   labTheme: define('localStorage', 'site', () => 'tabraft.theme'),
-  /** Whether the diagram shows details. If lost, it hides them. */
+  /** Whether the diagram shows details. If lost, it hides them. An old value restores the earlier choice. */
   labDetails: define('localStorage', 'site', () => 'tabraft.details'),
-  /** The lessons that were completed. If lost, they appear as new. */
+  /** The lessons that were completed. If lost, they appear as new. With an old value, the latest ones do. */
   labLessons: define('localStorage', 'site', () => 'tabraft.lessons'),
-  /** A completed step of the tour, or its verdict. If lost, that step appears unfinished. */
+  /**
+   * A completed step of the tour, or its verdict. If lost, that step appears unfinished. An old value shows the verdict of
+   * an earlier test of the same cluster.
+   */
   labTour: define(
     'localStorage',
     'site',

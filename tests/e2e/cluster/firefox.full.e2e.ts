@@ -139,7 +139,7 @@ test('Firefox and Chromium form one cluster, and each of them leads it', async (
 }) => {
   const [founder] = await openCluster(chromium, server.url, 1);
   if (founder === undefined) throw new Error('one tab');
-  const guests = await openFirefoxCluster(firefox, founder.page.url(), 2);
+  const guests = await openFirefoxCluster(firefox, await founder.link(), 2);
   const tabs: readonly ScriptedTab[] = [founder, ...guests];
   await expectWorkerChannels(tabs);
   const [guest] = guests;

@@ -88,7 +88,7 @@ test('separate browsers join by link, a fourth tab is a learner, and a duplicate
   if (home === undefined) throw new Error('three contexts');
   const founder = await Tab.open(home, server.url);
   await founder.ready();
-  const link = founder.page.url();
+  const link = await founder.link();
   expect(link).toMatch(/#c=[\w-]{22}$/);
   const tabs = [founder];
   for (const context of others) {

@@ -37,7 +37,7 @@ test('two tabs whose IP address changes can write again before ICE declares thei
   for (let opened = 0; opened < 2; opened += 1) {
     const tab = await Tab.open(await otherBrowser(), url, (page) => page.addInitScript(recordIceStates));
     await tab.ready();
-    url = tab.page.url();
+    url = await tab.link();
     tabs.push(tab);
   }
   for (const tab of tabs) await directTo(tab, 1);

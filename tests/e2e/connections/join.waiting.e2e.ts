@@ -104,7 +104,7 @@ test('a tab of another browser can leave permanently, or force recovery once its
   const [home] = await openCluster(browser, server.url, 1);
   if (home === undefined) throw new Error('one tab');
   const guests = await otherBrowser();
-  const [guest] = await openCluster(guests, home.page.url(), 1);
+  const [guest] = await openCluster(guests, await home.link(), 1);
   if (guest === undefined) throw new Error('one tab');
   for (const { page } of [home, guest]) {
     await openMembers(page);
@@ -118,7 +118,7 @@ test('a tab of another browser can leave permanently, or force recovery once its
   expect(await home.put('key', 'value')).toMatchObject({ outcome: 'ok' });
   await expect.poll(async () => (await home.status()).members).toHaveLength(1);
 
-  const again = await Tab.open(guests, home.page.url());
+  const again = await Tab.open(guests, await home.link());
   expect((await again.ready()).memberId).not.toBe(memberId);
   expect(await again.get('key')).toEqual({ outcome: 'ok', value: 'value' });
   await expect(again.page.evaluate(() => window.tabraft.startAnew())).rejects.toThrow('reaches a majority');

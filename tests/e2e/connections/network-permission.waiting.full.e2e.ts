@@ -48,7 +48,7 @@ for (const relay of [false, true]) {
 
       const first = await Tab.open(asked, `https://${NAME}:${port}/`);
       await first.ready();
-      const second = await Tab.open(rejected, first.page.url());
+      const second = await Tab.open(rejected, await first.link());
       const banners = [
         first.page.getByText('Allow this page to connect'),
         second.page.getByText('Local network access denied'),

@@ -67,7 +67,7 @@ testOfTwo('two browsers connect by codes, and all their tabs are one cluster', a
   await enter(first, await codeOf(third.page));
   for (const tab of [first, third]) await expect(connected(tab)).toBeVisible();
   await third.ready();
-  const fourth = await Tab.open(there, third.page.url());
+  const fourth = await Tab.open(there, await third.link());
   await fourth.ready();
 
   const tabs = [first, second, third, fourth];

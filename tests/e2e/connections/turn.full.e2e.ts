@@ -90,7 +90,7 @@ test('tabs on machines with no direct route connect through a remote coturn, one
       const context = await openWindow(await launchElsewhere(number, profile), { ignoreHTTPSErrors: true });
       const tab = await Tab.open(context, url, (page) => page.addInitScript(keepConnections));
       await tab.ready();
-      url = tab.page.url();
+      url = await tab.link();
       tabs.push(tab);
     }
     for (const [number, tab] of tabs.entries()) {

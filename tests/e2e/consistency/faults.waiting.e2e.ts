@@ -290,7 +290,7 @@ test('a tab of another browser receives fault rules that exceed the browser’s 
     for (let at = 0; at < rules; at += 1)
       await window.tabraft.faults.set({ id: `large-${at}`, kind: 'drop', from, to, probability: 0 });
   }, count);
-  const other = await Tab.openBehind(await otherBrowser(), first.page.url());
+  const other = await Tab.openBehind(await otherBrowser(), await first.link());
   await other.ready();
   await expect
     .poll(() => other.page.evaluate(async () => (await window.tabraft.faults.list()).length))

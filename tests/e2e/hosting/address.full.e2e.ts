@@ -31,7 +31,7 @@ test('tabs form a cluster under an nginx subpath with the documented configurati
     }
     await leader.show();
     await goTo(leader.page, 'Faults');
-    expect(leader.page.url()).toContain(`${site}/tabraft/?view=faults#c=`);
+    expect(leader.page.url()).toContain(`${site}/tabraft/?view=faults#cluster=`);
     await leader.reload();
     await expect(leader.page.getByRole('region', { name: 'Faults' })).toBeVisible();
   } finally {
@@ -84,7 +84,7 @@ test('pages on a static host can use a separate signaling server if it allows th
     // In different browsers, tabs find each other only by the signaling server.
     const first = await Tab.open(await visit(), `https://pages.test:${host.port}/${query}`);
     await first.ready();
-    const second = await Tab.open(await visit(), first.page.url());
+    const second = await Tab.open(await visit(), await first.link());
     await second.ready();
     expect(await second.put('greeting', 'hello')).toMatchObject({ outcome: 'ok' });
     expect(await first.get('greeting')).toMatchObject({ outcome: 'ok', value: 'hello' });

@@ -25,7 +25,7 @@ test('with the server stopped, three tabs reload, a fourth opens, and all read a
   const address = `${server.url}?heartbeatMs=120`;
   const fourth = await Tab.open(context, address);
   await expectToWork([...tabs, fourth]);
-  expect(fourth.page.url()).toMatch(new RegExp(`\\?heartbeatMs=120#c=`));
+  expect(fourth.page.url()).toMatch(new RegExp(`\\?heartbeatMs=120#cluster=`));
   expect(await fourth.get('before')).toEqual({ outcome: 'ok', value: 'kept' });
   await fourth.page.getByRole('button', { name: 'Signaling server offline' }).click();
   await fourth.page.locator('tabraft-status-mark').getByText('More', { exact: true }).click();

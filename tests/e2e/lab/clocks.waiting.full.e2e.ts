@@ -77,7 +77,7 @@ test('devices with different clocks, one of them in the wrong year, appear in on
   if (first === undefined) throw new Error('no tabs');
   const phone = await otherBrowser();
   await setDeviceClock(phone, 400 * 24 * HOUR_MS);
-  const other = await Tab.open(phone, first.page.url());
+  const other = await Tab.open(phone, await first.link());
   const { name } = await other.ready();
   await connectedTo(first, 2);
   for (const { page } of [first, other]) {

@@ -53,7 +53,7 @@ test('the stage identifies a browser without WebRTC, and Start over moves that b
   await first.ready();
   const other = await otherBrowser();
   await other.addInitScript(() => Reflect.deleteProperty(window, 'RTCPeerConnection'));
-  const second = await Tab.open(other, first.page.url());
+  const second = await Tab.open(other, await first.link());
   await first.show();
   await expect(first.page.locator('.remark')).toHaveText(
     'No WebRTC: disabled or unsupported in B’s browser.',

@@ -23,7 +23,7 @@ test('Back and Forward switch views without a reload, and a view’s URL opens o
   await expect(page).toHaveURL(address);
 
   await goTo(page, 'Invite');
-  await expect(page.getByRole('textbox', { name: 'Member link' })).toHaveValue(link);
+  await expect(page.getByRole('textbox', { name: 'Member link' })).toHaveValue(await tab.link());
   await button(page, 'QR code').click();
   await expect(page.getByRole('dialog')).toBeVisible();
   await page.goBack();

@@ -54,6 +54,10 @@ export class ScriptedTab {
     return this.page.evaluate(() => window.tabraft.status());
   }
 
+  async link(): Promise<string> {
+    return this.page.evaluate(() => window.tabraft.link());
+  }
+
   async put(key: string, value: string | null, timeoutMs?: number): ReturnType<Tabraft['raft']['put']> {
     return this.page.evaluate(
       ([k, v, ms]) => window.tabraft.raft.put(k, v, ms === undefined ? {} : { timeoutMs: ms }),

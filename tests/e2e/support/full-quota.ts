@@ -58,7 +58,7 @@ export const FULL_QUOTA_CASES = Object.entries(WAYS_TO_FILL).map(([way, fillDisk
       serviceWorkers: 'block',
     });
     try {
-      const full = await Tab.open(device, leader.page.url(), async (page) => {
+      const full = await Tab.open(device, await leader.link(), async (page) => {
         const quota = { origin: new URL(url).origin, quotaSize: 30e6 };
         await (await device.newCDPSession(page)).send('Storage.overrideQuotaForOrigin', quota);
       });

@@ -182,6 +182,7 @@ function isReady(deps: ReadyDeps): boolean {
 export interface ApiDeps extends RecorderDeps, Pick<ReadyDeps, 'view' | 'startedAt' | 'isCreating'> {
   readonly config: PageConfig;
   status(): Status;
+  link(): string;
   readonly data: SharedData<string>;
   restart(wipe: boolean): Promise<void>;
   startAnew(): Promise<void>;
@@ -217,6 +218,7 @@ export function createApi(deps: ApiDeps): Tabraft {
     }),
     ready: (timeoutMs) => untilReady({ ...deps, status }, timeoutMs ?? DEFAULT_READY_TIMEOUT_MS),
     status,
+    link: () => deps.link(),
     startAnew: async () => {
       const current = running(member());
       await current.refresh();
