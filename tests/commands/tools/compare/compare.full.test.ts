@@ -10,9 +10,9 @@ import { RELEASE_COMMITS } from '../../../support/releases.ts';
 
 const RELEASE = RELEASE_COMMITS['2.0.0'];
 
-/** Commits the last release with slower elections. The commit is on no branch, and is the same in every run. */
-function commitSlowElections(indexFile: string): string {
-  const path = 'src/shared/config/node-config.ts';
+/** Commits the last release with a delay in each write. The commit is on no branch, and is the same in every run. */
+function commitSlowWrites(indexFile: string): string {
+  const path = 'src/tab/data/writes/shared-data.ts';
   const identity = { NAME: 'test', EMAIL: 'test@example.org', DATE: '2000-01-01T00:00:00Z' };
   const env: NodeJS.ProcessEnv = { ...process.env, GIT_INDEX_FILE: indexFile };
   for (const [name, value] of Object.entries(identity))
@@ -20,11 +20,15 @@ function commitSlowElections(indexFile: string): string {
   const git = (args: string[], input = ''): string =>
     execFileSync('git', args, { cwd: ROOT, env, input, encoding: 'utf8' }).trim();
 
-  const source = git(['show', `${RELEASE}:${path}`]).replace('[1000, 2000]', '[4000, 8000]');
+  const delay = 'await new Promise((done) => this.deps.platform.clock.after(1000, done));';
+  const source = git(['show', `${RELEASE}:${path}`]).replace(
+    'const result = await this.calls.write(',
+    `${delay} $&`,
+  );
   const blob = git(['hash-object', '-w', '--stdin'], source);
   git(['read-tree', RELEASE]);
   git(['update-index', '--cacheinfo', `100644,${blob},${path}`]);
-  return git(['commit-tree', '-p', RELEASE, '-m', 'Slow down elections', git(['write-tree'])]);
+  return git(['commit-tree', '-p', RELEASE, '-m', 'Slow down writes', git(['write-tree'])]);
 }
 
 describe.skipIf(!hasReleases())('npm run compare', { timeout: 3_600_000 }, () => {
@@ -46,9 +50,9 @@ describe.skipIf(!hasReleases())('npm run compare', { timeout: 3_600_000 }, () =>
   });
 
   it('reports a regression', async ({ signal }) => {
-    const candidate = commitSlowElections(join(cache, 'index'));
-    const { status, text } = await compare(signal, '--candidate', candidate, 'light/three/leader-closes');
-    expect(text).toContain('light/three/leader-closes: worse');
+    const candidate = commitSlowWrites(join(cache, 'index'));
+    const { status, text } = await compare(signal, '--candidate', candidate, 'light/two/calm');
+    expect(text).toContain('light/two/calm: worse');
     expect(status).toBe(1);
   });
 
