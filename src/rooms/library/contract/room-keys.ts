@@ -5,11 +5,7 @@ import { GUESTS, TRANSIENT } from '../../../core/kv/reserved.ts';
 /** The cluster's `GuestKeys`. The first invitation creates them. */
 export const GUEST_KEYS_KEY = `${GUESTS}door`;
 
-/**
- * Returns the value of `GUEST_KEYS_KEY` without its `stamp`, which each update of an invitation changes. A member that
- * is too old to notice updates can still get the log from a tab of 1.0.0. It disconnects its guests when this value
- * changes, and so applies the new terms.
- */
+/** Returns the value of `GUEST_KEYS_KEY` without the `stamp` that releases up to 2.0.0 change with each update. */
 export function keyPairIn(value: string): string {
   return value.replace(/,"stamp":\d+/, '');
 }

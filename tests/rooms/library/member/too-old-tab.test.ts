@@ -69,6 +69,20 @@ describe.runIf(hasReleases())('a member of 1.0.0', () => {
   );
 
   it(
+    'does not disturb the links between the other members',
+    inTabs(async (tabs) => {
+      const [a, b] = await tabs.gather('ab');
+      await tabs.open(new ReleaseTab(code, tabs));
+      await tabs.sleep(10_000);
+      await b.cluster.put('k', 'v');
+      expect((await a.cluster.diagnose()).links.map(({ state }) => state).sort()).toEqual([
+        'connected',
+        'failed',
+      ]);
+    }),
+  );
+
+  it(
     'casts no vote, and neither side is advised to start anew',
     inTabs(async (tabs) => {
       const [a, b, c] = await tabs.gather('abc');

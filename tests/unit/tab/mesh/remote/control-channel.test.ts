@@ -134,6 +134,14 @@ it('ignores everything that follows the greeting of a page that is too old', () 
   expect([channel.isTooOld, channel.memberId, received]).toEqual([true, null, []]);
 });
 
+it('forgets the greeting of a page whose node turns out to be too old', () => {
+  const { channel, circuit } = createEnd('a');
+  channel.onText(circuit, JSON.stringify(channel.hello));
+  expect(channel.memberId).not.toBeNull();
+  channel.refuse();
+  expect([channel.isTooOld, channel.memberId]).toEqual([true, null]);
+});
+
 describe('a large message', () => {
   const topic = (name: string, body = '') => ({ type: 'topic', topic: name, body, lossy: false });
   const large = topic('one', `x${'🙂'.repeat(100_000)}`);
