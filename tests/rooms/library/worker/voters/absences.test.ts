@@ -93,6 +93,24 @@ it('a delayed request does not drop a later absence, and is made again', async (
   expect(rig.listed).toBe('Y');
 });
 
+it('a request that was applied in vain is not evaluated again', async () => {
+  const rig = new Rig();
+  rig.evict(ids('X'));
+  rig.apply();
+  rig.announce('B', { stored: ids('BX') });
+  rig.absences.review();
+  rig.evict(ids('Y'));
+  rig.commit();
+  rig.appendRequested();
+  rig.apply();
+  rig.announce('B', { stored: ids('BY') });
+  rig.answer('ok');
+  await rig.pass(10);
+  rig.appendRequested();
+  rig.apply();
+  expect([rig.listed, rig.absences.isEmpty]).toEqual(['X', false]);
+});
+
 it('a failed request is repeated after a second', async () => {
   const rig = new Rig();
   rig.announce('B', { stored: ids('BX') });

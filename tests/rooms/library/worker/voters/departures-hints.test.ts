@@ -1,6 +1,7 @@
 import { describe, expect, it, vi } from 'vitest';
 import type { VotingPolicy } from '../../../../../src/core/session/voting.ts';
 import type { TabAnnouncement } from '../../../../../src/rooms/library/contract/room-contract.ts';
+import { ABSENT_KEY } from '../../../../../src/rooms/library/contract/room-keys.ts';
 import { Departures } from '../../../../../src/rooms/library/worker/voters/departures.ts';
 import { memberLock } from '../../../../../src/node/platform/claim.ts';
 import { configuration, id } from '../../../../support/core-cluster.ts';
@@ -9,6 +10,7 @@ import { ids, STAYS, VotingNode, watch } from '../../../../support/voting-node.t
 class Rig extends VotingNode {
   /** The members in A's browser. Only A runs. */
   stored = 'A';
+  readonly values = new Map<string, string>();
   readonly hurry = vi.fn();
   readonly onChange = vi.fn();
   readonly list = vi.fn(() => Promise.resolve().then(() => ids(this.stored)));
@@ -23,7 +25,7 @@ class Rig extends VotingNode {
     core: {
       raft: this.raft,
       machine: this.machine,
-      values: { get: () => null, revision: 0, isOwner: () => true },
+      values: { get: (key: string) => this.values.get(key) ?? null, revision: 0, isOwner: () => true },
       driver: { request: this.request, hurry: this.hurry, idleIndex: 7, isBetweenTurns: true },
     },
     pinger: this.pinger,
@@ -324,3 +326,22 @@ describe('a handover', () => {
     expect(rig.departures.onProgress(id('B'), 0)).toBe(true);
   });
 });
+
+it.each(['the list is applied', 'its new member is committed'])(
+  'an absent browser whose announcement came early is taken off the list once %s',
+  (last) => {
+    const rig = new Rig('B', 'A', 'B');
+    const list = (): unknown => rig.values.set(ABSENT_KEY, `cluster ${id('X')}`);
+    const admit = (): void => {
+      rig.reconfigure('B', 'AC');
+      rig.commit();
+    };
+    rig.hear('C', { stored: ids('CX') });
+    const counts = (last === 'the list is applied' ? [admit, list] : [list, admit]).map((step) => {
+      step();
+      rig.departures.onTurn();
+      return rig.requests.length;
+    });
+    expect(counts).toEqual([0, 1]);
+  },
+);
