@@ -68,6 +68,25 @@ test.each([50_000, 90_000])('an outage of %i ms does not count against the turn'
   await network.verify();
 });
 
+test('the clock ends with the game', async () => {
+  const network = createTestNetwork({ seed: 1 });
+  const [host, guest] = await network.openTabs(2, OPTIONS);
+  const ada = show(host, 'Ada');
+  const bob = show(guest, 'Bob');
+  await network.until(() => bob.queryByText(/^Watching: .*Ada/));
+  fireEvent.click(ada.getByText('Play Red'));
+  fireEvent.click(bob.getByText('Play Yellow'));
+  for (const player of [ada, bob, ada, bob, ada, bob, ada]) {
+    await network.sleep(500);
+    fireEvent.click(player.getByLabelText(player === ada ? 'Column 1' : 'Column 2'));
+  }
+  await network.sleep(5000);
+  expect([bob.getByRole('status').textContent, bob.getByRole('timer').textContent]).toEqual([
+    'Red wins!',
+    '',
+  ]);
+});
+
 test('a player leaves the room only after agreeing', async () => {
   const network = createTestNetwork({ seed: 1 });
   const [, guest] = await network.openTabs(2, OPTIONS);
