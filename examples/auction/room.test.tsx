@@ -125,6 +125,7 @@ test('a bidder is told that a bid has timed out, and then that it has arrived af
   expect(bidder.getByRole('status').textContent).toBe('Your bid of $900 for lot 1 may not have arrived.');
   await hostBrowser.wake();
   await network.until(() => bidder.queryByText('Sold to Eve for $900'), { timeoutMs: 30_000 });
+  await network.sleep(1000);
   expect(bidder.getByRole('status').textContent).toBe('You have bid $900 for lot 1.');
 });
 

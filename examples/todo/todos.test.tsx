@@ -98,6 +98,22 @@ test.each([8000, 35_000])('the last click wins after an outage of %i ms', async 
   ]);
 });
 
+test('a click while a waiting change is being saved replaces it', async () => {
+  const { network, ada, bob, page, stored } = await openList();
+  const toggle = () => fireEvent.click(page.getAllByLabelText('Toggle Todo')[0] as Element);
+  await ada.browser.sleep();
+  toggle();
+  await network.sleep(40_000);
+  await network.delay(200);
+  await ada.browser.wake();
+  await network.until(() => bob.cluster.status.hasQuorum);
+  await network.sleep(50);
+  expect(page.getByLabelText('Unsaved todos').textContent).toContain('Completed');
+  toggle();
+  await network.until(() => page.queryByText('Saved'));
+  expect(await stored()).toMatchObject([{ title: 'milk', completed: false }, { title: 'tea' }]);
+});
+
 test('a waiting tick does not bring back a todo that another person has deleted', async () => {
   const { network, ada, bob, page, stored } = await openList();
   await network.isolate(bob);
