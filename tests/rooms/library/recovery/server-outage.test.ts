@@ -66,6 +66,10 @@ it(
     tabs.links.startServer();
     await tabs.sleep(12_000);
     expect(other.cluster.status.advice).toBe('start-anew');
+    // A proxy that cuts the socket later is no outage, so the tab does not wait for the others again.
+    tabs.links.reset(other.tab.page, 'server');
+    await tabs.sleep(1000);
+    expect(other.cluster.status.advice).toBe('start-anew');
   }),
 );
 

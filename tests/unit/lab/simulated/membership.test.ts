@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { SimulatedController } from '../../../../src/lab/simulated/controller.ts';
 import { nameOf } from '../../../../src/sim/world/world.ts';
-import { elected } from './support.ts';
+import { elected, responseOf, runFor } from './support.ts';
 
 const nodesOf = ({ player }: SimulatedController) => player.run.world.members();
 
@@ -18,9 +18,11 @@ async function atOnce<T>(controller: SimulatedController, call: Promise<T>): Pro
 
 test('in the simulated lab, a removal succeeds only once no member needs the former voters', async () => {
   const controller = await elected();
-  const leader = nodesOf(controller).find(({ raft }) => raft.role === 'leader') ?? expect.unreachable();
-  const result = await atOnce(controller, controller.api.raft.removeMember(nameOf(leader.id)));
+  // A makes the calls. As the leader, it learns of a commit before any other node does.
+  await responseOf(controller, controller.api.raft.transferLeadership('A'));
+  await runFor(controller, 500);
+  const result = await atOnce(controller, controller.api.raft.removeMember('A'));
   expect(result.outcome).toBe('ok');
-  const others = nodesOf(controller).filter(({ id }) => id !== leader.id);
+  const others = nodesOf(controller).filter(({ id }) => nameOf(id) !== 'A');
   expect(others.map(({ raft }) => raft.configurations.at(-1)?.configuration.outgoing)).toEqual([null, null]);
 });
