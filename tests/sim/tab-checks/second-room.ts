@@ -47,6 +47,8 @@ export class SecondRoom {
     storage.addSecondRoom(clusterId, disks);
     storage.rollbacks = [...storage.rollbacks.filter(({ id }) => !this.owns(id)), ...rollbacks];
     for (const [key, value] of localStorage) browser.localStorage.set(key, value);
+    // The room was stored long ago, so no crash can undo that.
+    browser.localStorage.save();
     browser.selfIds.set(clusterId, selfId);
     const others = browser.catalogOf(this.app).filter(({ secret }) => !this.owns(secret));
     browser.setCatalog(this.app, [...others, catalogEntry]);

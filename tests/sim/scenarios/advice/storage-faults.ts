@@ -5,6 +5,7 @@ export const STORAGE_FAULTS = [
   'crash after a save',
   'full disk at a save',
   'hints lost',
+  'browser killed',
 ] as const;
 
 /** Deletes random keys from every `localStorage` and `sessionStorage`, where the library stores its hints. */

@@ -19,6 +19,7 @@ export const MUST_HAPPEN_TO_COPIES = [
   'with a snapshot',
   'without a snapshot',
   'closed after a write',
+  'browser killed',
   'others open',
   'others closed',
   'fork reported',

@@ -1,4 +1,6 @@
 import { ClusterError, type Cluster, type Quorum } from '../../../../src/rooms/library/index.ts';
+import { createRandom, mixSeed, nextFraction, type Random } from '../../../../src/core/common/random.ts';
+import { MAX_UNSAVED_MS } from '../../../../src/rooms/simulated-browser/device/web-storage.ts';
 import { APP_DEFAULTS } from '../../../../src/shared/config/node-config.ts';
 import type { Replica } from '../../../../src/node/replica/replica.ts';
 import { describeShape, type RoomShape } from '../room-shape.ts';
@@ -20,6 +22,7 @@ const PEOPLE = ['Ada', 'Bob', 'Cleo', 'Dan', 'Eve', 'Finn'];
 const OWN_SIZES = [1, 2, 2, 3, 3, 3, 4, 4, 5, 6];
 const ROUND_TRIPS_MS = [4, 20, 20, 60, 60, 200, 500, 1000];
 const POLL_MS = 50;
+const MAX_STORAGE_LAG_MS = 200;
 /** How long a status may give `election` as an outage's cause, in multiples of the shortest election timeout. */
 const ELECTION_TIMEOUTS = 7;
 export const APP = 'days';
@@ -63,6 +66,8 @@ export class DayRoom extends SeededRoom {
   /** The invitations of all clusters that any tab has been in. */
   readonly #invitations = new Set<string>();
   #count = 0;
+  /** Draws the faults of Web Storage. Null in a room whose disks are trusted. */
+  readonly #storageRandom: Random | null;
 
   /** `trustsDisks`: no disk is restored or copied, so no node may raise an alarm. */
   constructor(
@@ -80,11 +85,13 @@ export class DayRoom extends SeededRoom {
     this.roundTripMs = this.pick(roundTripsMs);
     this.timeoutMs = Math.max(1000, 8 * this.roundTripMs);
     const diskMs: DurationRange = [1, this.draw([2, 30])];
+    this.#storageRandom = trustsDisks ? null : createRandom(mixSeed(seed, 'web storage'));
     const votes = new Map<string, VoteChecks>();
     this.network = new TabNetwork({
       seed,
       ...drawLimits(seed, APP_DEFAULTS, this.#limits(trustsDisks)),
       diskMs,
+      storageLagMs: this.#drawStorageMs(MAX_STORAGE_LAG_MS),
       networkMs: [hasUnevenLinks(seed) ? 1 : Math.round(0.4 * this.roundTripMs), this.roundTripMs / 2],
       hasUnevenLinks: hasUnevenLinks(seed),
       onReplica: (replica, worker, clusterId, browser) => {
@@ -200,6 +207,17 @@ export class DayRoom extends SeededRoom {
     person.closedTabs.push(tab);
     if (saysGoodbye) tab.closeWithGoodbye();
     else tab.crash();
+    // The browser may be killed with its last tab, or right after that tab has closed.
+    const lostMs = person.visits.length === 0 ? this.#drawStorageMs(MAX_UNSAVED_MS) : 0;
+    if (lostMs === 0) return;
+    this.referee.note('browser killed', `${person.name} loses ${lostMs} ms of Web Storage`);
+    person.browser.onKilled(lostMs);
+  }
+
+  /** Returns 0 in half of the calls. Otherwise, short durations are the most likely. */
+  #drawStorageMs(maxMs: number): number {
+    const fraction = this.#storageRandom === null ? 0 : 2 * nextFraction(this.#storageRandom) - 1;
+    return Math.round(maxMs * Math.max(0, fraction) ** 2);
   }
 
   /** Writes a new key. Returns its revision, or null if the write has not succeeded. */
