@@ -76,6 +76,18 @@ test.each([
   expect(warn).toHaveBeenCalledTimes(calls);
 });
 
+test('the redirect of a room that was in use is undone if it has a later write', async () => {
+  const { catalog, platform, discard, compare } = comparing();
+  const examined = [{ clusterId: 'old', member: 'closed', seenIndex: 0, wasInUse: true }];
+  catalog.list.mockResolvedValue([{ ...roomOf(OLD), successor: OWN, examined }]);
+  discard.mockResolvedValueOnce('diverged').mockImplementationOnce(() => {
+    platform.rollbacks.entries = [entryOf('a', 'old')];
+    return Promise.resolve('discarded');
+  });
+  await compare();
+  expect(catalog.undoRedirect).toHaveBeenCalledExactlyOnceWith(OLD);
+});
+
 test('missing writes are saved in this room’s rollbacks, with one warning', async () => {
   const { platform, warn, compare } = comparing();
   platform.rollbacks.entries = [entryOf('a', 'old'), entryOf('b', 'own'), entryOf('c', 'unrelated')];

@@ -7,7 +7,7 @@ import { writeHints } from '../../../../src/rooms/library/member/revocation-hint
 import { repeatRevocations } from '../../../../src/rooms/library/recovery/repeat-revocations.ts';
 import type { ItemView } from '../../../../src/node/contract/item-view.ts';
 import { entryOf } from '../rollbacks/support.ts';
-import { OLD } from '../successors/support.ts';
+import { OLD, TWIN } from '../successors/support.ts';
 import { fakeTab, type Arrange } from './support.ts';
 
 const A = invitationKeyOf('a');
@@ -83,6 +83,13 @@ test('unreadable records are reported, and do not prevent the revocations in loc
   seeRevoked('old', A);
   await expect(repeat()).rejects.toThrow('Unreadable.');
   expect(data.commit.mock.lastCall?.[0]).toEqual(revocationOf(A));
+});
+
+test('a room that was never restored ignores the revocations of an unrelated room', async () => {
+  const { catalog, seeRevoked, repeat } = roomWith(itemOf(A));
+  catalog.list.mockResolvedValue([{ secret: TWIN, openedAt: 0 }]);
+  seeRevoked('twin', A);
+  expect(await repeat()).toEqual([]);
 });
 
 test('an unreadable catalog does not prevent a revocation', async () => {

@@ -163,3 +163,42 @@ it(
     expect(await cluster.invitations()).toMatchObject([{ name: 'shared' }]);
   }),
 );
+
+it(
+  'a revocation is durable when it resolves',
+  inTabs(async (tabs) => {
+    const { ada, from } = await createRoom(tabs);
+    await ada.cluster.revoke(await ada.cluster.invite({ name: 'leaked', read: [''] }));
+    ada.tab.crash();
+    ada.tab.browser.onKilled(500);
+    const { cluster } = await restore(tabs, from, ada.tab.browser);
+    expect(await cluster.invitations()).toMatchObject([{ name: 'shared' }]);
+  }),
+);
+
+it(
+  'an update is durable when it resolves',
+  inTabs(async (tabs) => {
+    const { ada, from } = await createRoom(tabs);
+    await ada.cluster.invite({ name: 'shared', read: ['menu/'], update: true });
+    ada.tab.crash();
+    ada.tab.browser.onKilled(500);
+    const { cluster } = await restore(tabs, from, ada.tab.browser);
+    expect(await cluster.invitations()).toMatchObject([{ name: 'leaked' }, { read: ['menu/'] }]);
+  }),
+);
+
+it(
+  'a trial’s revocations do not flow back through a browser that has only joined the trial',
+  inTabs(async (tabs) => {
+    const { ada, bob, from } = await createRoom(tabs);
+    for (const { tab } of [ada, bob]) tab.closeWithGoodbye();
+    bob.tab.browser.epochMs = ada.tab.browser.epochMs + 60_000;
+    const original = await restore(tabs, from, ada.tab.browser);
+    const trial = await restore(tabs, from, bob.tab.browser);
+    const cleo = await join(tabs, trial.cluster);
+    await restrict(cleo.cluster);
+    await join(tabs, original.cluster, cleo.tab.browser);
+    expect(await original.cluster.invitations()).toMatchObject(UNRESTRICTED);
+  }),
+);

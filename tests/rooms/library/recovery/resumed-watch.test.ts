@@ -1,5 +1,6 @@
 import { expect, it, vi } from 'vitest';
 import type { Cluster } from '../../../../src/rooms/library/index.ts';
+import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import { replicaOf } from '../../../support/resting-room.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
@@ -123,13 +124,20 @@ it.each(['its link', 'joinOtherSide'])(
 
 it.each([
   ['two seconds after a write', (tabs: SimTabs) => tabs.sleep(2000)],
+  [
+    'just after its tab has closed',
+    (tabs: SimTabs, _: Cluster, tab: SimTab) => {
+      tab.sayGoodbye();
+      return tabs.sleep(100);
+    },
+  ],
   ['just after it has closed the room', (_: SimTabs, room: Cluster) => room.close()],
 ])('a watch restarts in a sibling successor although the browser was killed %s', (_, finish) =>
   inTabs(async (tabs) => {
     let saved = 0;
     const { ada, bob } = await createTwins(tabs, async ({ tab, cluster }) => {
       saved = await write(cluster, 5);
-      await finish(tabs, cluster);
+      await finish(tabs, cluster, tab);
       tab.crash();
       tab.browser.onKilled(5000);
     });

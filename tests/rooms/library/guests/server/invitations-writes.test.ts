@@ -182,6 +182,13 @@ describe('revoke', () => {
     expect(channels.grantsRevision()).toBe(data.revision);
   });
 
+  test('is recorded for the room to which the tab has moved', async () => {
+    const { known, server, invitations, link } = await withInvitation();
+    Object.assign(server.tab.supervisor.keys, { clusterId: 'successor' });
+    await invitations.revoke(link, undefined);
+    expect((await known()).keys).toEqual([keyOf(link)]);
+  });
+
   test('remembers nothing for an unknown invitation', async () => {
     const { known, invitations } = await withInvitation();
     expect(await invitations.revoke(digestOf('unknown'), {})).toBe(false);
