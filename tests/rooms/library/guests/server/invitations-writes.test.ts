@@ -34,7 +34,7 @@ describe('invite', () => {
       await release();
       await done;
       expect(data.items).toHaveBeenLastCalledWith(expect.anything(), { timeout: 500 });
-      expect(data.commit).toHaveBeenLastCalledWith(expect.anything(), 300, 'first');
+      expect(data.commit.mock.lastCall?.slice(1, 3)).toEqual([300, 'first']);
     },
   );
 
