@@ -11,14 +11,14 @@ import { UnlistedRooms } from '../member/unlisted-rooms.ts';
 import { keeperHook } from '../open/keeper-hook.ts';
 import type { ClusterKeys } from '../../../tab/net/secret.ts';
 import type { RunOptions } from '../../../tab/supervisor/node-handle.ts';
-import { lastSuccessor, type CatalogEntry } from '../../../tab/supervisor/platform.ts';
-import { Lineage } from '../successors/lineage.ts';
+import type { CatalogEntry } from '../../../tab/supervisor/platform.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
 import { announceAndWait, noticeOf } from './deletion-notices.ts';
 import { DeletionRequests, type DeletionRequest, type RecordedDeletion } from './deletion-requests.ts';
 import { DeletionStates, mayErase } from './deletion-states.ts';
+import { idsOf, RoomFamilies, type Family } from './room-families.ts';
 import { RoomEraser } from './room-eraser.ts';
-import { catalogOf, currentRooms, isHidden, keysOf, type Room } from './rooms.ts';
+import { catalogOf, currentRooms, type Room } from './rooms.ts';
 import { TabRoom } from './tab-room.ts';
 
 /** How many rooms a page hands over at once. Each replica needs a worker, with the room's whole state in memory. */
@@ -32,13 +32,6 @@ const REPEAT_ONLINE =
 const BLOCKED = 'Another tab of this browser is not responding.';
 const REPEAT =
   'Close the site’s other tabs, and repeat the call with the options of openCluster, or pass force: true.';
-
-/** A room with its predecessors, which also contain its data and can reveal its secret. Only `head` is handed over. */
-interface Family {
-  readonly head: Room;
-  /** Ends with `head`. */
-  readonly rooms: readonly Room[];
-}
 
 /**
  * Deletes an app's rooms from this browser in three steps: it *records* the request in the task of the call, *hides* the
@@ -60,11 +53,12 @@ export class RoomDeletion {
   readonly eraser: RoomEraser;
   readonly requests: DeletionRequests;
   readonly states: DeletionStates;
+  readonly #families: RoomFamilies;
   /** The requests that `hideRequested` has carried out, but could not end because the disk is full. */
   unconsumed: readonly DeletionRequest[] = [];
   /**
    * A keeper's browser hands over only through `leave()`. With its vote, the members would go on writing to a room whose
-   * link has leaked, or that a restore has replaced. A flag in the request would not do, because a crash can lose it.
+   * link has leaked, or that a restore has replaced.
    */
   readonly #mayHandOver = keeperHook() === undefined;
 
@@ -78,6 +72,7 @@ export class RoomDeletion {
     this.eraser = new RoomEraser(platform, app, this.locks);
     this.requests = new DeletionRequests(platform, app);
     this.states = new DeletionStates(platform, app);
+    this.#families = new RoomFamilies(platform, app, this.states, this.eraser);
   }
 
   /** Implements `deleteCluster` and `deleteAllClusters`. */
@@ -110,7 +105,7 @@ export class RoomDeletion {
       if (await requests.consume(carriedOut)) carriedOut = [];
       if (families.length === 0 && given.secret !== null)
         throw new TypeError('deleteCluster: invitation and roomId name different clusters');
-      const strays = given.secret === null ? [] : await this.#strayRooms();
+      const strays = given.secret === null ? [] : await this.#families.strays();
       return [families, strays, await locks.lock(idsOf(families))];
     };
     const [families, strays, release] = await hiding.then(lockRooms).finally(async () => (await locking)());
@@ -121,7 +116,7 @@ export class RoomDeletion {
       if (carriedOut.length > 0) await requests.consume(carriedOut);
     }
     if (strays.length === 0 || (await currentRooms(platform, app)).length > 0) return;
-    for (const room of strays) await this.eraser.eraseIf(room, () => this.#isAbandoned(room));
+    for (const room of strays) await this.eraser.eraseIf(room, () => this.#families.isAbandoned(room));
   }
 
   /**
@@ -155,9 +150,9 @@ export class RoomDeletion {
   async resume(): Promise<ClusterKeys[]> {
     const known = await catalogOf(this.platform, this.app);
     const hidden = known.flatMap(({ secret, successor }) => (successor === secret ? secret : []));
-    const unlisted = await this.#withState(await this.#unlistedRooms(), true);
+    const unlisted = await this.#families.withState(await this.#families.unlisted(), true);
     const kept: ClusterKeys[] = [];
-    for (const { head } of await this.#familiesOf(hidden, known, unlisted)) {
+    for (const { head } of await this.#families.of(hidden, known, unlisted)) {
       const isDue = (await this.states.of(head)) !== 'kept';
       // A failure leaves the room hidden, and the next request reports it.
       if (isDue && !(await this.locks.isDeleting((id) => id === head.clusterId)))
@@ -178,7 +173,7 @@ export class RoomDeletion {
   /** Before a link opens a room, finishes its deletion. If the browser must keep the room, it is listed again. */
   async reopen(keys: ClusterKeys, isWanted: () => boolean): Promise<void> {
     const { platform, app } = this;
-    const family = await this.#hiddenFamilyOf(keys);
+    const family = await this.#families.hidden(keys);
     if (family === null) return;
     const { head, rooms } = family;
     if ((await this.states.of(head)) !== 'kept') await this.finishIfHidden(head).catch(() => undefined);
@@ -191,7 +186,7 @@ export class RoomDeletion {
 
   /** Whether the browser has deleted the room, or is deleting it. */
   async isDeleted(keys: ClusterKeys, records: AppRecords): Promise<boolean> {
-    if ((await this.#hiddenFamilyOf(keys)) !== null) return true;
+    if ((await this.#families.hidden(keys)) !== null) return true;
     const known = await catalogOf(this.platform, this.app);
     return (
       known.every(({ secret }) => secret !== keys.secret) && this.eraser.isErased(records, keys.clusterId)
@@ -206,7 +201,7 @@ export class RoomDeletion {
     const { clusterId } = keys;
     await this.eraser.whileHandingOver(clusterId, async () => {
       await this.hideRequested();
-      const isDue = (await this.#hiddenFamilyOf(keys)) !== null;
+      const isDue = (await this.#families.hidden(keys)) !== null;
       // The status of a run without a worker is outdated, because another worker may have run its member since.
       if (!this.#mayHandOver || !run.hasNode || (!isDue && run.status?.hasQuorum !== true)) return;
       const verdict = await giveUp([run], await this.platform.listReplicas(clusterId));
@@ -216,13 +211,13 @@ export class RoomDeletion {
 
   /** Finishes the room's deletion. Resolves with false if it is not being deleted. */
   async finishIfHidden(room: Room): Promise<boolean> {
-    const found = await this.#hiddenFamilyOf(room);
+    const found = await this.#families.hidden(room);
     if (found === null) return false;
     const ids = idsOf([found]);
     return this.locks.whileDeleting(ids, async () => {
       // A page that is revealing the room counts as open, so look again after the wait.
-      if ((await this.#hiddenFamilyOf(room)) !== null) await this.#untilClosed(found);
-      const family = await this.#hiddenFamilyOf(room);
+      if ((await this.#families.hidden(room)) !== null) await this.#untilClosed(found);
+      const family = await this.#families.hidden(room);
       if (family === null) return false;
       await this.#finish({ ...family, rooms: family.rooms.filter((each) => ids.includes(each.clusterId)) });
       return true;
@@ -235,11 +230,11 @@ export class RoomDeletion {
     const { secret, roomId, force } = request;
     const isVoid = secret !== null && roomId !== undefined && roomId !== (await platform.roomIdOf(secret));
     // A room goes from unlisted to pending and then listed, so reading in that order cannot miss it.
-    const unlisted = secret === null ? await this.#unlistedRooms() : [];
+    const unlisted = secret === null ? await this.#families.unlisted() : [];
     const pending = new PendingRooms(platform, app).secrets;
     const known = await catalogOf(platform, app);
     const secrets = secret === null ? [...pending, ...known.map((entry) => entry.secret)] : [secret];
-    const found = isVoid ? [] : await this.#familiesOf(secrets, known, unlisted);
+    const found = isVoid ? [] : await this.#families.of(secrets, known, unlisted);
     const user = secret === null && found.length > 0 ? await this.#leavingUser(request) : undefined;
     const families: Family[] = [];
     for (const family of found) {
@@ -341,7 +336,7 @@ export class RoomDeletion {
         : (await states.of(head)) === null;
     this.locks.assertHeld();
     if (!isSpare && !(await isDecided()) && (await platform.hasReplica(clusterId))) {
-      const copy = (await this.#hiddenFamilyOf(head)) === null ? NOT_HIDDEN : HIDDEN;
+      const copy = (await this.#families.hidden(head)) === null ? NOT_HIDDEN : HIDDEN;
       throw new ClusterError('not-handed-over', 'failed', `${STILL_NEEDED} ${copy} ${REPEAT_ONLINE}`);
     }
     await this.eraser.erase(rooms);
@@ -380,98 +375,6 @@ export class RoomDeletion {
   async #untilClosed({ rooms }: Family): Promise<void> {
     await Promise.all(rooms.map(({ clusterId }) => this.eraser.untilClosed(clusterId)));
   }
-
-  /** Returns the room's family if that is being deleted. The state counts only for a room outside the catalog. */
-  async #hiddenFamilyOf(room: Room): Promise<Family | null> {
-    const { platform, app } = this;
-    const known = await catalogOf(platform, app);
-    const hasState = async (each: Room): Promise<boolean> => (await this.states.of(each)) !== null;
-    const isKnown = (each: Room): boolean =>
-      'secret' in each && known.some(({ secret }) => secret === each.secret);
-    if (!('secret' in room)) {
-      const listed = await keysOf(
-        platform,
-        app,
-        known.map(({ secret }) => secret),
-      );
-      const isListed = listed.some(({ clusterId }) => clusterId === room.clusterId);
-      return !isListed && (await hasState(room)) ? { head: room, rooms: [room] } : null;
-    }
-    if (!isHidden(known, room.secret) && (isKnown(room) || !(await hasState(room)))) return null;
-    const { head, rooms } = await this.#familyOf(room.secret, known);
-    // A link may have opened one of the unlisted relatives since the request.
-    const marked = await this.#withState(rooms, true);
-    return { head, rooms: rooms.filter((each) => isKnown(each) || marked.includes(each)) };
-  }
-
-  /** Returns the families of `secrets`, and one for each `unlisted` room that belongs to none of them. */
-  async #familiesOf(
-    secrets: readonly string[],
-    known: readonly CatalogEntry[],
-    unlisted: readonly Room[],
-  ): Promise<Family[]> {
-    const heads = new Set(secrets.map((secret) => lastSuccessor(known, secret)));
-    const families = await Promise.all([...heads].map((secret) => this.#familyOf(secret, known)));
-    const others = unlisted.filter(({ clusterId }) => !idsOf(families).includes(clusterId));
-    return [...families, ...others.map((head) => ({ head, rooms: [head] }))];
-  }
-
-  async #familyOf(secret: string, known: readonly CatalogEntry[]): Promise<Family> {
-    const { platform, app } = this;
-    const head = await platform.deriveKeys(lastSuccessor(known, secret), app);
-    const secrets = known.map((entry) => entry.secret);
-    const earlier = secrets.filter(
-      (each) => each !== head.secret && lastSuccessor(known, each) === head.secret,
-    );
-    const predecessors = await keysOf(platform, app, earlier);
-    // Also delete successors that are recorded only in `localStorage`. An interrupted `startAnew` can store a replica
-    // without adding its room to the catalog. `Lineage` lists such a room as `successor`, or as `fork` if the old room
-    // kept running.
-    const hinted = [...predecessors, head].flatMap(({ clusterId }) => {
-      const { successor, fork } = new Lineage(platform, clusterId);
-      return [successor, fork].flatMap((each) => each?.secret ?? []);
-    });
-    const unlisted = hinted.filter((each) => each !== head.secret && !secrets.includes(each));
-    return { head, rooms: [...(await keysOf(platform, app, unlisted)), ...predecessors, head] };
-  }
-
-  /**
-   * The rooms that no app could name once `listRooms` is empty: those whose creation or first join never finished, those
-   * that the browser has left, and predecessors whose successor is gone. A successor that the browser has left still has
-   * Web Storage keys, which contain its predecessors' secrets.
-   */
-  async #strayRooms(): Promise<Room[]> {
-    const known = await catalogOf(this.platform, this.app);
-    const replaced = known.flatMap(({ secret, successor }) =>
-      successor === undefined || isHidden(known, secret) ? [] : [successor, secret],
-    );
-    const rooms = [...(await this.#unlistedRooms()), ...(await keysOf(this.platform, this.app, replaced))];
-    return this.#withState(rooms, false);
-  }
-
-  /** A room goes from open to pending and then listed, so checking in that order cannot miss one that is in use. */
-  async #isAbandoned({ clusterId }: Room): Promise<boolean> {
-    const { platform, app } = this;
-    if (await this.eraser.isOpen(clusterId)) return false;
-    const pending = new PendingRooms(platform, app).secrets;
-    const known = await catalogOf(platform, app);
-    const used = known.flatMap(({ secret, successor = secret }) => (successor === secret ? secret : []));
-    return (await keysOf(platform, app, [...pending, ...used])).every((each) => each.clusterId !== clusterId);
-  }
-
-  async #unlistedRooms(): Promise<Room[]> {
-    return (await new UnlistedRooms(this.platform, this.app).list()).map((clusterId) => ({ clusterId }));
-  }
-
-  /** The rooms that are being deleted, or those that are not. */
-  async #withState(rooms: readonly Room[], hasState: boolean): Promise<Room[]> {
-    const states = await Promise.all(rooms.map((room) => this.states.of(room)));
-    return rooms.filter((_, at) => (states[at] !== null) === hasState);
-  }
-}
-
-function idsOf(families: readonly Family[]): string[] {
-  return families.flatMap(({ rooms }) => rooms.map(({ clusterId }) => clusterId));
 }
 
 export function deletionErrorOf(error: unknown): ClusterError {
