@@ -33,6 +33,7 @@ export { deriveKeys, roomIdOf } from '../../tab/net/secret.ts';
 // Hooks into a tab
 export type { AppSetup } from './app/app-cluster.ts';
 export type { MemberParts } from './app/member-seam.ts';
+export { hasClosedViews } from './data/views/closed-views.ts';
 export { originalName } from '../../tab/data/locks/lock-arguments.ts';
 export type { SharedData } from '../../tab/data/writes/shared-data.ts';
 export type { GuestData } from './guests/client/guest-data.ts';

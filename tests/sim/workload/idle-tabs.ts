@@ -1,5 +1,6 @@
 import { ClusterError, type Cluster } from '../../../src/rooms/library/index.ts';
 import { PAGE_LIMITS } from '../../../src/rooms/library/contract/page-limits.ts';
+import { hasClosedViews } from '../../../src/rooms/library/platform.ts';
 import type { Replica } from '../../../src/node/replica/replica.ts';
 import { checkIdle, levelsIn, levelsOfReplica, type Level } from '../../../src/sim/invariants/idle-levels.ts';
 import type { TabNetwork } from '../../../src/rooms/simulated-browser/network.ts';
@@ -123,7 +124,11 @@ function resourcesOfTab(
       now: page.timers,
       idle: idle.pageTimers + sockets + Number(hasOpenRelative) + Number(isComparing),
     },
-    { what: 'listeners', now: tab.listeners, idle: idle.listeners + 2 * sockets },
+    {
+      what: 'listeners',
+      now: tab.listeners,
+      idle: idle.listeners + 2 * sockets + Number(hasClosedViews(page)),
+    },
     { what: 'sockets', now: sockets, idle: idle.sockets },
     { what: 'WebRTC connections', now: connections.length, idle: all.length - 1 },
     { what: 'workers', now: workers.length, idle: Math.max(1, browser.storage.members.length) },

@@ -18,6 +18,10 @@ export function eraseViewsLater(
   rooms.set(erasers, notices);
 }
 
+export function hasClosedViews(page: Clock): boolean {
+  return PAGES.has(page);
+}
+
 function listen(platform: Pick<RoomPlatform, 'clock' | 'onDeletion'>): Map<Erasers, readonly string[]> {
   const rooms = new Map<Erasers, readonly string[]>();
   PAGES.set(platform.clock, rooms);
