@@ -52,6 +52,8 @@ export class EditGuard<V> {
    * Reading the key inside `transact` instead would delay the write, and break the order of calls.
    */
   readonly #newest = new Map<string, ChangedRead>();
+  /** This page's writes in flight, while `#newest` has a key. */
+  readonly #writing = new Set<readonly Instruction[]>();
 
   constructor(
     private readonly codec: Codec<V>,
@@ -96,6 +98,13 @@ export class EditGuard<V> {
     if (this.refused?.key === key) this.#setRefused(this.#newest.get(key)?.partial ?? null);
   }
 
+  /** Call this before a write is queued, and call the result once it has settled. */
+  beginWrite(instructions: readonly Instruction[]): (() => void) | null {
+    if (this.#newest.size === 0) return null;
+    this.#writing.add(instructions);
+    return () => void this.#writing.delete(instructions);
+  }
+
   /** Call this once this page's write has been applied at `revision`. What it has written reads back unchanged. */
   noteWritten(instructions: readonly Instruction[], revision: number): void {
     if (this.#newest.size === 0) return;
@@ -105,20 +114,19 @@ export class EditGuard<V> {
 
   /**
    * Prepares a `transact` call. Throws if it changes a partly seen key on the condition that it is still as the app has
-   * read it. A condition on the value that the app has read is replaced by one on the stored text behind it.
+   * read it. A condition on the value that the app has read is replaced by one on the stored text behind it,
+   * unless the app has seen only a part of that, or an earlier call is about to change it.
    */
   prepareSwap(instructions: readonly Instruction[]): readonly Instruction[] {
     if (this.#newest.size === 0) return instructions;
-    const changes = changesOf(instructions);
     return instructions.map((condition) => {
       const { key } = condition;
       const read = this.#newest.get(key);
       if (read === undefined || !expects(condition, read)) return condition;
-      const isChanged = changes.some((change) =>
-        OPS[change.op].target === 'prefix' ? key.startsWith(change.key) : key === change.key,
-      );
-      if (isChanged) this.checkEdit(key, read.partial);
-      return 'val' in condition ? { ...condition, val: read.stored.value } : condition;
+      if (changesKey(instructions, key)) this.checkEdit(key, read.partial);
+      if (read.partial !== null || !('val' in condition)) return condition;
+      const isOvertaken = [...this.#writing].some((earlier) => changesKey(earlier, key));
+      return isOvertaken ? condition : { ...condition, val: read.stored.value };
     });
   }
 
@@ -173,6 +181,12 @@ export class EditGuard<V> {
 function changesOf(instructions: readonly Instruction[]): Instruction[] {
   const elseAt = instructions.findIndex(({ op }) => op === 'ELSE');
   return instructions.slice(0, elseAt === -1 ? undefined : elseAt).filter(changesKeys);
+}
+
+function changesKey(instructions: readonly Instruction[], key: string): boolean {
+  return changesOf(instructions).some((change) =>
+    OPS[change.op].target === 'prefix' ? key.startsWith(change.key) : key === change.key,
+  );
 }
 
 function expects(condition: Instruction, { stored, shown }: ChangedRead): boolean {

@@ -244,3 +244,24 @@ describe('a swap of the value that was read', () => {
     expect(await swap(room, { ...OLD, portions: 2 })).toMatchObject({ applied: true });
   });
 });
+
+it('a condition on a fallback does not hold for the value that it replaces', async () => {
+  const { room } = await setUp();
+  const { value } = await read(room);
+  const result = await room.transact({ if: [{ key: 'task', value }], then: [{ put: 'order', value: {} }] });
+  expect(result.applied).toBe(false);
+});
+
+it.each(['put', 'transact'])(
+  'a condition sees the value of an earlier %s that is still in flight',
+  async (call) => {
+    const { room } = await setUp(z.object({ title: z.string(), n: z.number().default(4) }), {
+      title: 'Milk',
+    });
+    const { value } = await read(room);
+    const writing =
+      call === 'put' ? room.put('task', value) : room.transact({ then: [{ put: 'task', value }] });
+    expect(await swap(room, value)).toMatchObject({ applied: true });
+    await writing;
+  },
+);
