@@ -15,13 +15,13 @@ const KB = 1024;
  * The library and its worker share one budget, because an app loads both.
  */
 const BUDGET_KB = {
-  page: 145,
+  page: 147,
   worker: 122,
   both: 267,
-  'library and worker': 254,
+  'library and worker': 261,
   'OPFS on demand': 13,
   actions: 20,
-  guest: 49,
+  guest: 51,
   devtools: 29,
 };
 const ROOT = join(import.meta.dirname, '..');

@@ -21,7 +21,9 @@ export function catalogSuite(subject: CatalogSubject): void {
     await catalog.redirect('old', 'new');
     const other = reopen();
     expect(await entryOf(other, 'old')).toMatchObject({ successor: 'new', isWhole: true });
-    expect(await entryOf(other, 'new')).toEqual({ secret: 'new', openedAt: expect.any(Number) as unknown });
+    const { openedAt } = (await entryOf(other, 'new')) ?? {};
+    expect(openedAt).toBeTypeOf('number');
+    expect(await entryOf(other, 'new')).toEqual({ secret: 'new', openedAt, checkedAt: openedAt });
     expect(await mostRecentOf(other)).toBe('new');
   });
 
@@ -61,7 +63,11 @@ export function catalogSuite(subject: CatalogSubject): void {
     const before = await catalog.list();
     await catalog.undoRedirect('old');
     expect(await reopen().list()).toEqual(
-      before.map((entry) => (entry.secret === 'old' ? { secret: 'old', openedAt: entry.openedAt } : entry)),
+      before.map((entry) =>
+        entry.secret === 'old'
+          ? { secret: 'old', openedAt: entry.openedAt, checkedAt: entry.checkedAt }
+          : entry,
+      ),
     );
   });
 

@@ -9,7 +9,7 @@ import type {
 import type { Mesh } from '../../src/tab/mesh/mesh.ts';
 import type { AppKind, createRoomWorker } from '../../src/rooms/library/worker/app-node.ts';
 import type { RoomWorkerPlatform } from '../../src/rooms/library/worker/platform/platform.ts';
-import type { GuestNetwork, guestNetworkOf, TestHook } from '../../src/rooms/library/platform.ts';
+import type { Catalog, GuestNetwork, guestNetworkOf, TestHook } from '../../src/rooms/library/platform.ts';
 import { roomPrefix } from '../../src/shared/base/storage-keys.ts';
 import { SimBrowser } from '../../src/rooms/simulated-browser/device/browser.ts';
 import { SimTab } from '../../src/rooms/simulated-browser/tab.ts';
@@ -89,7 +89,24 @@ export class ReleaseTab extends SimTab {
         await page.sleep(50);
       await platform?.eraseRoom(clusterId);
     };
-    Object.assign(platform ?? {}, { erase });
+    // Earlier releases do not update an entry's `checkedAt` when they open its room.
+    const openCatalog = (app: string): Catalog => {
+      const catalog = browser.openCatalog(page, app);
+      const unchecked = (touch: (secret: string) => Promise<void>) => async (secret: string) => {
+        await touch(secret);
+        const entries = browser.catalogOf(app);
+        browser.setCatalog(
+          app,
+          entries.map((each) => (each.secret === secret ? { ...each, checkedAt: 0 } : each)),
+        );
+      };
+      return {
+        ...catalog,
+        remember: unchecked(catalog.remember.bind(catalog)),
+        rememberKnown: unchecked(catalog.rememberKnown.bind(catalog)),
+      };
+    };
+    Object.assign(platform ?? {}, { erase, openCatalog });
     return hook;
   }
 

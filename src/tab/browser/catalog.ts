@@ -98,7 +98,9 @@ async function touch(
   secret: string,
   more: Partial<CatalogEntry> = {},
 ): Promise<void> {
-  await store.put({ ...(await entryIn(store, secret)), secret, openedAt: Date.now(), ...more });
+  const known = await entryIn(store, secret);
+  const openedAt = Date.now();
+  await store.put({ ...known, secret, openedAt, checkedAt: openedAt, ...more });
 }
 
 async function entryIn(

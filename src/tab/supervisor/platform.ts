@@ -108,6 +108,8 @@ export type DeletionState = 'requested' | 'forced' | 'spare' | 'kept';
 export interface CatalogEntry {
   readonly secret: string;
   readonly openedAt: number;
+  /** A copy of `openedAt` that release 2.0.0 does not update. If they differ, a tab of that release opened the room last. */
+  readonly checkedAt?: number;
   /** The secret of the cluster that replaced this one through `startAnew()`. */
   readonly successor?: string;
   /**
@@ -136,8 +138,18 @@ export function withOthersAway(entry: CatalogEntry, areAway: boolean, index: num
   return othersAwayIndex === undefined ? null : rest;
 }
 
-export function withoutRedirect({ secret, openedAt, othersAwayIndex }: CatalogEntry): CatalogEntry {
-  return { secret, openedAt, ...(othersAwayIndex !== undefined && { othersAwayIndex }) };
+export function withoutRedirect({
+  secret,
+  openedAt,
+  checkedAt,
+  othersAwayIndex,
+}: CatalogEntry): CatalogEntry {
+  return {
+    secret,
+    openedAt,
+    ...(checkedAt !== undefined && { checkedAt }),
+    ...(othersAwayIndex !== undefined && { othersAwayIndex }),
+  };
 }
 
 /** A replica whose writes up to `seenIndex` are in the successor or in a rollback. */

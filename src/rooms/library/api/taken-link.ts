@@ -14,6 +14,8 @@ export interface TakenLink {
    * discarded once that key is missing.
    */
   readonly signIn?: string;
+  /** For a guest link, the checksum of the secret with which the tab has opened it. */
+  readonly guest?: string;
   /** True once the tab has opened the link's room. */
   readonly isUsed?: true;
   /** The app that opened the link. Release 0.6.0 did not store this. */
@@ -95,9 +97,17 @@ export function onLinkOpened(
   part: string,
   signIn: string,
   app: string,
+  guest?: string,
 ): void {
   const taken = takenLinkWith(tabStorage, part);
-  if (taken !== null) store(tabStorage, { ...taken, isUsed: true, app, ...(isStored(signIn) && { signIn }) });
+  if (taken !== null)
+    store(tabStorage, {
+      ...taken,
+      isUsed: true,
+      app,
+      ...(guest !== undefined && { guest }),
+      ...(isStored(signIn) && { signIn }),
+    });
 }
 
 /** Forgets the tab's link if it contains `part`, so that a reload does not reopen a room that the tab has left. */

@@ -71,11 +71,11 @@ export class DeletionRequests {
   }
 
   /**
-   * Whether the room may be the next user's. A tab of 2.0.0 carries out a request before it opens a room, but only
-   * removes it from the list. The date alone would not do, because it can be set back.
+   * Whether the room may be the next user's. A tab of 2.0.0 carries out a request before it opens a room, but does not
+   * record that. Only the date can tell, although it is wrong if it has been set back.
    */
-  spares(request: RecordedDeletion, { openedAt }: CatalogEntry): boolean {
-    return openedAt > (request.at ?? Infinity) && !this.#isListed(request);
+  spares({ at = Infinity }: RecordedDeletion, { openedAt, checkedAt }: CatalogEntry): boolean {
+    return checkedAt !== openedAt && openedAt > at;
   }
 
   #isListed({ id }: RecordedDeletion): boolean {

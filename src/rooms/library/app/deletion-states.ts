@@ -10,8 +10,8 @@ export function mayErase(state: DeletionState | null): boolean {
 
 /**
  * How far each room's deletion has come. The state is in the room's catalog entry, or else in `UnlistedRooms`, so it
- * ends with that record. The copy in `localStorage` counts only if neither has one, as after a deletion on a full disk
- * or in release 2.0.0.
+ * ends with that record. The copy in `localStorage` counts only if neither has one, as after a deletion in release
+ * 2.0.0, or of an unlisted room on a full disk.
  */
 export class DeletionStates {
   readonly #unlisted: UnlistedRooms;

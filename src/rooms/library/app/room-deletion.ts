@@ -7,7 +7,6 @@ import type { AppHandle } from '../member/app-handle.ts';
 import { DeletionLocks } from '../member/deletion-locks.ts';
 import { giveUp, giveUpStored } from '../member/give-up.ts';
 import { PendingRooms } from '../member/pending-rooms.ts';
-import { UnlistedRooms } from '../member/unlisted-rooms.ts';
 import { keeperHook } from '../open/keeper-hook.ts';
 import type { ClusterKeys } from '../../../tab/net/secret.ts';
 import type { RunOptions } from '../../../tab/supervisor/node-handle.ts';
@@ -33,6 +32,12 @@ const BLOCKED = 'Another tab of this browser is not responding.';
 const REPEAT =
   'Close the site’s other tabs, and repeat the call with the options of openCluster, or pass force: true.';
 
+interface Hiding {
+  readonly families: Family[];
+  /** False if a full disk has left a room listed, so that the request must stay pending. */
+  readonly isHidden: boolean;
+}
+
 /**
  * Deletes an app's rooms from this browser in three steps: it *records* the request in the task of the call, *hides* the
  * rooms, and *finishes* each by handing it over and erasing it. Any page can take over from the previous step's result
@@ -55,7 +60,7 @@ export class RoomDeletion {
   readonly states: DeletionStates;
   readonly #families: RoomFamilies;
   /** The requests that `hideRequested` has carried out, but could not end because the disk is full. */
-  unconsumed: readonly DeletionRequest[] = [];
+  #unconsumed: readonly DeletionRequest[] = [];
   /**
    * A keeper's browser hands over only through `leave()`. With its vote, the members would go on writing to a room whose
    * link has leaked, or that a restore has replaced.
@@ -99,22 +104,20 @@ export class RoomDeletion {
         .filter(({ id, secret }) => id !== request.id && (request.secret ?? secret) === secret);
       for (const each of earlier) await this.#hide(each);
       carriedOut = [...earlier, request];
+      // This request covers the rooms of the earlier ones. It needs no date, because no opening can have followed it.
       return this.#hide({ ...given, id: request.id, app, kind: request.kind });
     });
-    const lockRooms = async (families: Family[]): Promise<[Family[], Room[], () => void]> => {
-      if (await requests.consume(carriedOut)) carriedOut = [];
+    const lockRooms = async ({ families, isHidden }: Hiding): Promise<[Family[], Room[], () => void]> => {
+      if (isHidden && (await requests.consume(carriedOut))) carriedOut = [];
       if (families.length === 0 && given.secret !== null)
         throw new TypeError('deleteCluster: invitation and roomId name different clusters');
       const strays = given.secret === null ? [] : await this.#families.strays();
       return [families, strays, await locks.lock(idsOf(families))];
     };
     const [families, strays, release] = await hiding.then(lockRooms).finally(async () => (await locking)());
-    try {
-      await this.#finishAll(families, given.force).finally(release);
-    } finally {
-      // The erasure may have freed a full disk.
-      if (carriedOut.length > 0) await requests.consume(carriedOut);
-    }
+    await this.#finishAll(families, given.force).finally(release);
+    // The erasure may have freed a full disk.
+    if (carriedOut.length > 0) await requests.consume(carriedOut);
     if (strays.length === 0 || (await currentRooms(platform, app)).length > 0) return;
     for (const room of strays) await this.eraser.eraseIf(room, () => this.#families.isAbandoned(room));
   }
@@ -133,12 +136,22 @@ export class RoomDeletion {
     if (requests.pending(await store.read()).length > 0)
       await locks.whileDeleting('all', async () => {
         const pending = requests.pending(await store.read());
-        for (const request of pending)
+        const hidden: RecordedDeletion[] = [];
+        for (const request of pending) {
+          const { families, isHidden } = await this.#hide(request);
           // A failure leaves the room hidden, for `resume`.
-          for (const { head } of await this.#hide(request)) this.#finishIfErased(head).catch(() => undefined);
-        if (!(await requests.consume(pending))) this.unconsumed = pending;
+          for (const { head } of families) this.#finishIfErased(head).catch(() => undefined);
+          if (isHidden) hidden.push(request);
+        }
+        const isConsumed = await requests.consume(hidden);
+        this.#unconsumed = pending.filter((request) => !isConsumed || !hidden.includes(request));
       });
     return store.read();
+  }
+
+  /** Whether a request that the full disk keeps pending covers the room, or any new room if `secret` is null. */
+  isPending(secret: string | null): boolean {
+    return this.#unconsumed.some((request) => (request.secret ?? secret) === secret);
   }
 
   /** Hiding a room stores its entry again if another page has just erased it. That page's call may have resolved. */
@@ -225,7 +238,7 @@ export class RoomDeletion {
   }
 
   /** Hides the rooms that a request covers, and tells their tabs to close. The caller has locked all rooms. */
-  async #hide(request: RecordedDeletion): Promise<Family[]> {
+  async #hide(request: RecordedDeletion): Promise<Hiding> {
     const { platform, app, states } = this;
     const { secret, roomId, force } = request;
     const isVoid = secret !== null && roomId !== undefined && roomId !== (await platform.roomIdOf(secret));
@@ -237,6 +250,7 @@ export class RoomDeletion {
     const found = isVoid ? [] : await this.#families.of(secrets, known, unlisted);
     const user = secret === null && found.length > 0 ? await this.#leavingUser(request) : undefined;
     const families: Family[] = [];
+    let isHidden = true;
     for (const family of found) {
       const { head } = family;
       const entry = known.find((each) => 'secret' in head && each.secret === head.secret);
@@ -250,14 +264,15 @@ export class RoomDeletion {
       const state = former !== null && mayErase(former) ? former : force || isUnused ? 'forced' : 'requested';
       this.locks.assertHeld();
       for (const { clusterId } of family.rooms) await states.set(clusterId, state);
-      await this.#hideFamily(family, { deletion: state, ...(user !== undefined && { signOut: user }) });
+      const marks = { deletion: state, ...(user !== undefined && { signOut: user }) } as const;
+      if (!(await this.#hideFamily(family, marks))) isHidden = false;
       families.push(family);
     }
     this.locks.assertHeld();
     // A room that was never listed can have set this flag. The next new room would be reported as lost data.
     if (secret === null) platform.browserStorage.removeItem(STORAGE_KEYS.appCopyFlag.key(app));
     await Promise.all(idsOf(families).map((clusterId) => announceAndWait(platform, clusterId)));
-    return families;
+    return { families, isHidden };
   }
 
   /** Identifies the user who signs out. All sign-outs up to the next opening are that user's. Undefined on a full disk. */
@@ -270,26 +285,26 @@ export class RoomDeletion {
     return records?.get(signOut);
   }
 
+  /** Resolves with false if the disk is full. */
   async #hideFamily(
     { head, rooms }: Family,
     marks: Pick<CatalogEntry, 'deletion' | 'signOut'>,
-  ): Promise<void> {
+  ): Promise<boolean> {
     const { platform, app } = this;
     const catalog = platform.openCatalog(app);
     const openedAt = Math.floor(platform.clock.deviceNow());
     this.locks.assertHeld();
+    let isHidden = true;
     if ('secret' in head) {
       const { secret } = head;
       const hidden = { secret, openedAt, successor: secret, isWhole: true, examined: [], ...marks };
-      await catalog
+      // On a full disk, the room stays listed until it is erased. Its request stays pending, which keeps it from opening.
+      isHidden = await catalog
         .update(secret, (entry) => ({ ...entry, ...hidden }))
-        .catch(async () => {
-          // A full disk can still delete the entry. It must stay if nothing else can record the room for a later call.
-          if (!platform.canShareHints()) return;
-          platform.browserStorage.removeItem(STORAGE_KEYS.roomCopyFlag.key(head.clusterId));
-          new UnlistedRooms(platform, app).addHint(head.clusterId);
-          await catalog.forget(secret);
-        });
+        .then(
+          () => true,
+          () => false,
+        );
     }
     // If the page was cached during that call, it may have hidden the next user's room.
     const isInUse = platform.browserStorage.getItem(STORAGE_KEYS.roomCopyFlag.key(head.clusterId)) !== null;
@@ -300,6 +315,7 @@ export class RoomDeletion {
       // This invalidates the link that other tabs have saved. IndexedDB still has the id.
       platform.browserStorage.removeItem(STORAGE_KEYS.selfId.key(room.clusterId));
     }
+    return isHidden;
   }
 
   /** Finishes every family, and then throws one error if any has failed. */

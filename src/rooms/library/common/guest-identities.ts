@@ -57,9 +57,14 @@ export class GuestIdentities {
       const copy = storage.getItem(secretKey) ?? '';
       const stored = records.get(name);
       if (SECRET.test(copy) && copy !== stored && !isErased(records, copy)) {
+        // Without the mark, either secret may belong to a user who has signed out in a tab of 2.0.0.
+        const mark = storage.getItem(STORAGE_KEYS.guestCopied.key(address));
+        const isNewer = stored === undefined || [stored, copy].some((each) => checksumOf(each) === mark);
         if (stored !== undefined) erase(records, address, stored);
-        records.set(name, copy);
-      } else if (stored === undefined) records.set(name, platform.createSecret());
+        if (isNewer) records.set(name, copy);
+        else erase(records, address, copy);
+      }
+      if (!records.has(name)) records.set(name, platform.createSecret());
     };
     const { records, isDurable } = await this.#update(choose);
     const secret = records.get(name) ?? '';
@@ -87,6 +92,24 @@ export class GuestIdentities {
     const histories = new SeenHistories(platform.browserStorage, key, (history) => record.add(history));
     for (const history of seenIn(records)) histories.add(history);
     return histories;
+  }
+
+  /** Whether the guest whose secret has this checksum has signed out. */
+  async hasSignedOut(checksum: string): Promise<boolean> {
+    const { records } = await this.#update(() => undefined);
+    return listIn(records, RECORD_NAMES.erasedGuests).includes(checksum);
+  }
+
+  /** Erases exactly this identity, whose guest has received a sign-out's notice. A tab of 2.0.0 erases only the copy. */
+  async eraseOwn(address: string, secret: string): Promise<void> {
+    const eraseIfStored = (records: AppRecords): void => {
+      if (records.get(RECORD_NAMES.guest(address)) === secret) erase(records, address, secret);
+    };
+    // The calling tab reports a full disk.
+    await this.platform
+      .openAppStore(this.app)
+      .update(eraseIfStored)
+      .catch(() => undefined);
   }
 
   /** Closes the app's guests if a sign-out has reached this page only after `claim`, from a page that closed at once. */
@@ -138,7 +161,12 @@ export class GuestIdentities {
     try {
       this.#requests.dropConsumed(await storing);
     } catch (error) {
-      if (erased.length > 0 || secretsIn(await store.read()).length > 0) throw error;
+      const secrets = secretsIn(await store.read());
+      // A full disk can still delete the secrets, though not record that their copies must not return.
+      await store.update((records) => {
+        for (const [address] of secrets) records.delete(RECORD_NAMES.guest(address));
+      });
+      if (erased.length > 0 || secrets.length > 0) throw error;
     }
   }
 

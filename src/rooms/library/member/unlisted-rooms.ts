@@ -40,12 +40,12 @@ export class UnlistedRooms {
   /** Call this before a node starts. It ignores a room that has been ready in this browser. */
   async add(clusterId: string): Promise<void> {
     if (this.platform.browserStorage.getItem(STORAGE_KEYS.roomCopyFlag.key(clusterId)) !== null) return;
-    this.addHint(clusterId);
+    this.#addHint(clusterId);
     const name = RECORD_NAMES.unlisted(clusterId);
     await this.#tryTo((records) => records.set(name, records.get(name) ?? 'in-use'));
   }
 
-  addHint(clusterId: string): void {
+  #addHint(clusterId: string): void {
     this.#setHinted([...new Set([...this.#hinted, clusterId])]);
   }
 
@@ -54,7 +54,7 @@ export class UnlistedRooms {
     const name = RECORD_NAMES.unlisted(clusterId);
     const isHinted = this.#hinted.includes(clusterId);
     if (await this.#tryTo((records) => (isHinted || records.has(name)) && records.set(name, state))) return;
-    this.addHint(clusterId);
+    this.#addHint(clusterId);
     await this.#tryTo((records) => records.delete(name));
   }
 

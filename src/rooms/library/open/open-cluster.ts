@@ -12,6 +12,7 @@ import { AppHandle } from '../member/app-handle.ts';
 import { watchKeptRoom } from '../app/kept-rooms.ts';
 import { RECORD_NAMES, type AppRecords } from '../common/app-records.ts';
 import { GuestIdentities } from '../common/guest-identities.ts';
+import { fragmentOf } from '../../../tab/net/fragment.ts';
 import type { ClusterKeys } from '../../../tab/net/secret.ts';
 import { listRooms } from '../app/rooms.ts';
 import { TabRoom } from '../app/tab-room.ts';
@@ -28,7 +29,7 @@ import { testHook } from './test-hook.ts';
 import type { Cluster, KnownCluster } from '../api/types.ts';
 
 const UNRECORDED =
-  'The storage is too full to record that this browser has deleted a room. Free some space, and try again.';
+  'The storage is too full to record that this browser has deleted a room. Free some space, or repeat the deletion.';
 
 type Hook = ReturnType<typeof testHook>;
 
@@ -69,8 +70,7 @@ export async function open<V>(options: unknown, call: OpeningCall): Promise<Clus
     await deletion.locks.untilDeleted((clusterId) => mightOpen(asked, call, clusterId));
     notices.discardIds();
     // The request would be repeated, and delete the room that this call opens.
-    if (deletion.unconsumed.some(({ secret }) => secret === null || secret === asked.parsed.secret))
-      throw new ClusterError('not-running', 'failed', UNRECORDED);
+    if (deletion.isPending(asked.parsed.secret)) throw new ClusterError('not-running', 'failed', UNRECORDED);
     return await openPrepared({
       ...asked,
       call,
@@ -92,7 +92,10 @@ export async function list(options: unknown): Promise<KnownCluster[]> {
   const prepared = prepare(options, 'listClusters');
   await prepared.checkStorage();
   await catchUp(prepared);
-  return listRooms(prepared.platform, prepared.parsed.app);
+  const rooms = await listRooms(prepared.platform, prepared.parsed.app);
+  return rooms.filter(
+    ({ invitation }) => !prepared.deletion.isPending(invitation.slice(fragmentOf('').length)),
+  );
 }
 
 /** Applies the recorded deletions, and removes from `localStorage` what a crash has brought back after earlier ones. */

@@ -1,6 +1,7 @@
 import { messageOf } from '../../../core/common/error-text.ts';
 import { STORAGE_KEYS, type BrowserKey } from '../../../shared/base/storage-keys.ts';
 import { APP_DEFAULTS } from '../../../shared/config/node-config.ts';
+import type { Clock } from '../../../shared/base/clock.ts';
 import { createId } from '../../../shared/base/base64url.ts';
 import { pageClock } from '../../../tab/browser/page-clock.ts';
 import { findMissingPage } from '../../../tab/net/needs.ts';
@@ -8,7 +9,7 @@ import { hintStorage, storedKeys, tryToStore, type OwnHints } from '../../../tab
 import { openAppStore } from '../browser/app-database.ts';
 import { withEarlySocket } from '../browser/early-socket.ts';
 import { announceDeletion, onDeletion } from '../browser/deletion-notices.ts';
-import { forgetTakenLink, linkUseOf, onLinkOpened } from '../api/taken-link.ts';
+import { forgetTakenLink, linkUseOf, onLinkOpened, takenLinkWith } from '../api/taken-link.ts';
 import { hasServiceWorker, onPageEvent } from '../../../tab/browser/page.ts';
 import { browserWeb } from '../../../tab/browser/web.ts';
 import { badInvitation, closed, ClusterError } from '../../../tab/api/cluster-error.ts';
@@ -26,6 +27,7 @@ import { GuestRevisions } from '../guests/client/guest-revisions.ts';
 import { LastSighting } from '../guests/client/last-sighting.ts';
 import {
   allGuestsOf,
+  checksumOf,
   GuestIdentities,
   identityKeysOf,
   type GuestIdentity,
@@ -69,6 +71,26 @@ function browserGuestPlatform(onWarning: (text: string) => void): GuestPlatform 
   };
 }
 
+/** The pages that have opened a guest. A page is identified by its clock, because simulated pages share this module. */
+const guestPages = new WeakSet<Clock>();
+
+/**
+ * A tab that is restored after a crash can have the link that a sign-out has removed. Later calls of a page pass a link
+ * that the app has kept on purpose, as a kiosk does.
+ */
+async function refuseReturnedLink(
+  { clock, tabStorage }: GuestPlatform,
+  identities: GuestIdentities,
+  link: string,
+): Promise<void> {
+  const guest = guestPages.has(clock) ? undefined : takenLinkWith(tabStorage, link)?.guest;
+  if (guest !== undefined && (await identities.hasSignedOut(guest))) {
+    forgetTakenLink(tabStorage, link);
+    throw badInvitation('This browser has signed out. Open your link again.');
+  }
+  guestPages.add(clock);
+}
+
 export async function open<V>(options: unknown): Promise<Guest<V>> {
   const hook = testHook();
   const simulated = hook?.simulated;
@@ -91,12 +113,13 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   const notices: string[] = [];
   const stopListening = platform.onDeletion((notice) => notices.push(notice));
   const identify = async (): Promise<[GuestIdentity, string, string]> => {
+    await refuseReturnedLink(platform, identities, invitation);
     const identity = await identities.claim(address);
     return [identity, ...(await Promise.all([network.digest(token), network.digest(identity.secret)]))];
   };
   const [{ secret, isDurable, histories }, id, digest] = await identify().finally(stopListening);
   if (notices.some((notice) => signOutNotices.includes(notice))) throw closed();
-  onLinkOpened(platform.tabStorage, address, secretKey, parsed.app);
+  onLinkOpened(platform.tabStorage, address, secretKey, parsed.app, checksumOf(secret));
   const grant = { invitation: id, guest: guestIdOf(digest) };
   const cacheStore = new CacheStore({
     // Bypass `hintStorage`, whose in-memory copy of a failed write would survive when another tab erases the cache.
@@ -124,7 +147,10 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
         const message = `The sign-out is not saved, so a crash of the browser could undo it: ${messageOf(error)}`;
         throw new ClusterError('not-running', 'unknown', message, { cause: error });
       }),
-    forgetLink: () => forgetTakenLink(platform.tabStorage, address),
+    forgetOwn() {
+      void identities.eraseOwn(address, secret);
+      forgetTakenLink(platform.tabStorage, address);
+    },
     search: (onChange) => network.search(address, { ...paths, app: parsed.app }, onChange),
   };
   return openOrReload(parsed.app, token, () => {

@@ -229,7 +229,7 @@ export class SimBrowser implements Device {
     const without = (unwanted: string): CatalogEntry[] => known().filter(({ secret }) => secret !== unwanted);
     const touch = (secret: string, more: Partial<CatalogEntry> = {}): void => {
       this.#catalogs.set(app, [
-        { ...find(secret), secret, openedAt: this.dateMs, ...more },
+        { ...find(secret), secret, openedAt: this.dateMs, checkedAt: this.dateMs, ...more },
         ...without(secret),
       ]);
     };

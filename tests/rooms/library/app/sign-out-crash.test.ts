@@ -207,3 +207,45 @@ it(
     expect(await diaryOf(tab)).toBe('Bob');
   }),
 );
+
+it(
+  'a room that a full disk cannot hide stays closed and unlisted, and a later sign-out still finds it',
+  inTabs(async (tabs) => {
+    const tab = tabs.openTab();
+    const openCatalog = tab.browser.openCatalog.bind(tab.browser);
+    let isFull = false;
+    tab.browser.openCatalog = (page, app) => {
+      const catalog = openCatalog(page, app);
+      return {
+        ...catalog,
+        update: (...given) => (isFull ? Promise.reject(new Error('full')) : catalog.update(...given)),
+      };
+    };
+    await tabs.open(tab);
+    const bob = await tabs.open();
+    await bob.cluster.ready();
+    await bob.cluster.close();
+    isFull = true;
+    await expect(tab.deleteAllClusters(APP)).rejects.toMatchObject({ code: 'not-handed-over' });
+    kill(tab);
+    expect(await tab.listClusters(APP)).toEqual([]);
+    await expect(tab.openCluster(APP)).rejects.toThrow('too full');
+    await tab.deleteAllClusters({ ...APP, force: true });
+    expect(tab.browser.storage.members).toEqual([]);
+    expect(await diaryOf(tab)).toBeUndefined();
+  }),
+);
+
+it(
+  'a sign-out whose page closes at once covers a room that another tab is just opening',
+  inTabs(async (tabs) => {
+    const tab = tabs.openTab();
+    const { invitation } = await createRoom(tab, 'Ada');
+    tab.deleteAllClusters(APP).catch(() => undefined);
+    await tabs.sleep(1);
+    tab.crash();
+    tab.browser.localStorage.clear();
+    await tab.browser.openCatalog(tab.page, APP.app).rememberKnown(invitation.slice('#c='.length));
+    expect(await diaryOf(tab)).toBeUndefined();
+  }),
+);

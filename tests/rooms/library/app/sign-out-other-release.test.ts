@@ -94,8 +94,7 @@ describe.runIf(hasReleases())('in a browser that also has a tab of release 2.0.0
           await next.put('diary', user);
           await tabs.sleep(1000);
           own[other].crash();
-          // The old tab cannot record that it has carried out a request.
-          if (other === 'new') browser.onKilled(MAX_UNSAVED_MS);
+          browser.onKilled(MAX_UNSAVED_MS);
           const again = await own.new.openCluster(APP);
           expect((await again.get('diary'))?.value).toBe(user);
           await again.close();
@@ -127,6 +126,36 @@ describe.runIf(hasReleases())('in a browser that also has a tab of release 2.0.0
           await tabs.sleep(10);
         }
       })(),
+  );
+
+  it(
+    'an open guest of a new tab erases its id when the old tab signs out and clears localStorage',
+    inTabs(async (tabs) => {
+      const [host] = await tabs.gather('a');
+      const options = { ...APP, invitation: await host.cluster.invite({ read: [''] }) };
+      const own = openTabs(tabs);
+      const { self } = await own.new.openGuest(options);
+      await own.old.deleteAllClusters(APP);
+      own.old.browser.localStorage.clear();
+      await tabs.sleep(10);
+      expect((await own.new.openGuest(options)).self).not.toEqual(self);
+    }),
+  );
+
+  it(
+    'a crash does not give a new tab the guest that has signed out in the old tab',
+    inTabs(async (tabs) => {
+      const [host] = await tabs.gather('a');
+      const options = { ...APP, invitation: await host.cluster.invite({ read: [''] }) };
+      const own = openTabs(tabs);
+      const { self } = await own.old.openGuest(options);
+      own.old.browser.saveWebStorage();
+      await own.old.deleteAllClusters(APP);
+      await own.new.openGuest(options);
+      for (const tab of [own.old, own.new]) tab.crash();
+      own.new.browser.onKilled(MAX_UNSAVED_MS);
+      expect((await own.new.openGuest(options)).self).not.toEqual(self);
+    }),
   );
 
   it(

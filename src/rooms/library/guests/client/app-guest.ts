@@ -58,8 +58,8 @@ export interface GuestSetup<V> extends ReadDeps<V> {
   readonly signOutNotices: readonly string[];
   /** Signs the browser out of the app's guest rooms. */
   forgetIdentities(): Promise<void>;
-  /** Removes this tab's saved guest link. */
-  forgetLink(): void;
+  /** Removes this guest's secret from IndexedDB, and this tab's saved guest link. */
+  forgetOwn(): void;
   search(onChange: () => void): MemberSearch;
 }
 
@@ -249,11 +249,11 @@ export class AppGuest<V> extends EventTarget implements Guest<V> {
 
   /**
    * Erases the guest's link and cache, and then closes it. Closing comes last because it fires `change`, whose
-   * listeners may reload the page or open another guest. Only the calling tab erases the identity, because this one may
+   * listeners may reload the page or open another guest. Only the calling tab changes `localStorage`, because this one may
    * not see the next guest's secret yet.
    */
   #signOut(): void {
-    this.#setup.forgetLink();
+    this.#setup.forgetOwn();
     this.#setup.cacheStore.erase();
     this.#closeNow();
     eraseViews(this.#data);

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { TAKEN_LINK_KEY } from '../../../../../src/rooms/library/api/taken-link.ts';
 import { MAX_UNSAVED_MS } from '../../../../../src/rooms/simulated-browser/device/web-storage.ts';
 import type { SimTab } from '../../../../../src/rooms/simulated-browser/tab.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
@@ -16,7 +17,7 @@ async function openClass(tabs: SimTabs) {
     await tabs.until(() => storedBy(tab).includes('private'));
     return guest;
   };
-  return { join, answer, tab: tabs.openTab() };
+  return { join, answer, invitation, tab: tabs.openTab() };
 }
 
 function storedBy({ browser }: SimTab): string {
@@ -139,6 +140,7 @@ it(
     const guest = await join(tab);
     tab.browser.appStores.isFull = true;
     await expect(guest.forget()).rejects.toMatchObject({ code: 'not-running', outcome: 'unknown' });
+    tab.browser.localStorage.clear();
     const next = await join(tab);
     expect(next.self).not.toEqual(guest.self);
     tab.browser.appStores.isFull = false;
@@ -154,6 +156,34 @@ it(
     const guest = await join(tab);
     expect((await join(tab)).self).toEqual(guest.self);
     await guest.forget();
+    expect((await join(tab)).self).not.toEqual(guest.self);
+  }),
+);
+
+it(
+  'a restored tab does not open the link of a guest who has signed out',
+  inTabs(async (tabs) => {
+    const { join, tab, invitation } = await openClass(tabs);
+    tab.sessionStorage.set(TAKEN_LINK_KEY, JSON.stringify({ link: invitation }));
+    await join(tab);
+    tab.closeWithGoodbye();
+    const guest = await join(tab);
+    tab.browser.saveWebStorage();
+    await guest.forget();
+    kill(tab);
+    await expect(join(tab)).rejects.toMatchObject({ code: 'bad-invitation' });
+    expect(tab.sessionStorage.has(TAKEN_LINK_KEY)).toBe(false);
+  }),
+);
+
+it(
+  'a page can open its link again after another tab has signed out its closed guest',
+  inTabs(async (tabs) => {
+    const { join, tab, invitation } = await openClass(tabs);
+    tab.sessionStorage.set(TAKEN_LINK_KEY, JSON.stringify({ link: invitation }));
+    const guest = await join(tab);
+    await guest.close();
+    await tabs.openTab(tab.browser).deleteAllClusters(APP);
     expect((await join(tab)).self).not.toEqual(guest.self);
   }),
 );
