@@ -1,3 +1,4 @@
+import type * as GuestLibrary from '../../../src/rooms/library/guest.ts';
 import type * as Library from '../../../src/rooms/library/index.ts';
 import { AppTab, test } from '../support/app-site.ts';
 import { expect } from '../support/fixtures.ts';
@@ -47,4 +48,26 @@ test('a sign-out whose page navigates at once hides the room, and a later page h
   await bob.expectToWrite();
   expect(await other.evaluate(() => appCluster.status.members.length)).toBe(1);
   await other.close();
+});
+
+test('the next guest can open in the task of a sign-out', async ({ page, site }) => {
+  await page.goto(site.url);
+  await new AppTab(page).open();
+  const ids = await page.evaluate(async (path) => {
+    const { openGuest } = (await import(path)) as typeof GuestLibrary;
+    const options = {
+      app: 'test',
+      signaling: '/signaling',
+      invitation: await appCluster.invite({ read: [''] }),
+    };
+    const seen: string[] = [];
+    for (let round = 0; round < 5; round += 1) {
+      const guest = await openGuest(options);
+      await guest.ready();
+      seen.push(guest.self.id);
+      void guest.forget();
+    }
+    return seen;
+  }, '/lib/guest.js');
+  expect(new Set(ids).size).toBe(5);
 });

@@ -12,7 +12,8 @@ import { isHidden } from './rooms.ts';
 
 const UNKNOWN_ROOM = 'This browser does not have this room. Ask a member for the room’s link.';
 const NO_ROOM = 'This browser has no room yet. Ask a member for a link.';
-const SIGNED_OUT = 'A sign-out is unfinished: keep this page open until another member has taken over.';
+const SIGNED_OUT =
+  'A sign-out is unfinished: keep this page open until another member has taken over, or repeat the sign-out with force.';
 const ONLY_GUEST = 'This browser is a guest, and this page has no link. Open your link again.';
 
 type RoomRequest = Pick<ParsedOptions<unknown>, 'secret' | 'roomId' | 'create'>;

@@ -110,15 +110,20 @@ export async function open<V>(options: unknown): Promise<Guest<V>> {
   const signOutNotices = [secretKey, allGuestsOf(parsed.app)];
   const identities = new GuestIdentities(platform, parsed.app);
   const paths = openNetwork(parsed, simulated !== undefined);
-  const notices: string[] = [];
-  const stopListening = platform.onDeletion((notice) => notices.push(notice));
+  let hasNotice = false;
+  const stopListening = platform.onDeletion((notice) => (hasNotice ||= signOutNotices.includes(notice)));
   const identify = async (): Promise<[GuestIdentity, string, string]> => {
     await refuseReturnedLink(platform, identities, invitation);
     const identity = await identities.claim(address);
-    return [identity, ...(await Promise.all([network.digest(token), network.digest(identity.secret)]))];
+    const digests = await Promise.all([network.digest(token), network.digest(identity.secret)]);
+    // Chromium also delivers the notice of a sign-out that this page made just before the call.
+    while (hasNotice) {
+      hasNotice = false;
+      if (await identities.hasSignedOut(checksumOf(identity.secret))) throw closed();
+    }
+    return [identity, ...digests];
   };
   const [{ secret, isDurable, histories }, id, digest] = await identify().finally(stopListening);
-  if (notices.some((notice) => signOutNotices.includes(notice))) throw closed();
   onLinkOpened(platform.tabStorage, address, secretKey, parsed.app, checksumOf(secret));
   const grant = { invitation: id, guest: guestIdOf(digest) };
   const cacheStore = new CacheStore({

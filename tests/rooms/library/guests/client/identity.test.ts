@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { TAKEN_LINK_KEY } from '../../../../../src/rooms/library/api/taken-link.ts';
+import { allGuestsOf } from '../../../../../src/rooms/library/common/guest-identities.ts';
 import { MAX_UNSAVED_MS } from '../../../../../src/rooms/simulated-browser/device/web-storage.ts';
 import type { SimTab } from '../../../../../src/rooms/simulated-browser/tab.ts';
 import { inTabs, type SimTabs } from '../../../../support/sim-tabs.ts';
@@ -127,8 +128,15 @@ it(
   'an opening that a sign-out overtakes throws',
   inTabs(async (tabs) => {
     const { join, tab } = await openClass(tabs);
+    const { appStores } = tab.browser;
+    const open = appStores.open.bind(appStores);
+    appStores.open = (page, app) => {
+      const store = open(page, app);
+      return { ...store, update: (change) => store.update(change).finally(() => page.sleep(10)) };
+    };
     const opening = join(tab).catch((error: unknown) => error);
-    await tabs.openTab(tab.browser).deleteAllClusters(APP);
+    await tabs.sleep(5);
+    tab.deleteAllClusters(APP).catch(() => undefined);
     expect(await opening).toMatchObject({ code: 'closed' });
   }),
 );
@@ -185,5 +193,15 @@ it(
     await guest.close();
     await tabs.openTab(tab.browser).deleteAllClusters(APP);
     expect((await join(tab)).self).not.toEqual(guest.self);
+  }),
+);
+
+it(
+  'the late notice of an earlier sign-out does not stop an opening',
+  inTabs(async (tabs) => {
+    const { join, tab } = await openClass(tabs);
+    const opening = join(tab);
+    for (const listener of tab.browser.deletionListeners.keys()) listener(allGuestsOf(APP.app));
+    await (await opening).ready();
   }),
 );
