@@ -65,6 +65,7 @@ export class Supervisor<R extends Supervised> {
    */
   isCreating = false;
   #remembering: Promise<void> | null = null;
+  #rememberedMember: string | null = null;
   #obsolete: R | null = null;
   #removedMembers: readonly string[] = [];
   /** The members whose replicas have proved corrupt, by cluster id. The tab may move to another cluster, and back. */
@@ -392,14 +393,17 @@ export class Supervisor<R extends Supervised> {
     replacing.catch((error: unknown) => this.deps.onNotice({ level: 'error', text: messageOf(error) }));
   }
 
-  /** Adds the cluster to the catalog, once for each cluster. */
+  /** Adds the cluster to the catalog, once for each member. */
   async #remember(): Promise<void> {
     const { keys, deps } = this;
+    this.#rememberedMember = this.run?.memberId ?? null;
     await (this.#remembering ??= deps.catalog.remember(keys.secret));
     deps.onListed?.(keys);
   }
 
   #onJoined(): void {
+    // While this tab was frozen, another one may have deleted its member, left, and removed the entry.
+    if (this.run?.memberId !== this.#rememberedMember) this.#remembering = null;
     const track = this.isCreating || this.#remembering !== null ? undefined : this.deps.trackJoin;
     const write = this.#remember();
     (track?.(this.keys.secret, write) ?? write).catch((error: unknown) => {

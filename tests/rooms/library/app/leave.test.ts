@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { APP_DEFAULTS } from '../../../../src/shared/config/node-config.ts';
+import type { SimTab } from '../../../../src/rooms/simulated-browser/tab.ts';
 import { Scene } from '../../../support/interrupted/scene.ts';
 
 function inScene(hasSecondTab: boolean, test: (scene: Scene) => Promise<void>): Promise<void> {
@@ -48,4 +49,18 @@ it('leave() right after a rejoin also deletes the removed replica', () =>
     await room.ready();
     await room.leave();
     expect([scene.browser.storage.members, await scene.listedLinks()]).toEqual([[], []]);
+  }));
+
+it('a tab that was frozen while its browser left lists the room again when it rejoins', () =>
+  inScene(true, async (scene) => {
+    await scene.create(scene.host);
+    await scene.join(...scene.ownTabs);
+    const [leaving, frozen] = scene.ownTabs as [SimTab, SimTab];
+    const resume = frozen.freeze();
+    await scene.tabs.until(() => scene.browser.storage.members.length === 1);
+    await scene.roomOf(leaving).leave();
+    expect(await scene.listedLinks()).toEqual([]);
+    resume();
+    await scene.roomOf(frozen).put('late', '1', { timeoutMs: 30_000 });
+    expect(await scene.listedLinks()).toEqual([scene.link]);
   }));
