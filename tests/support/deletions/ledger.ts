@@ -27,6 +27,7 @@ export interface Opening {
 }
 
 export interface Deletion {
+  readonly page: Thread;
   /** The secret of the room to delete, or null for a sign-out. */
   readonly secret: string | null;
   readonly requestedAt: number;
@@ -61,7 +62,6 @@ export class Ledger {
   readonly leaks: string[] = [];
   /** A replica dates from the start of the worker that creates it. */
   readonly #bornAt = new Map<string, number>();
-  wasKilled = false;
   readonly #guestOpenings: number[] = [];
   #now = 0;
 
@@ -119,7 +119,7 @@ export class Ledger {
     this.writes.push(write);
   }
 
-  onRequested(secret: string | null, force: boolean): Deletion {
+  onRequested(page: Thread, secret: string | null, force: boolean): Deletion {
     const rooms = this.rooms.filter((keys) => covers({ secret }, keys));
     const replicas = rooms.flatMap(({ clusterId }) => this.browser.storage.replicasOf(clusterId));
     // A tab that is still joining lists its room until it gets the notice.
@@ -132,7 +132,16 @@ export class Ledger {
       .map((entry) => entry.secret)
       .filter((room) => (secret ?? room) === room && !this.openings.some((each) => isJoining(each, room)));
     const open = this.openings.filter((each) => isOpen(each) && each.keys && covers({ secret }, each.keys));
-    const deletion = { secret, force, requestedAt: this.tick(), replicas, hidden, open, isComplete: false };
+    const deletion = {
+      page,
+      secret,
+      force,
+      requestedAt: this.tick(),
+      replicas,
+      hidden,
+      open,
+      isComplete: false,
+    };
     this.#deletions.push(deletion);
     return deletion;
   }
@@ -159,10 +168,12 @@ export class Ledger {
     return secret === null && !force && isHidden && this.#deletions.some(isUnfinished);
   }
 
-  /** A killed browser may lose the calls that have not settled. */
-  onKilled(): void {
-    this.wasKilled = true;
-    for (const deletion of this.#deletions) if (!deletion.isSettled) deletion.hidden = [];
+  /**
+   * Call this when a crash or the app removes keys from `localStorage`. That may lose the calls whose pages have ended
+   * before they settled.
+   */
+  onHintsLost(): void {
+    for (const each of this.#deletions) if (!each.isSettled && !each.page.isAlive) each.hidden = [];
   }
 
   /** Records that a call without a link has found a room. */

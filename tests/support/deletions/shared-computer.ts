@@ -66,6 +66,7 @@ export class SharedComputer {
   /** The call that is asking its tab for the platform. */
   #calling: Opening | null = null;
   #hasFaults = true;
+  #wasKilled = false;
   #keys = 0;
   #refusals = 0;
   readonly #visitor: SimTab;
@@ -120,7 +121,7 @@ export class SharedComputer {
     await tabs.sleep(9000);
     await tabs.until(() => !this.#browser.locks.query().held.some(isDeleting));
     // Only a call can remove the keys that a killed browser has brought back.
-    if (this.#ledger.wasKilled) await this.#list(tabs.openTab(this.#browser));
+    if (this.#wasKilled) await this.#list(tabs.openTab(this.#browser));
     const deletedRooms = this.#ledger.checkDeletedRooms();
     this.#ledger.checkViews();
     await this.#list(tabs.openTab(this.#browser));
@@ -196,7 +197,8 @@ export class SharedComputer {
   #killBrowser(): void {
     for (const tab of this.#own) tab.crash();
     this.#browser.onKilled();
-    this.#ledger.onKilled();
+    this.#wasKilled = true;
+    this.#ledger.onHintsLost();
     this.#signedOutAt = this.#settledSignOutAt;
   }
 
@@ -237,9 +239,14 @@ export class SharedComputer {
       () => Promise.all([join(this.#sharedLink), this.#delete(tab, this.#shared?.secret ?? null)]),
       // The page closes in the task of the call.
       () => {
-        const deleting = this.#delete(tab, this.#pick([null, known?.secret ?? null]));
+        const secret = this.#pick([null, known?.secret ?? null]);
+        const deleting = this.#delete(tab, secret);
         // Many apps do this when they sign out.
-        if (this.#tabs.time.draw([0, 3]) === 0 && this.hasDurableRequests) this.#browser.localStorage.clear();
+        if (this.#tabs.time.draw([0, 3]) === 0 && this.hasDurableRequests) {
+          this.#browser.localStorage.clear();
+          this.#ledger.onHintsLost();
+          if (secret !== null) this.#signedOutAt = this.#settledSignOutAt;
+        }
         tab.closeWithGoodbye();
         return deleting;
       },
@@ -304,7 +311,7 @@ export class SharedComputer {
 
   async #delete(tab: SimTab, secret: string | null): Promise<void> {
     const force = this.#tabs.time.draw([1, 8]) === 1;
-    const deletion = this.#ledger.onRequested(secret, force);
+    const deletion = this.#ledger.onRequested(tab.page, secret, force);
     if (secret === null) this.#signedOutAt = deletion.requestedAt;
     this.#noteClosingAtOnce(tab);
     const options = { app: APP.app, ...(force && { force }) };
