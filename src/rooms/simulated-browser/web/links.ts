@@ -78,8 +78,15 @@ export class SimLinks {
     }
   }
 
+  /** Takes the signaling server down like a power cut. Its sockets seem open but stay dead, and new ones hang. */
+  silenceServer(): void {
+    this.paths.isServerSilent = true;
+    this.stopServer(() => undefined);
+  }
+
   startServer(): void {
     this.paths.isServerDown = false;
+    this.paths.isServerSilent = false;
     this.#onRefused = null;
   }
 

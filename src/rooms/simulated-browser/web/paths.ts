@@ -16,6 +16,8 @@ interface Block {
 export class Paths {
   /** No page reaches the signaling server. Its circuits end, and direct links stay. */
   isServerDown = false;
+  /** No page learns that the server's end of its socket has closed. With `isServerDown`, new sockets hang. */
+  isServerSilent = false;
   readonly #blocks = new Set<Block>();
 
   /** The delays of each uneven link, by its two ends. */

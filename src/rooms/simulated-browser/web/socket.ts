@@ -82,6 +82,7 @@ export class SimSocket {
     if (this.hasEnded) return;
     this.hasEnded = true;
     this.server.onClosed(this);
+    if (this.paths.isServerSilent) return;
     this.#down.send(() => {
       this.readyState = State.closed;
       this.onclose?.();

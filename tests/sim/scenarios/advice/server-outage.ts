@@ -2,12 +2,14 @@ import { isReady } from '../days/judge.ts';
 import type { DayPerson, DayRoom } from '../days/room.ts';
 import { describePage, type Site } from './site.ts';
 
-export const SERVER_OUTAGE_EVENTS = ['reloaded without the server'] as const;
+export const SERVER_OUTAGE_EVENTS = ['reloaded without the server', 'server fell silent'] as const;
 
 /** How long the server stays down after the last reload. The longer ones outlast the advice to wait. */
 const OUTAGES_MS = [2000, 9000, 14_000, 20_000, 31_000];
 /** Every page retries its socket within this time. */
 const RECONNECT_MS = 6000;
+/** A page gives up on a socket that hangs within this time. */
+const HANG_MS = 25_000;
 
 /**
  * Takes the signaling server down while some users reload, and starts it again. A reloaded page cannot find the other
@@ -31,7 +33,12 @@ export async function strikeServer(room: DayRoom, site: Site): Promise<void> {
     room.referee.check(visit === undefined, 'needlessFork', visit ? describePage(visit) : '');
   };
 
-  if (room.chance(0.5)) links.server.shutDown();
+  const kind = room.pick(['shutdown', 'crash', 'silence', 'silence']);
+  if (kind === 'shutdown') links.server.shutDown();
+  if (kind === 'silence') {
+    room.referee.note('server fell silent');
+    links.silenceServer();
+  }
   links.paths.isServerDown = true;
   for (const page of site.pages.filter(() => room.chance(0.5))) {
     await watch(room.pick([0, 500, 3000]));
@@ -39,9 +46,9 @@ export async function strikeServer(room: DayRoom, site: Site): Promise<void> {
     await site.reload(page);
   }
   await watch(room.pick(OUTAGES_MS));
-  links.paths.isServerDown = false;
+  links.startServer();
   for (const person of room.present) site.goOnline(person);
-  await watch(RECONNECT_MS + 2 * room.timeoutMs);
+  await watch((kind === 'silence' ? HANG_MS : 0) + RECONNECT_MS + 2 * room.timeoutMs);
 }
 
 /** For each cluster in which all open tabs are ready, the people who have it open. */
