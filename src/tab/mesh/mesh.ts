@@ -121,6 +121,7 @@ export class Mesh {
   #unsealing = Promise.resolve();
   /** Cancels the grace period in which other pages may still be reconnecting to the server. Undefined outside it. */
   #cancelRejoining: (() => void) | undefined;
+  #rejoiningEndsAt = -Infinity;
   /** True if this page has failed to reach the signaling server since it last joined the room. */
   #hasLostServer = false;
   #isDirectBlocked: (page: string) => boolean = () => false;
@@ -283,6 +284,12 @@ export class Mesh {
     return this.#cancelRejoining === undefined ? members : [...members, null];
   }
 
+  /** Calls back once `listedMembers` is known to be current, or this page is known to have no signaling server. */
+  confirmList(callback: () => void): void {
+    if (this.#signaling === null) callback();
+    else this.#signaling.confirm(callback);
+  }
+
   /** Whether the page is open in this browser or listed by the signaling server, even if it has been dismissed. */
   isPresent(page: string): boolean {
     return this.#here.has(page) || (this.#signalingState.state === 'connected' && this.#listed.has(page));
@@ -384,11 +391,11 @@ export class Mesh {
         this.#signalingState = state;
         if (state.state === 'lost') this.#hasLostServer = true;
         // A page that loaded while the server was down has never been listed, so `#onPeers` cannot miss it.
-        if (state.state === 'connected' && this.#hasLostServer) this.#awaitRejoining();
+        if (state.state === 'connected' && this.#hasLostServer) this.#awaitRejoining(0);
         for (const page of this.#listed) this.#endCircuit(page);
         this.handlers.onSignaling(state);
       },
-      onPeers: (pages) => this.#onPeers(pages),
+      onPeers: (pages, hangMs) => this.#onPeers(pages, hangMs),
       onPeerJoined: (page) => this.#onListed(page),
       onPeerLeft: (page) => this.#onUnlisted(page),
       onRelayed: (page, payload) => this.#onRelayed(page, payload),
@@ -426,9 +433,9 @@ export class Mesh {
     return remote;
   }
 
-  #onPeers(pages: readonly string[]): void {
+  #onPeers(pages: readonly string[], hangMs: number): void {
     const missing = [...this.#listed].filter((page) => !pages.includes(page));
-    if (missing.length > 0) this.#awaitRejoining();
+    if (missing.length > 0 || hangMs > 0) this.#awaitRejoining(hangMs);
     this.#hasLostServer = false;
     for (const page of missing) this.#onUnlisted(page);
     for (const page of pages) this.#onListed(page);
@@ -436,11 +443,16 @@ export class Mesh {
 
   /**
    * Starts a grace period for pages that are missing from the server's list. After a server restart, they may still be
-   * open and waiting for their reconnect delay to end.
+   * open, and waiting for an attempt that hangs for `hangMs` and then for their reconnect delay. A grace period is never
+   * shortened.
    */
-  #awaitRejoining(): void {
+  #awaitRejoining(hangMs: number): void {
+    const { clock } = this.web;
+    const graceMs = hangMs + this.options.reconnectMs[1] + JOINING_MS;
+    if (clock.now() + graceMs < this.#rejoiningEndsAt) return;
+    this.#rejoiningEndsAt = clock.now() + graceMs;
     this.#cancelRejoining?.();
-    this.#cancelRejoining = this.web.clock.after(this.options.reconnectMs[1] + JOINING_MS, () => {
+    this.#cancelRejoining = clock.after(graceMs, () => {
       this.#cancelRejoining = undefined;
       this.handlers.onChange();
     });

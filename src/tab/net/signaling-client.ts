@@ -43,8 +43,11 @@ export type SignalingState =
 
 export interface SignalingHandlers {
   onState(state: SignalingState): void;
-  /** Called with all other pages in the room, each time this page joins it. */
-  onPeers(peers: readonly string[]): void;
+  /**
+   * Called with all other pages in the room, each time this page joins it. `hangMs` is how long their attempts to
+   * connect may still hang, which is 0 unless the server has been silent since this page last joined.
+   */
+  onPeers(peers: readonly string[], hangMs: number): void;
   onPeerJoined(peer: string): void;
   onPeerLeft(peer: string): void;
   onRelayed(from: string, payload: string): void;
@@ -113,6 +116,10 @@ export class SignalingClient {
    * guests' frames.
    */
   #hasHeard = false;
+  /** True if opening a socket, joining or a ping has timed out since this page last joined the room. */
+  #hasTimedOut = false;
+  /** The callback of the pending `confirm`. */
+  #onConfirmed: (() => void) | null = null;
   readonly #stopListening: () => void;
 
   constructor(
@@ -152,6 +159,22 @@ export class SignalingClient {
   check(): void {
     if (this.#isJoined) this.#ping(CHECK_TIMEOUT_MS);
     else this.#dialAtOnce();
+  }
+
+  /**
+   * Calls back once the server has answered again, or the page is no longer in the room. Until then, the socket may be
+   * dead. A later call replaces the callback.
+   */
+  confirm(callback: () => void): void {
+    this.#onConfirmed = callback;
+    if (!this.#isJoined) this.#endConfirming();
+    else if (this.#askedAt === null) this.#ping(PONG_TIMEOUT_MS);
+  }
+
+  #endConfirming(): void {
+    const callback = this.#onConfirmed;
+    this.#onConfirmed = null;
+    callback?.();
   }
 
   close(): void {
@@ -205,7 +228,7 @@ export class SignalingClient {
     this.#setTimer(this.#openTimeoutMs, () => {
       const mayBeSlow = this.#openTimeoutMs < SLOW_OPEN_MS;
       this.#openTimeoutMs = SLOW_OPEN_MS;
-      this.#abandon(mayBeSlow);
+      this.#onTimeout(mayBeSlow);
     });
     socket.onopen = () => this.#join();
     socket.onmessage = ({ data }) => {
@@ -220,8 +243,13 @@ export class SignalingClient {
   #join(): void {
     const { room, peer, relay, key } = this.options;
     this.#askedAt = this.web.clock.now();
-    this.#setTimer(JOIN_TIMEOUT_MS, () => this.#abandon());
+    this.#setTimer(JOIN_TIMEOUT_MS, () => this.#onTimeout());
     this.#send({ type: 'join', room, peer, key, ...(relay && { circuits: true }) });
+  }
+
+  #onTimeout(mayBeSlow = false): void {
+    this.#hasTimedOut = true;
+    this.#abandon(mayBeSlow);
   }
 
   /** Drops a socket without waiting for its closing handshake, which takes minutes if the socket is dead. */
@@ -236,6 +264,7 @@ export class SignalingClient {
     this.#socket = null;
     this.#joinedAt = null;
     if (this.#isClosed) return;
+    this.#endConfirming();
     if (wasCut || (now < this.#handOverUntilMs && this.#rejection === null)) {
       this.handlers.onState({ state: 'connecting', detail: null });
     } else {
@@ -277,12 +306,14 @@ export class SignalingClient {
         this.#retries = 0;
         this.#openTimeoutMs = JOIN_TIMEOUT_MS;
         this.#onIce(message.ice);
+        // Do this first, or it would cancel the timeout of a ping that a handler sends.
+        this.#schedulePing();
         this.handlers.onState({
           state: 'connected',
           ...(message.circuits === true && this.options.relay && { hasRelay: true }),
         });
-        this.handlers.onPeers(message.peers);
-        this.#schedulePing();
+        this.handlers.onPeers(message.peers, this.#hasTimedOut ? SLOW_OPEN_MS : 0);
+        this.#hasTimedOut = false;
         return;
       case 'peer-joined':
         this.handlers.onPeerJoined(message.peer);
@@ -297,6 +328,7 @@ export class SignalingClient {
         this.#onResponse();
         this.#onIce(message.ice);
         this.#schedulePing();
+        this.#endConfirming();
         return;
       case 'refused':
         if (message.code === 'unknown-type') return;
@@ -346,7 +378,7 @@ export class SignalingClient {
         return;
       }
       this.#lastRejection = 'the server has stopped answering';
-      this.#abandon();
+      this.#onTimeout();
     });
   }
 

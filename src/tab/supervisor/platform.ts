@@ -73,6 +73,7 @@ export type PageMesh = Pick<
   | 'blockDirect'
   | 'leaveRoom'
   | 'listedMembers'
+  | 'confirmList'
   | 'isPresent'
   | 'connectedPages'
   | 'pageOf'

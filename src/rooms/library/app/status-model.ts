@@ -52,6 +52,8 @@ export class StatusModel<V> {
   readonly #electionTimer: OverdueTimer;
   readonly #outageTimer: OverdueTimer;
   readonly #failedConnections: FailedConnections;
+  /** The check of the server's list that began when `#outageTimer` expired. Null: it has not expired. */
+  #listCheck: { isDone: boolean } | null = null;
   #servesGuests = false;
   #refusedEdit: Problem | null = null;
   /** Cancels the update at the end of `SETTLING_MS`. Null: none is scheduled. */
@@ -178,6 +180,25 @@ export class StatusModel<V> {
     const lacksMajority = status?.hasQuorum === false && !awaitsLeader && !hearsOfLeader;
     this.#electionTimer.update(status && awaitsLeader ? ELECTION_TIMEOUTS * electionTimeoutOf(status) : null);
     this.#outageTimer.update(lacksMajority ? LONG_OUTAGE_MS : null);
+    if (!this.#outageTimer.isOverdue) this.#listCheck = null;
+    else if (this.#listCheck === null) this.#checkList();
+  }
+
+  /**
+   * Makes sure that the server's list is current before the advice relies on it. A socket that has died silently seems
+   * connected for longer than `LONG_OUTAGE_MS`, and its list lacks the voters that have reloaded since.
+   */
+  #checkList(): void {
+    const check = { isDone: false };
+    this.#listCheck = check;
+    const finish = (): void =>
+      this.#clock.soon(() => {
+        check.isDone = true;
+        this.update();
+      });
+    const mesh = this.liveRun?.mesh;
+    if (mesh) mesh.confirmList(finish);
+    else finish();
   }
 
   /**
@@ -206,7 +227,7 @@ export class StatusModel<V> {
       newestLog: run?.lastVoters.ifNewerThan(newestLog) ?? newestLog,
       hearsOfLeader: run?.hearsOfLeader ?? false,
       isElectionOverdue: this.#electionTimer.isOverdue,
-      isOutageLong: this.#outageTimer.isOverdue,
+      isOutageLong: this.#listCheck?.isDone === true,
       isKeeper: this.deps.tab.setup.keeper === true,
       servesGuests: this.#servesGuests,
       unreadable: unreadableMembersOf(run),

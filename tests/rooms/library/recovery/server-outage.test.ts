@@ -89,3 +89,98 @@ it(
     await tabs.until(() => cluster.status.advice === 'start-anew');
   }),
 );
+
+// The delays cover one period of the pings.
+it.each([0, 2500, 5000, 7500])(
+  'a tab does not advise starting anew if the server falls silent after %i ms and the voter reloads',
+  (delayMs) =>
+    inTabs(async (tabs) => {
+      const [voter, other] = await tabs.gather('ab');
+      await tabs.sleep(3000 + delayMs);
+      const shown = recordAdvice(other);
+      tabs.links.silenceServer();
+      await reload(tabs, voter);
+      await tabs.sleep(16_000);
+      expect(other.cluster.status).toMatchObject({ advice: 'follow-message', signaling: 'lost' });
+      expect(shown).not.toContain('start-anew');
+    })(),
+);
+
+it(
+  'a tab asks the server again in each outage, and does not rely on an answer from before the voter could return',
+  inTabs(async (tabs) => {
+    const [former, other] = await tabs.gather('ab');
+    former.tab.closeWithGoodbye();
+    await tabs.until(() => other.cluster.status.advice === 'start-anew');
+    const voter = await tabs.open(former.tab);
+    await tabs.until(() => other.cluster.status.phase === 'ready');
+    const shown = recordAdvice(other);
+    voter.tab.closeWithGoodbye();
+    await tabs.sleep(3000);
+    tabs.links.silenceServer();
+    await tabs.open(voter.tab);
+    await tabs.sleep(20_000);
+    expect(shown).not.toContain('start-anew');
+  }),
+);
+
+// In the shortest outage, only a ping times out. The others cover one period of the attempts that hang.
+it.each([4000, 40_000, 50_000, 60_000])(
+  'after a silent outage of %i ms, a tab waits for a voter whose attempt to connect hangs',
+  (outageMs) =>
+    inTabs(async (tabs) => {
+      const [voter, other] = await tabs.gather('ab');
+      const shown = recordAdvice(other);
+      voter.tab.closeWithGoodbye();
+      await tabs.sleep(1000);
+      tabs.links.silenceServer();
+      await tabs.sleep(outageMs - 1000);
+      await tabs.open(voter.tab);
+      await tabs.sleep(11_000);
+      tabs.links.startServer();
+      await tabs.until(() => other.cluster.status.phase === 'ready');
+      expect(shown).not.toContain('start-anew');
+    })(),
+);
+
+it.each([
+  ['a ping', 0],
+  ['opening a socket', 1000],
+])('a tab waits 31 seconds for the others after %s has timed out, but only once', (_name, refusedMs) =>
+  inTabs(async (tabs) => {
+    const [voter, { cluster }] = await tabs.gather('ab');
+    const isConnected = (): boolean => cluster.status.signaling === 'connected';
+    const timeAdvice = async (): Promise<number> => {
+      tabs.links.startServer();
+      await tabs.until(isConnected);
+      const since = tabs.time.now;
+      await tabs.until(() => cluster.status.advice === 'start-anew');
+      return Math.round((tabs.time.now - since) / 1000);
+    };
+    voter.tab.closeWithGoodbye();
+    await tabs.until(() => cluster.status.advice === 'start-anew');
+    if (refusedMs > 0) await stopServer(tabs);
+    tabs.links.silenceServer();
+    await tabs.until(() => !isConnected());
+    await tabs.sleep(5 * refusedMs);
+    tabs.links.startServer();
+    await tabs.until(isConnected);
+    // A short outage in the grace period does not shorten it.
+    await stopServer(tabs);
+    expect(await timeAdvice()).toBeOneOf([29, 30]);
+    await stopServer(tabs);
+    expect(await timeAdvice()).toBe(6);
+  })(),
+);
+
+// The delays cover one period of the pings.
+it.each([0, 3000, 6000])('a voter that closes after %i ms is given up after ten seconds', (delayMs) =>
+  inTabs(async (tabs) => {
+    const [voter, { cluster }] = await tabs.gather('ab');
+    await tabs.sleep(delayMs);
+    voter.tab.closeWithGoodbye();
+    await tabs.until(() => !cluster.status.hasQuorum);
+    await tabs.sleep(10_100);
+    expect(cluster.status.advice).toBe('start-anew');
+  })(),
+);

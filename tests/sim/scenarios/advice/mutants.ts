@@ -49,6 +49,12 @@ const BUGS: readonly TabMutant[] = [
     patchTabs: patch(Mesh.prototype, 'listedMembers', (listed) => () => listed().filter((id) => id !== null)),
   },
   {
+    name: 'trusts-silent-socket',
+    breaks: 'no tab is advised to start anew while the browsers of a majority are open',
+    bug: 'a tab relies on the list of a signaling server that has stopped answering',
+    patchTabs: patch(Mesh.prototype, 'confirmList', () => (callback) => callback()),
+  },
+  {
     name: 'join-drops-writes',
     breaks: 'no advice drops a write unasked',
     bug: 'a tab joins the other side without its writes, although it was not told to drop them',
