@@ -52,9 +52,16 @@ export class Life {
     if (writer === undefined) return;
     if ((await room.write(writer)) === null) this.hasUnknownWrite = true;
     await room.sleep(VIEW_MS);
+    const earlier = new Map(this.histories.held);
+    const people = room.present;
     this.histories.noteHeld();
     await room.sleep(3 * room.network.options.diskMs[1]);
     this.close(room.people);
+    // A killed browser has the entry, but may no longer know that it was committed (docs/guarantees.md).
+    for (const person of people.filter(({ wasKilled }) => wasKilled)) {
+      this.histories.held.set(person, earlier.get(person) ?? []);
+      this.hasUnknownWrite = true;
+    }
     room.referee.note('closed after a write');
   }
 

@@ -31,6 +31,8 @@ export const APP = 'days';
 export interface DayPerson {
   readonly name: string;
   readonly browser: SimBrowser;
+  /** The browser was killed with the tab that closed last. */
+  wasKilled?: boolean;
   /** The tabs that have the cluster open. */
   visits: Visit[];
   /** The browser can restore these tabs with their session storage. */
@@ -209,6 +211,7 @@ export class DayRoom extends SeededRoom {
     else tab.crash();
     // The browser may be killed with its last tab, or right after that tab has closed.
     const lostMs = person.visits.length === 0 ? this.#drawStorageMs(MAX_UNSAVED_MS) : 0;
+    person.wasKilled = lostMs > 0;
     if (lostMs === 0) return;
     this.referee.note('browser killed', `${person.name} loses ${lostMs} ms of Web Storage`);
     person.browser.onKilled(lostMs);
