@@ -233,6 +233,7 @@ export class SharedComputer {
       () => this.#interrupt(tab),
       () => join(this.#sharedLink),
       () => this.#toggleVisitor(),
+      () => this.#delete(tab, this.#shared?.secret ?? null),
       () => this.#list(tab),
       () => this.#visitAsGuest(tab),
       () => this.#visitAsGuest(tab).then(() => this.#visitAsGuest(tab)),

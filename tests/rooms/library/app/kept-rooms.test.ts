@@ -60,7 +60,8 @@ it(
     await tabs.sleep(1000);
     await tab.deleteAllClusters({ ...APP, force: true });
     await tabs.sleep(10_000);
-    expect([tab.browser.storage.members, tab.listeners]).toEqual([[], 0]);
+    const sockets = [...tabs.links.sockets].filter(({ page, hasEnded }) => page === tab.page && !hasEnded);
+    expect([tab.browser.storage.members, tab.listeners, sockets.length]).toEqual([[], 0, 0]);
   }),
 );
 
@@ -86,5 +87,21 @@ it(
     await tabs.open(second);
     await tabs.sleep(30_000);
     expect([cluster.status.phase, cluster.status.members.length]).toEqual(['ready', 2]);
+  }),
+);
+
+it(
+  'a page waits for a kept room with one connection, however often it opens the app',
+  inTabs(async (tabs) => {
+    const [tab] = await afterRefusal(tabs);
+    for (let count = 0; count < 3; count += 1)
+      await tab.openCluster({ ...APP, create: false }).catch(() => undefined);
+    await tabs.sleep(1000);
+    const socketsOf = () =>
+      [...tabs.links.sockets].filter(({ page, hasEnded }) => page === tab.page && !hasEnded);
+    expect(socketsOf()).toHaveLength(1);
+    await tabs.openTab(tab.browser).deleteAllClusters({ ...APP, force: true });
+    await tabs.sleep(10_000);
+    expect(socketsOf()).toEqual([]);
   }),
 );

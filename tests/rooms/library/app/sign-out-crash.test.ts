@@ -100,6 +100,24 @@ describe('after the browser is killed', () => {
   );
 
   it(
+    'the state of an earlier deletion does not erase a join that is still in progress',
+    inTabs(async (tabs) => {
+      const tab = tabs.openTab();
+      const secret = tabs.time.createId();
+      const { clusterId } = await (tab.hook().simulated ?? expect.unreachable()).platform.deriveKeys(
+        secret,
+        APP.app,
+      );
+      await tab.openCluster({ ...APP, invitation: `#c=${secret}` });
+      tab.crash();
+      tab.browser.localStorage.set(`tabraft/deletion/${clusterId}`, 'forced');
+      await tab.createCluster(APP);
+      await tabs.sleep(10_000);
+      expect(tab.browser.storage.hasReplica(clusterId)).toBe(true);
+    }),
+  );
+
+  it(
     'a sign-out finds the replica of a join that never finished',
     inTabs(async (tabs) => {
       const tab = tabs.openTab();
@@ -149,7 +167,10 @@ describe('a sign-out whose page closes at once, and whose write to IndexedDB is 
     'displaces hints from a full localStorage, but none of the app’s keys',
     inTabs(async (tabs) => {
       const tab = await afterRoom(tabs);
-      const storage = tab.browser.localStorage.set('app/self', 'own');
+      const storage = tab.browser.localStorage;
+      const hints = [...storage];
+      storage.clear();
+      for (const [key, value] of [['app/self', 'own'] as const, ...hints]) storage.set(key, value);
       const charsOf = (entries: Iterable<string[]>): number => [...entries].flat().join('').length;
       const quota = charsOf(storage);
       const set = storage.set.bind(storage);
@@ -158,6 +179,15 @@ describe('a sign-out whose page closes at once, and whose write to IndexedDB is 
       signOutAndClose(tab);
       storage.set = set;
       expect([await diaryOf(tab), storage.get('app/self')]).toEqual([undefined, 'own']);
+    }),
+  );
+
+  it(
+    'does not affect another app',
+    inTabs(async (tabs) => {
+      const tab = await afterRoom(tabs);
+      signOutAndClose(tab, { app: 'other' });
+      expect(await diaryOf(tab)).toBe('Ada');
     }),
   );
 
@@ -247,5 +277,18 @@ it(
     tab.browser.localStorage.clear();
     await tab.browser.openCatalog(tab.page, APP.app).rememberKnown(invitation.slice('#c='.length));
     expect(await diaryOf(tab)).toBeUndefined();
+  }),
+);
+
+it(
+  'a room that is joined again after its deletion keeps its keys',
+  inTabs(async (tabs) => {
+    const [, { tab }] = await tabs.gather('ab');
+    await tab.deleteAllClusters(APP);
+    await (await tabs.open(tab)).cluster.put('diary', 'Bob');
+    tab.closeWithGoodbye();
+    const stored = [...tab.browser.localStorage];
+    await tab.listClusters(APP);
+    expect([...tab.browser.localStorage]).toEqual(stored);
   }),
 );
