@@ -142,20 +142,22 @@ describe.runIf(hasReleases())('in a browser that also has a tab of release 2.0.0
     }),
   );
 
-  it(
-    'a crash does not give a new tab the guest that has signed out in the old tab',
-    inTabs(async (tabs) => {
-      const [host] = await tabs.gather('a');
-      const options = { ...APP, invitation: await host.cluster.invite({ read: [''] }) };
-      const own = openTabs(tabs);
-      const { self } = await own.old.openGuest(options);
-      own.old.browser.saveWebStorage();
-      await own.old.deleteAllClusters(APP);
-      await own.new.openGuest(options);
-      for (const tab of [own.old, own.new]) tab.crash();
-      own.new.browser.onKilled(MAX_UNSAVED_MS);
-      expect((await own.new.openGuest(options)).self).not.toEqual(self);
-    }),
+  it.each(['old', 'new'] as const)(
+    'a crash does not give a new tab the old tab’s guest, after a sign-out in the %s tab',
+    (signer) =>
+      inTabs(async (tabs) => {
+        const [host] = await tabs.gather('a');
+        const options = { ...APP, invitation: await host.cluster.invite({ read: [''] }) };
+        const own = openTabs(tabs);
+        const { self } = await own.old.openGuest(options);
+        own.old.browser.saveWebStorage();
+        await own[signer].deleteAllClusters(APP);
+        // A sign-out in the old tab leaves nothing durable, but the next guest does.
+        if (signer === 'old') await own.new.openGuest(options);
+        for (const tab of [own.old, own.new]) tab.crash();
+        own.new.browser.onKilled(MAX_UNSAVED_MS);
+        expect((await own.new.openGuest(options)).self).not.toEqual(self);
+      })(),
   );
 
   it(

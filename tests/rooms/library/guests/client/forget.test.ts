@@ -85,6 +85,7 @@ it(
     const next = await answer(tabs, links[1], 'of the next', tab);
     resume();
     await tabs.until(() => frozen.guest.status.phase === 'closed');
+    await tabs.sleep(100);
     expect((await visit(tabs, links[1], tabs.openTab(tab.browser))).guest.self).toEqual(next.guest.self);
     expect(next.guest.status.phase).toBe('ready');
   }),
