@@ -11,3 +11,4 @@ export type { GuestData } from './guests/client/guest-data.ts';
 export type { Wire } from './guests/network/network.ts';
 export type { PathKind } from '../../tab/net/path.ts';
 export { hintStorage } from '../../tab/browser/hint-storage.ts';
+export type { ParseLoss } from '../../tab/api/parse-loss.ts';

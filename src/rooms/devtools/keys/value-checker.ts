@@ -1,5 +1,5 @@
 import { messageOf } from '../../../core/common/error-text.ts';
-import type { ParseLoss } from '../../../tab/api/parse-loss.ts';
+import type { ParseLoss } from '../../library/inspect.ts';
 import type { ItemView } from '../../library/addon.ts';
 import type { Target } from '../room/target.ts';
 

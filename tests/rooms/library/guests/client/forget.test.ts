@@ -86,6 +86,7 @@ it(
     resume();
     await tabs.until(() => frozen.guest.status.phase === 'closed');
     await tabs.sleep(100);
+    tab.browser.localStorage.clear();
     expect((await visit(tabs, links[1], tabs.openTab(tab.browser))).guest.self).toEqual(next.guest.self);
     expect(next.guest.status.phase).toBe('ready');
   }),
