@@ -22,7 +22,7 @@ export type MarkAt = (revision: number) => number | null | undefined;
 
 /** The limit on the size of the changes buffered for a busy reader. It is twice the size of the largest transaction. */
 export const MAX_BACKLOG = 32 * 1024 * 1024;
-/** The limit after `trim`. Anything that the room's change history can hold fits, with the overhead of `sizeOf`. */
+/** The limit after `trims`. Anything that the room's change history can hold fits, with the overhead of `sizeOf`. */
 export const TRIMMED_BACKLOG = 512 * 1024;
 /** The limit on `changedKeys` in one message. It is twice the number of keys that an action can write. */
 const MAX_LISTED_KEYS = 8192;
@@ -163,9 +163,9 @@ class Watch {
       return;
     }
     if (response === 'more') this.#isReady = true;
-    else if (response === 'trim') this.#limitBacklog(TRIMMED_BACKLOG);
     else if (response === 'now') this.#isAsked = true;
     else if (typeof response === 'number') this.#setAlarm(response);
+    else if ('trims' in response) this.#limitBacklog(TRIMMED_BACKLOG);
     else if ('reach' in response) this.#isAsked ||= this.#toldRevision < response.reach;
     else this.#setAlso(response);
     this.tell();

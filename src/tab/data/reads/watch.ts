@@ -75,7 +75,7 @@ export class Watch<T> implements AsyncIterableIterator<T, undefined> {
 
   /** Makes the node buffer fewer changes until it next sends a message. */
   trim(): void {
-    this.#port?.postMessage('trim');
+    this.#port?.postMessage({ reach: 0, trims: true });
   }
 
   /** Sets the scopes to watch in addition to the main scope, replacing any set earlier. */

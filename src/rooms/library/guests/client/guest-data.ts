@@ -272,7 +272,7 @@ function feedRequestOf(id: number, response: WatchResponse): FeedRequest {
     return { type: 'feed', id, response: 'now', reach: response.reach };
   if (typeof response === 'object')
     return { type: 'feed', id, response: response.map(keyScopeOf), ...windowsOf(response) };
-  // The cast is safe: a `WatchResponse` can also be a delay or `trim`, but a guest's watches never send those.
+  // The cast is safe: a `WatchResponse` can also be a delay, but a guest's watches never send one.
   return { type: 'feed', id, response } as FeedRequest;
 }
 

@@ -86,7 +86,7 @@ describe('a guest’s watch', () => {
     await data.pass(4000);
     expect(source.requests).toEqual([]);
     await data.pass(6000);
-    expect(source.requests).toEqual(['trim', 'trim']);
+    expect(source.requests).toMatchObject([{ trims: true }, { trims: true }]);
   });
 
   test('is not trimmed while the guest waits for a message', async () => {
