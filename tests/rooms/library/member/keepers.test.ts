@@ -134,7 +134,8 @@ describe('while the keeper is down', () => {
       const wiped = await tabs.open(tabs.openTab(), true);
       await tabs.sleep(5000);
       const { guest } = await visit(tabs, link);
-      await tabs.sleep(5000);
+      // After ten seconds, the tab first confirms the server's list with a ping.
+      await tabs.sleep(5100);
       expect(wiped.cluster.status).toMatchObject({
         phase: 'joining',
         advice: 'start-anew',

@@ -146,6 +146,9 @@ it.each([40, 75, 95])('a removed member’s watch waits while it connects, at %i
   ),
 );
 
+/** Only the page that dials has a link before the other responds. The pages' ids decide that, and so does the seed. */
+const DIALS_FIRST = { seed: 6 };
+
 it.each([
   ['is alone', 1, 1],
   ['is offline', 1, 1],
@@ -178,7 +181,7 @@ it.each([
       expect(await Promise.all([loading, starting])).toEqual(seconds);
       expect(await Promise.race([first, tabs.sleep(40_000)])).toBeUndefined();
       expect(invitations.getSnapshot().loaded).toBe(false);
-    })(),
+    }, DIALS_FIRST)(),
 );
 
 it(

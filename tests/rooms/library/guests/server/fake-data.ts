@@ -75,7 +75,7 @@ export class FakeData {
 
   open(scope: WatchScope, unpack: Unpack<WatchMessage>): Watch<WatchMessage> {
     const watch = new NodeWatch(scope, unpack);
-    if ('prefix' in scope && scope.prefix === GUEST_STATE) this.#feed(watch);
+    if ('prefix' in scope && scope.prefix.startsWith(GUEST_STATE)) this.#feed(watch);
     else this.watches.push(watch);
     return watch.reader;
   }

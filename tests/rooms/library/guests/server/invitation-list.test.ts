@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from 'vitest';
 import type { InviteOptions } from '../../../../../src/rooms/library/api/types.ts';
 import { settle } from './fake-data.ts';
-import { fakeMember, idOf, keyOf, times, withInvitation } from './fake-member.ts';
+import { fakeMember, idOf, keyOf, withInvitation } from './fake-member.ts';
 
 async function open(options?: InviteOptions) {
   const member = await withInvitation(options);
@@ -77,7 +77,7 @@ describe('a live view of the invitations', () => {
     for (const count of [1, 2])
       topics.receive(
         'guests',
-        times(count, () => ({ invitation: idOf(link), guest: 'ada' })),
+        ['one', 'two'].slice(0, count).map((tab) => ({ invitation: idOf(link), guest: 'ada', tab })),
       );
     clock.advance(0);
     expect(shown()).toMatchObject([{ guests: [{ id: 'ada', tabs: 2 }] }]);

@@ -27,6 +27,8 @@ it.runIf(hasReleases())('a sole voter paces its writes for a 2.0.0 member', asyn
     const [writer] = await tabs.gather('a');
     const partner = await tabs.open(new ReleaseTab(earlier, tabs));
     await partner.cluster.ready();
+    // Let the join finish, and the link move to its direct path.
+    await tabs.sleep(2000);
     await expectPaced(tabs, writer, [partner], 60_000, 15_000);
   })();
 });
