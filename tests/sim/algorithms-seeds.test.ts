@@ -12,6 +12,8 @@ describeSeeds([
   { algorithm: 'advice', rooms: 'own', nodes: 3, from: 59_410_506, seeds: 1 },
   // Only a closed copy has the writes that a reverted voter has lost.
   { algorithm: 'copies', rooms: 'own', nodes: 3, from: 418_338_917, seeds: 1 },
+  // A page's list of its peers arrives after its goodbye.
+  { algorithm: 'copies', nodes: 3, from: 700_151, seeds: 1 },
 ]);
 
 describeSeeds([

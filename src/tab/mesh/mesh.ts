@@ -619,7 +619,8 @@ export class Mesh {
         this.#onRelay(page, message);
         return;
       case 'pages':
-        this.#onIntroduced(this.#router.onPages(page, message));
+        // A buffered list can follow its sender's goodbye. Nothing would withdraw it, so its pages would be dialed for ever.
+        if (this.#remotes.has(page)) this.#onIntroduced(this.#router.onPages(page, message));
         return;
       case 'forward':
         this.#router.onForward(page, message);
