@@ -7,7 +7,9 @@ if (import.meta.env.PROD && 'serviceWorker' in navigator) {
   button.addEventListener('click', () => location.reload());
 
   let isFirstInstallation = serviceWorker.controller === null;
-  let isWaiting = !isFirstInstallation && performance.getEntriesByType('navigation')[0]?.type === 'reload';
+  const [load] = performance.getEntriesByType('navigation');
+  let isWaiting =
+    !isFirstInstallation && load instanceof PerformanceNavigationTiming && load.type === 'reload';
   serviceWorker.addEventListener('controllerchange', () => {
     if (isWaiting) location.reload();
     else if (!isFirstInstallation) button.hidden = false;

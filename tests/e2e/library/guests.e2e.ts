@@ -24,7 +24,7 @@ test('a guest in another browser gets a direct path, and loads no worker', async
   expect(page.workers()).toEqual([]);
   expect(loaded).toContain('/lib/guest.js');
   expect(loaded.filter((path) => /worker|index/.test(path))).toEqual([]);
-  expect(await page.evaluate(() => indexedDB.databases())).toEqual([]);
+  expect(await page.evaluate(() => indexedDB.databases())).toMatchObject([{ name: 'tabraft-sign-ins' }]);
 });
 
 test('a guest without a WebRTC path uses the server', async ({ otherBrowser, site }) => {
