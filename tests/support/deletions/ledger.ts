@@ -36,6 +36,8 @@ export interface Deletion {
   readonly force: boolean;
   /** The secrets of the rooms that no later call may find without a link. */
   hidden: readonly string[];
+  /** The secrets of the rooms that an earlier deletion had hidden at the request. */
+  readonly alreadyHidden: readonly string[];
   /** The openings whose views must become empty. */
   readonly open: readonly Opening[];
   /** The call has resolved, or thrown `not-handed-over`. */
@@ -139,6 +141,7 @@ export class Ledger {
       requestedAt: this.tick(),
       replicas,
       hidden,
+      alreadyHidden: this.#hiddenRooms,
       open,
       isComplete: false,
     };
@@ -159,9 +162,15 @@ export class Ledger {
     this.#guestOpenings.push(this.tick());
   }
 
-  /** Whether the room is hidden, and a user has opened the app between an unfinished sign-out and this one. */
-  #isInherited(room: ClusterKeys, { secret, force, requestedAt }: Deletion): boolean {
-    const isHidden = this.browser.catalogOf(this.app).some(({ successor }) => successor === room.secret);
+  get #hiddenRooms(): string[] {
+    return this.browser
+      .catalogOf(this.app)
+      .flatMap(({ secret, successor }) => (successor === secret ? secret : []));
+  }
+
+  /** Whether the room was hidden, and a user has opened the app between an unfinished sign-out and this one. */
+  #isInherited(room: ClusterKeys, { secret, force, requestedAt, alreadyHidden }: Deletion): boolean {
+    const isHidden = [...alreadyHidden, ...this.#hiddenRooms].includes(room.secret);
     const openedAt = Math.max(...this.#guestOpenings, ...this.openings.map(({ calledAt }) => calledAt));
     const isUnfinished = (each: Deletion): boolean =>
       each.secret === null && !each.isComplete && each.requestedAt < Math.min(requestedAt, openedAt);
