@@ -12,6 +12,7 @@ export function forkSourcesOf(run: AppHandle | null): ForkSources {
     otherSide,
     knowsSuccessor: destination !== null && (otherSide?.prevails === true || run?.lineage.successor !== null),
     isSuccessorOlder: newestLog !== null && compareLogs(newestLog, destination?.base ?? newestLog) > 0,
+    hasSeveralSides: (run?.survivors?.forks.sides.all.length ?? 0) > 1,
     move: run && moveOf(run),
   };
 }

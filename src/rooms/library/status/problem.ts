@@ -38,6 +38,8 @@ const FORK_CAUSES = {
   'restored-backup': 'A backup was restored',
   unknown: 'A tab has started anew, or a browser was restored or copied',
 } as const satisfies Record<ForkKind, string>;
+const SEVERAL_SIDES = 'Several other versions of the room are open, and must join each other first.';
+
 const FORK_STEPS = {
   'join-other-side': 'This tab can join the other version, unless that would lose a change.',
   'drop-writes':
@@ -123,6 +125,8 @@ function withoutMajority(message: string, cause: Outage['cause'], sources: Statu
   const { status, isOutageLong, otherSide, move, isKeeper } = sources;
   if (otherSide?.kind === 'restored-backup') return { message: REPLACED, advice: 'ask-owner' };
   if (!isOutageLong) return wait(message);
+  // One of those rooms lacks this tab's writes, but the others may have writes of their own.
+  if (move === 'start-anew' && sources.hasSeveralSides === true) return wait(`${message} ${SEVERAL_SIDES}`);
   if (move === 'start-anew' && status !== null && !mayBeSplit(status, sources))
     return { message: `${message} ${FORK_STEPS[move]}`, advice: move };
   // Refer the user to the owner, who alone knows whether a keeper is permanently lost. The exception is a joining

@@ -15,6 +15,8 @@ export interface ForkSources {
   readonly knowsSuccessor: boolean;
   /** True if the successor was created from an older log than the newest one here. */
   readonly isSuccessorOlder: boolean;
+  /** More than one related room is open. `move` concerns only the one that the others should join. */
+  readonly hasSeveralSides?: boolean;
   /**
    * The advice for reuniting with a successor or the other side of a fork, or null if neither is known. Usually this
    * tab joins the other side. If only this side has new writes, the other side must join this one, which may first

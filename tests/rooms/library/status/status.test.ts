@@ -103,6 +103,14 @@ describe('the status of a cluster', () => {
     expect(told(null, { signaling: LOST })).toEqual(expected);
   });
 
+  it('advises starting anew ahead of another room only if no third one is open', () => {
+    const adviceWith = (hasSeveralSides: boolean) =>
+      clusterStatus(
+        sources(leaderless('A B! C!'), { isOutageLong: true, move: 'start-anew', hasSeveralSides }),
+      ).advice;
+    expect([adviceWith(false), adviceWith(true)]).toEqual(['start-anew', 'wait']);
+  });
+
   it('explains the local network permission instead of reporting a network failure', () => {
     const messages = (['prompt', 'denied', null] as const).map(
       (permission) => told(JOINING, { permission, failedConnections: 1 }).message,
