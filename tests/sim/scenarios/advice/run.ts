@@ -111,7 +111,8 @@ class AdviceStory {
     const { invitation } = room.pick(room.visits).cluster;
     await troubles.night();
     for (const person of present) await this.#site.open(person, undefined, invitation);
-    if (this.#site.hasCopies) await this.#followAdvice();
+    // A crash can bring back the notice of a fork that has ended, which its user dismisses.
+    if (this.#site.hasCopies || present.some(({ wasKilled }) => wasKilled)) await this.#followAdvice();
     else await this.#expectUnited();
   }
 

@@ -1,3 +1,5 @@
+import { INSPECTION, type MemberInspection } from '../../../../src/rooms/library/inspect.ts';
+import type { AppHandle } from '../../../../src/rooms/library/member/app-handle.ts';
 import { ClusterError, type Advice, type Cluster } from '../../../../src/rooms/library/index.ts';
 import type { DayRoom, Visit } from '../days/room.ts';
 import { keysOf } from '../days/shown.ts';
@@ -117,6 +119,7 @@ export class Users {
       other.cluster.status.phase === 'no-quorum' &&
       this.site.isOpenSince(other, before.at - PROBE_MS - 10 * room.roundTripMs);
     const hasListener = room.visits.some(isListening);
+    const destination = destinationOf(cluster);
     const behind = advice === 'start-anew' ? await this.#roomsBehind(visit) : [];
     const kept = advice === 'drop-writes' ? [] : await this.#keysOf(visit);
     const fault = new SaveFault(room, visit);
@@ -153,7 +156,8 @@ export class Users {
       const { status, invitation } = cluster;
       const isSame =
         status.advice === advice && status.message === before.message && invitation === before.invitation;
-      const isFresh = !isSame || this.#hasNewThirdRoom(visit, before);
+      const isFresh =
+        !isSame || destinationOf(cluster) !== destination || this.#hasNewThirdRoom(visit, before);
       room.referee.check(isFresh, 'freshAdvice', `${name} has followed ${advice}, and gets it again`);
       const keys = await this.#keysOf(visit);
       const lost = keys === null ? [] : (kept ?? []).filter((key) => !keys.includes(key));
@@ -256,4 +260,11 @@ export class Users {
     if (read === null || read instanceof ClusterError) return null;
     return keysOf(read.value).filter((key) => room.acknowledged.has(key));
   }
+}
+
+/** The secret of the room to which the tab's advice refers. */
+function destinationOf(cluster: Cluster): string | undefined {
+  const { runs } = Reflect.get(cluster, INSPECTION) as MemberInspection<object>;
+  const own = runs.all[0] as AppHandle | undefined;
+  return own?.destination?.secret;
 }
