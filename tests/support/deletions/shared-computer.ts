@@ -142,6 +142,9 @@ export class SharedComputer {
     await this.#tabs.sleep(500);
     if (this.#pick([true, false])) await this.#toggleVisitor();
     if (this.#pick([true, false])) await cluster.close();
+    // A refusal takes seconds, so the faults often interrupt the later ones.
+    if (!this.#isVisiting && this.#pick([true, false]))
+      await this.#delete(tab, this.#pick([keys.secret, null]));
     this.#hasFaults = true;
   }
 
