@@ -370,7 +370,9 @@ export class SharedComputer {
     await cluster.leave();
     const left = this.#browser.storage.replicasOf(keys.clusterId);
     const isAlone = wasAlone && !this.#ledger.openings.some(isOther);
-    if (isAlone && !left.includes(member) && left.some((each) => this.#damaged.has(each)))
+    // A deletion runs the closed replicas too, and is checked for erasing them.
+    const isDeleting = this.#browser.catalogOf(APP.app).some(({ successor }) => successor === keys.secret);
+    if (isAlone && !isDeleting && !left.includes(member) && left.some((each) => this.#damaged.has(each)))
       throw new Error(`${LEFT_BEHIND} a damaged replica.`);
   }
 
