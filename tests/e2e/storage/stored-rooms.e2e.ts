@@ -287,3 +287,17 @@ test('the records of 3.0.0 restrict a restore without localStorage, and a sign-o
     ]),
   );
 });
+
+test('a kept room and a guest’s id open from IndexedDB alone, and the room is handed over', async ({
+  tabOf,
+}) => {
+  const stored = new StoredBrowsers<{ link: string; guestId: string }>('sign-out-3.0.0');
+  const ada = await tabOf(stored, 'ada');
+  await ada.page.evaluate(() => localStorage.clear());
+  expect(await openGuest(ada, { invitation: stored.notes.link })).toBe(stored.notes.guestId);
+  await expect(ada.open({ create: false })).rejects.toThrow('A sign-out is unfinished');
+  const bob = await tabOf(stored, 'bob');
+  await bob.open();
+  expect(await keysOf(bob)).toEqual(['before', 'bob']);
+  await bob.untilVoters('B');
+});
