@@ -10,6 +10,7 @@ const NOTHING = {
   otherSide: null,
   knowsSuccessor: false,
   isSuccessorOlder: false,
+  hasSeveralSides: false,
   move: null,
 };
 
@@ -33,6 +34,12 @@ test.each<[string, Arrange, object]>([
     'a prevailing side counts as a successor',
     ({ forks }) => (forks.otherSide = WINNER),
     { otherSide: WINNER, knowsSuccessor: true },
+  ],
+  ['one other side is not several', ({ forks }) => (forks.sides.all = [WINNER]), {}],
+  [
+    'two other sides are several',
+    ({ forks }) => (forks.sides.all = [WINNER, WINNER]),
+    { hasSeveralSides: true },
   ],
   ['a successor from the newest log is not older', ({ run }) => (run.newestLog = BASE), {}],
   [

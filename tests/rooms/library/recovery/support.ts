@@ -94,6 +94,7 @@ function fakeHandle(browser: ReturnType<typeof fakeBrowser>, secret: string, ste
     survivors: {
       forks: {
         otherSide: null as OtherSide | null,
+        sides: { all: [] as unknown[] },
         ranksByGeneration: false,
         end: vi.fn(),
         fingerprint: { refresh: () => act('hash') },
