@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { TAKEN_LINK_KEY } from '../../../../../src/rooms/library/api/taken-link.ts';
 import { allGuestsOf } from '../../../../../src/rooms/library/common/guest-identities.ts';
 import { MAX_UNSAVED_MS } from '../../../../../src/rooms/simulated-browser/device/web-storage.ts';
@@ -28,6 +28,14 @@ function storedBy({ browser }: SimTab): string {
 function kill(tab: SimTab): void {
   tab.crash();
   tab.browser.onKilled(MAX_UNSAVED_MS);
+}
+
+/** Stores a link as `takeLink` does. */
+function take(tab: SimTab, link: string): void {
+  tab.sessionStorage.set(TAKEN_LINK_KEY, JSON.stringify({ link }));
+  // Opening a taken link reads the global `localStorage`, which makes Node print a warning.
+  vi.stubGlobal('localStorage', undefined);
+  onTestFinished(() => void vi.unstubAllGlobals());
 }
 
 it.each(['a crash', 'localStorage.clear()'])('a guest keeps its id after %s', (loss) =>
@@ -172,7 +180,7 @@ it(
   'a restored tab does not open the link of a guest who has signed out',
   inTabs(async (tabs) => {
     const { join, tab, invitation } = await openClass(tabs);
-    tab.sessionStorage.set(TAKEN_LINK_KEY, JSON.stringify({ link: invitation }));
+    take(tab, invitation);
     await join(tab);
     tab.closeWithGoodbye();
     const guest = await join(tab);
@@ -188,7 +196,7 @@ it(
   'a page can open its link again after another tab has signed out its closed guest',
   inTabs(async (tabs) => {
     const { join, tab, invitation } = await openClass(tabs);
-    tab.sessionStorage.set(TAKEN_LINK_KEY, JSON.stringify({ link: invitation }));
+    take(tab, invitation);
     const guest = await join(tab);
     await guest.close();
     await tabs.openTab(tab.browser).deleteAllClusters(APP);
