@@ -45,7 +45,7 @@ const FOLDERS = [
     'server-stands-alone',
     { path: '^signaling/' },
     { path: '^src/', pathNot: ['^src/shared/config/', TEXT, '^src/shared/base/backoff\\.ts$'] },
-    'The signaling server knows the configuration schema, how to read its file, and the backoff helper.',
+    'The signaling server knows only the configuration schema and a few helpers.',
   ),
   never(
     'checkout-is-not-shipped',
@@ -139,7 +139,7 @@ const BUNDLES = [
   ),
   never(
     'no-development-packages-in-the-server',
-    { path: ['^signaling/', '^src/shared/config/', TEXT] },
+    { path: ['^signaling/', '^src/cli/serve/', '^src/shared/config/', TEXT] },
     {
       dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'],
       dependencyTypesNot: ['type-only'],

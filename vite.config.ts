@@ -5,7 +5,7 @@ import { keepFormerBuilds } from './scripts/page/former-builds.ts';
 import { offlineBuild } from './scripts/page/offline-build.ts';
 import { PEER_ALIASES } from './scripts/package/peer-aliases.mjs';
 import { translation } from './scripts/texts/translation.ts';
-import { startServices } from './signaling/site/services.ts';
+import { startServices } from './src/cli/serve/services.ts';
 
 /** In `npm run dev`, what `npm start` serves beside the page: signaling, configuration, health. */
 function signalingPlugin(): Plugin {

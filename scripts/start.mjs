@@ -12,7 +12,7 @@ register();
 const { changedCommandLine, runCommand } = await import('../src/cli/common/start-options.ts');
 await runCommand('start', async (options) => {
   if (options.appDir === null) await build();
-  const { serve } = await import('../signaling/main.ts');
+  const { serve } = await import('../src/cli/serve/main.ts');
   await serve({
     ...options,
     config: options.config ?? join(ROOT, 'config.json'),

@@ -7,7 +7,7 @@ import { build, ROOT } from '../setup/setup.mjs';
 import { exploreDoubleVoting } from './counterexample.ts';
 import { gifOf } from './gif.ts';
 import { filmTabs, untilSaid } from './tab-film.ts';
-import { startServer } from '../../signaling/http.ts';
+import { startServer } from '../../src/cli/serve/http.ts';
 import { untilLoaded, untilReady } from '../../src/cli/drive/browser.ts';
 import { exitStatusOf, toolCommand } from '../../src/cli/commands/usage.ts';
 import { parse } from '../../src/cli/common/flags.ts';

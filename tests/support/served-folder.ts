@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { onTestFinished } from 'vitest';
-import { type ServerOptions, startServer } from '../../signaling/http.ts';
+import { type ServerOptions, startServer } from '../../src/cli/serve/http.ts';
 
 /** The command serves a folder either with `--serve` or as the lab. */
 export const KINDS = ['an app', 'the lab'] as const;

@@ -1,5 +1,5 @@
 import type { Page } from 'playwright';
-import type { RunningServer } from '../../signaling/http.ts';
+import type { RunningServer } from '../../src/cli/serve/http.ts';
 import { statusOf, untilReady, type RealBrowser } from '../../src/cli/drive/browser.ts';
 import type { Load } from './load/load.ts';
 import type { LoadResult } from './samples.ts';

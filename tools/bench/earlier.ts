@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { ROOT } from '../../scripts/setup/setup.mjs';
 import { UsageError } from '../../src/cli/common/usage-error.mjs';
 
@@ -14,7 +15,11 @@ export interface Commit {
 /** The previous release, which is the oldest commit that can be a baseline. */
 export const RELEASE = { name: 'release 2.0.0', commit: '913113a3f' };
 
-export const SERVER_ENTRY = 'signaling/http.ts';
+/** Imports a module of another commit's web server. Release 2.0.0 has it at `releasedPath`. */
+export function importFromServer(root: string, name: string, releasedPath: string): Promise<unknown> {
+  const file = join(root, 'src/cli/serve', name);
+  return import(pathToFileURL(existsSync(file) ? file : join(root, releasedPath)).href);
+}
 
 /** Throws a `UsageError` if git has no such commit, or if it is older than `RELEASE`. */
 export function findCommit(name: string, option = '--against'): Commit {

@@ -1,7 +1,7 @@
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import sirv from 'sirv';
-import type { AppFiles } from '../../signaling/site/app-files.ts';
+import type { AppFiles } from '../../src/cli/serve/app-files.ts';
 import { createSignalingServer } from '../../signaling/index.ts';
 
 export interface PageServer {

@@ -2,18 +2,17 @@ import { execFile } from 'node:child_process';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import type { Page } from 'playwright';
 import { findOrInstallBrowser } from '../../scripts/browser.mjs';
 import { ROOT } from '../../scripts/setup/setup.mjs';
-import type * as Files from '../../signaling/site/app-files.ts';
-import type * as Server from '../../signaling/http.ts';
+import type * as Files from '../../src/cli/serve/app-files.ts';
+import type * as Server from '../../src/cli/serve/http.ts';
 import { RealBrowser } from '../../src/cli/drive/browser.ts';
 import { AppTabs, type AppOptions } from './app-tabs.ts';
 import { buildLoad, buildPage, buildProduct, type BenchPage } from './build.ts';
 import { ClusterTabs, type ClusterOptions } from './cluster-tabs.ts';
-import { extract, SERVER_ENTRY, type Commit } from './earlier.ts';
+import { extract, importFromServer, type Commit } from './earlier.ts';
 import { BaselineTabs } from './baseline-tabs.ts';
 import { serveDeployed, servePage, type PageServer } from './page-server.ts';
 import { buildComparedApps } from './peers/build.ts';
@@ -169,9 +168,8 @@ export class Testbed {
 
   async #server(): Promise<typeof Server> {
     // The tests bundle this command, and a bundler follows only a literal path.
-    if (this.root === ROOT) return import('../../signaling/http.ts');
-    const url = pathToFileURL(join(this.root, SERVER_ENTRY)).href;
-    return (await import(url)) as typeof Server;
+    if (this.root === ROOT) return import('../../src/cli/serve/http.ts');
+    return (await importFromServer(this.root, 'http.ts', 'signaling/http.ts')) as typeof Server;
   }
 
   async #launch(): Promise<RealBrowser> {
@@ -196,7 +194,7 @@ export class Testbed {
   }
 
   async #appFiles(): Promise<typeof Files> {
-    if (this.root === ROOT) return import('../../signaling/site/app-files.ts');
-    return (await import(pathToFileURL(join(this.root, 'signaling/site/app-files.ts')).href)) as typeof Files;
+    if (this.root === ROOT) return import('../../src/cli/serve/app-files.ts');
+    return (await importFromServer(this.root, 'app-files.ts', 'signaling/site/app-files.ts')) as typeof Files;
   }
 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { build, normalizePath, type Plugin } from 'vite';
 import { ROOT } from '../../scripts/setup/setup.mjs';
-import { serve } from '../../signaling/main.ts';
+import { serve } from '../../src/cli/serve/main.ts';
 import { readStartOptions } from '../../src/cli/common/start-options.ts';
 import type { ExerciseView } from '../../src/lab/model/view.ts';
 import type { Print } from './check.ts';

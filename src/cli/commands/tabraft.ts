@@ -67,7 +67,7 @@ async function runServer(): Promise<void> {
     command,
     async (options) => {
       if (options.appDir === null) await checkout?.buildPage();
-      const { serve } = await import('../../../signaling/main.ts');
+      const { serve } = await import('../serve/main.ts');
       await serve({
         ...options,
         commandLine: (option) => changedCommandLine(command, process.argv.slice(2), option),

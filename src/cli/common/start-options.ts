@@ -3,7 +3,7 @@
 import { createRequire } from 'node:module';
 import { isIP } from 'node:net';
 import { Command, InvalidArgumentError, Option } from 'commander';
-import type { CommandOptions } from '../../../signaling/main.ts';
+import type { CommandOptions } from '../serve/main.ts';
 import { hasWildcardHost, originOf, WILDCARD_ADVICE } from '../../shared/config/page-origin.ts';
 import { shellOption } from '../../shared/text/shell.mjs';
 import { integer, nonEmpty, parse, parseValue, repeated } from './flags.ts';

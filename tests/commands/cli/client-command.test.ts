@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { startServer } from '../../../signaling/http.ts';
-import { unreadConfigNotice } from '../../../signaling/site/unread-config.ts';
+import { startServer } from '../../../src/cli/serve/http.ts';
+import { unreadConfigNotice } from '../../../src/cli/serve/unread-config.ts';
 import { COMMAND_LIMIT_MS, runCommand } from '../../e2e/support/command.ts';
 
 const LIMIT = { timeout: COMMAND_LIMIT_MS };

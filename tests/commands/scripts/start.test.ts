@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import own from '../../../package.json' with { type: 'json' };
 import { readStartOptions } from '../../../src/cli/common/start-options.ts';
-import { reachOf, urlOf } from '../../../signaling/site/addresses.ts';
+import { reachOf, urlOf } from '../../../src/cli/serve/addresses.ts';
 import { runNode, runSource } from '../../e2e/support/command.ts';
 
 const DEFAULTS = {
@@ -201,7 +201,7 @@ describe('with --log json, each line is an object', () => {
     const folder = await mkdtemp(join(tmpdir(), 'tabraft-'));
     await writeFile(join(folder, 'index.html'), '<!doctype html>');
     const options = { ...DEFAULTS, log: 'json', port: 0, distDir: folder, certificatesDir: folder };
-    const script = `import { serve } from './signaling/main.ts'; await serve(${JSON.stringify(options)});`;
+    const script = `import { serve } from './src/cli/serve/main.ts'; await serve(${JSON.stringify(options)});`;
     const child = spawn(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script]);
     let output = '';
     child.stdout.on('data', (chunk: Buffer) => (output += chunk.toString()));

@@ -19,9 +19,9 @@ import {
   test,
   vi,
 } from 'vitest';
-import { startServer } from '../../../signaling/http.ts';
+import { startServer } from '../../../src/cli/serve/http.ts';
 import { createSignalingServer } from '../../../signaling/index.ts';
-import { type Certificate, certificateFor } from '../../../signaling/site/certificate.ts';
+import { type Certificate, certificateFor } from '../../../src/cli/serve/certificate.ts';
 import tabraft from '../../../src/rooms/library/bindings/vite.ts';
 
 /** More than the kernel's buffers hold. */

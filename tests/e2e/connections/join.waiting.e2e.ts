@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { chromium, type BrowserContext } from '@playwright/test';
-import { certificateFor } from '../../../signaling/site/certificate.ts';
-import { startServer } from '../../../signaling/http.ts';
+import { certificateFor } from '../../../src/cli/serve/certificate.ts';
+import { startServer } from '../../../src/cli/serve/http.ts';
 import { changeConfig } from '../support/changed-config.ts';
 import {
   agreedLeader,

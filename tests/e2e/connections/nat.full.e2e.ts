@@ -3,7 +3,7 @@ import { createServer } from 'node:https';
 import { chromium, type Browser } from '@playwright/test';
 import sirv from 'sirv';
 import { findHeadlessShell } from '../../../scripts/browser.mjs';
-import { certificateFor } from '../../../signaling/site/certificate.ts';
+import { certificateFor } from '../../../src/cli/serve/certificate.ts';
 import { createSignalingServer } from '../../../signaling/index.ts';
 import { gather, test, type AppTab, type Driven } from '../support/app-site.ts';
 import { firefoxPath, startFirefox } from '../support/firefox.ts';

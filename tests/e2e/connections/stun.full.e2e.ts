@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { reachOf } from '../../../signaling/site/addresses.ts';
-import { startServer } from '../../../signaling/http.ts';
+import { reachOf } from '../../../src/cli/serve/addresses.ts';
+import { startServer } from '../../../src/cli/serve/http.ts';
 import { findProgram } from '../../support/programs.ts';
 import { firefoxPath, startFirefox } from '../support/firefox.ts';
 import { expect, ROOT, test as base } from '../support/fixtures.ts';

@@ -1,8 +1,8 @@
 import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { certificateFor } from '../../../signaling/site/certificate.ts';
-import { startServer } from '../../../signaling/http.ts';
+import { certificateFor } from '../../../src/cli/serve/certificate.ts';
+import { startServer } from '../../../src/cli/serve/http.ts';
 import { connectedTo, expect, ROOT, Tab, test } from '../support/fixtures.ts';
 import {
   ip,

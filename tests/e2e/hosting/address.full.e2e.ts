@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import WebSocket from 'ws';
 import { writeCircuitFrame } from '../../../signaling/protocol/circuit-frames.ts';
-import { startServer } from '../../../signaling/http.ts';
+import { startServer } from '../../../src/cli/serve/http.ts';
 import { findFreePort } from '../../support/free-port.ts';
 import { agreedLeader, expect, goTo, openCluster, ROOT, Tab } from '../support/fixtures.ts';
 import { documentedLocation, NGINX, startNginx } from '../support/nginx.ts';

@@ -7,7 +7,7 @@ import { buffer, json } from 'node:stream/consumers';
 import { brotliDecompressSync } from 'node:zlib';
 import WebSocket from 'ws';
 import { readStartOptions } from '../../../src/cli/common/start-options.ts';
-import { startServer } from '../../../signaling/http.ts';
+import { startServer } from '../../../src/cli/serve/http.ts';
 import { findFreePort } from '../../support/free-port.ts';
 import { expect, ROOT } from '../support/fixtures.ts';
 import { documentedLocation, documentedNginx, NGINX, startNginx } from '../support/nginx.ts';

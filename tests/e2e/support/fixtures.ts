@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test as base, expect, type BrowserContext, type Locator, type Page } from '@playwright/test';
 import { LAUNCH } from './launch.ts';
 import { keepBehind, openWindow, show } from './window.ts';
-import { startServer, type RunningServer } from '../../../signaling/http.ts';
+import { startServer, type RunningServer } from '../../../src/cli/serve/http.ts';
 import type { Status, Tabraft } from '../../../src/lab/model/api.ts';
 import { RealBrowser, untilLoaded } from '../../../src/cli/drive/browser.ts';
 

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Certificate } from '../../../signaling/site/certificate.ts';
+import type { Certificate } from '../../../src/cli/serve/certificate.ts';
 import { findProgram } from '../../support/programs.ts';
 import { expect, ROOT } from './fixtures.ts';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createServer } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { certificateFor } from '../../../../signaling/site/certificate.ts';
+import { certificateFor } from '../../../../src/cli/serve/certificate.ts';
 import { type Bus, openRedis } from '../../../../signaling/redis/redis.ts';
 import { REDIS_SERVER, RedisServer } from '../../../support/redis-server.ts';
 import { SilentProxy } from '../../../support/silent-proxy.ts';

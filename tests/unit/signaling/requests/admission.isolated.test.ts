@@ -6,7 +6,7 @@ import { hostname, networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import WebSocket from 'ws';
-import { type RunningServer, type ServerOptions, startServer } from '../../../../signaling/http.ts';
+import { type RunningServer, type ServerOptions, startServer } from '../../../../src/cli/serve/http.ts';
 import {
   createSignalingServer,
   type SignalingOptions,

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import type { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { beforeAll, expect, onTestFinished, test } from 'vitest';
-import { type Certificate, certificateFor } from '../../../../signaling/site/certificate.ts';
+import { type Certificate, certificateFor } from '../../../../src/cli/serve/certificate.ts';
 import { createSignalingServer, type HttpServer } from '../../../../signaling/index.ts';
 
 /** What Java's client and `curl --http2` add to a request. */

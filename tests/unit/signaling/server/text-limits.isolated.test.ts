@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { startServer } from '../../../../signaling/http.ts';
+import { startServer } from '../../../../src/cli/serve/http.ts';
 import type { SignalingLimits } from '../../../../signaling/index.ts';
 import { MAX_PAYLOAD_CHARS } from '../../../../signaling/protocol/messages.ts';
 import { GUEST, guestRoom, HOST } from '../../../support/guest-room.ts';

@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import { basename } from 'node:path';
-import { messageOf } from '../requests/log.ts';
+import { messageOf } from '../../../signaling/requests/log.ts';
 
 /** How many texts are kept for tabs that have not been reloaded since an edit. */
 const MAX_VERSIONS = 100;

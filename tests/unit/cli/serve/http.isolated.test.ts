@@ -7,15 +7,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import WebSocket from 'ws';
-import { certificateFor } from '../../../signaling/site/certificate.ts';
+import { certificateFor } from '../../../../src/cli/serve/certificate.ts';
 import {
   type RunningServer,
   type ServerOptions,
   startServer,
   StartProblem,
-} from '../../../signaling/http.ts';
-import { saved, SAVED_AS } from '../../support/saved-text.ts';
-import { joinRoom, sendJoin } from '../../support/signaling-site.ts';
+} from '../../../../src/cli/serve/http.ts';
+import { saved, SAVED_AS } from '../../../support/saved-text.ts';
+import { joinRoom, sendJoin } from '../../../support/signaling-site.ts';
 
 let folder: string;
 let options: ServerOptions & { configFile: string };

@@ -4,16 +4,16 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createSecureServer } from 'node:https';
 import { isIPv6, Server as NetServer, type Socket } from 'node:net';
 import { join } from 'node:path';
-import { whyNoAlgorithm } from './site/algorithm-file.ts';
-import { AppFiles, isInside } from './site/app-files.ts';
-import { INVITATION, LAB_FRAGMENT, restoreLink } from './site/encoded-links.ts';
-import { PageFiles } from './site/files.ts';
-import { type ServerLog, messageOf, textLog } from './requests/log.ts';
-import type { SignalingLimits, StunAddress } from './options/options.ts';
-import { parseTarget } from './requests/request-target.ts';
-import { respond, readConfig, startServices, wrongConfig } from './site/services.ts';
-import { UnansweredRequests } from './site/unanswered.ts';
-import { offerUpgrades } from './requests/upgrades.ts';
+import { whyNoAlgorithm } from './algorithm-file.ts';
+import { AppFiles, isInside } from './app-files.ts';
+import { INVITATION, LAB_FRAGMENT, restoreLink } from './encoded-links.ts';
+import { PageFiles } from './files.ts';
+import { type ServerLog, messageOf, textLog } from '../../../signaling/requests/log.ts';
+import type { SignalingLimits, StunAddress } from '../../../signaling/options/options.ts';
+import { parseTarget } from '../../../signaling/requests/request-target.ts';
+import { respond, readConfig, startServices, wrongConfig } from './services.ts';
+import { UnansweredRequests } from './unanswered.ts';
+import { offerUpgrades } from '../../../signaling/requests/upgrades.ts';
 
 export interface ServerOptions {
   /** 0: any free port. */

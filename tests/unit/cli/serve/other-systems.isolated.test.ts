@@ -4,7 +4,7 @@ import { Server } from 'node:net';
 import { platform } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { startServer } from '../../../../signaling/http.ts';
+import { startServer } from '../../../../src/cli/serve/http.ts';
 import { serveFolder } from '../../../support/served-folder.ts';
 
 // Mocks imitate what Windows and macOS do differently, so these tests run on every system.

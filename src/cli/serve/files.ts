@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Compressor } from './compressor.ts';
 import { sendContent } from './file-response.ts';
 import { mediaTypeOf } from './media-types.ts';
-import { parseTarget } from '../requests/request-target.ts';
+import { parseTarget } from '../../../signaling/requests/request-target.ts';
 import { respond } from './services.ts';
 
 /** The paths that may be served. Escapes and segments that start with a dot are excluded, to prevent path traversal. */

@@ -2,21 +2,21 @@ import { readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { basename } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { originOf } from '../../src/shared/config/page-origin.ts';
-import { unlistedMembers } from '../../src/shared/config/rule-members.ts';
-import { type Checked, type Config, parseConfig } from '../../src/shared/config/schema.ts';
-import { decodeText } from '../../src/shared/text/decode.ts';
-import { parseJson, repeatedKeys } from '../../src/shared/text/json.ts';
-import { TextError } from '../../src/shared/text/place.ts';
-import { oneLine } from '../../src/shared/text/printable.mjs';
-import { shellOption } from '../../src/shared/text/shell.mjs';
+import { originOf } from '../../shared/config/page-origin.ts';
+import { unlistedMembers } from '../../shared/config/rule-members.ts';
+import { type Checked, type Config, parseConfig } from '../../shared/config/schema.ts';
+import { decodeText } from '../../shared/text/decode.ts';
+import { parseJson, repeatedKeys } from '../../shared/text/json.ts';
+import { TextError } from '../../shared/text/place.ts';
+import { oneLine } from '../../shared/text/printable.mjs';
+import { shellOption } from '../../shared/text/shell.mjs';
 import { AlgorithmFile } from './algorithm-file.ts';
-import { Admission } from '../requests/admission.ts';
-import { type IceSettings, withCredentials } from '../options/ice.ts';
-import { type ServerLog, messageOf, textLog } from '../requests/log.ts';
-import { checkOptions, type SignalingOptions } from '../options/options.ts';
-import { parseTarget } from '../requests/request-target.ts';
-import { Server } from '../server/server.ts';
+import { Admission } from '../../../signaling/requests/admission.ts';
+import { type IceSettings, withCredentials } from '../../../signaling/options/ice.ts';
+import { type ServerLog, messageOf, textLog } from '../../../signaling/requests/log.ts';
+import { checkOptions, type SignalingOptions } from '../../../signaling/options/options.ts';
+import { parseTarget } from '../../../signaling/requests/request-target.ts';
+import { Server } from '../../../signaling/server/server.ts';
 
 /** These options take precedence over the configuration. */
 export interface ServiceOptions extends Pick<

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
-import { PageFiles } from '../../../../signaling/site/files.ts';
+import { PageFiles } from '../../../../src/cli/serve/files.ts';
 
 vi.mock('node:fs/promises', { spy: true });
 

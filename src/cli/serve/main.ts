@@ -1,12 +1,12 @@
 import { X509Certificate } from 'node:crypto';
 import { basename } from 'node:path';
-import { OWN_NAMES, type Reach, reachOf, urlOf } from './site/addresses.ts';
-import { type Certificate, certificateFor } from './site/certificate.ts';
-import { unreadConfigNotice } from './site/unread-config.ts';
+import { OWN_NAMES, type Reach, reachOf, urlOf } from './addresses.ts';
+import { type Certificate, certificateFor } from './certificate.ts';
+import { unreadConfigNotice } from './unread-config.ts';
 import { AUTHORITY_PATH, type RunningServer, startServer, StartProblem } from './http.ts';
-import { MissingClient } from './redis/redis.ts';
-import { SIGNALING_PATH } from './protocol/messages.ts';
-import { jsonLog, type ServerLog, messageOf, textLog } from './requests/log.ts';
+import { MissingClient } from '../../../signaling/redis/redis.ts';
+import { SIGNALING_PATH } from '../../../signaling/protocol/messages.ts';
+import { jsonLog, type ServerLog, messageOf, textLog } from '../../../signaling/requests/log.ts';
 
 /** The options of the command line. */
 export interface CommandOptions {

@@ -1,5 +1,5 @@
 import { describe, expect, onTestFinished, test, vi } from 'vitest';
-import { AppFiles } from '../../../../signaling/site/app-files.ts';
+import { AppFiles } from '../../../../src/cli/serve/app-files.ts';
 import { parseGuestLink } from '../../../../src/rooms/library/api/guest-link.ts';
 import { parseFragment } from '../../../../src/tab/net/fragment.ts';
 import { KINDS, type ServedFolder, serveFolder } from '../../../support/served-folder.ts';

@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { brotliCompressSync, brotliDecompressSync, constants, gunzipSync, gzipSync } from 'node:zlib';
 import { describe, expect, test, vi } from 'vitest';
-import { Compressor, type FileVersion } from '../../../../signaling/site/compressor.ts';
+import { Compressor, type FileVersion } from '../../../../src/cli/serve/compressor.ts';
 import { KINDS, type RawResponse, serveFolder } from '../../../support/served-folder.ts';
 
 const SCRIPT = Array.from({ length: 500 }, (_, line) => `export const value${line} = ${line};\n`).join('');

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { connect as tlsConnect, createServer } from 'node:tls';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
-import { issueFor } from '../../../../signaling/site/authority.ts';
-import { type Certificate, certificateFor, RENEW_DAYS } from '../../../../signaling/site/certificate.ts';
+import { issueFor } from '../../../../src/cli/serve/authority.ts';
+import { type Certificate, certificateFor, RENEW_DAYS } from '../../../../src/cli/serve/certificate.ts';
 
 const DAY_MS = 24 * 60 * 60 * 1000;
 const NAMES = ['localhost', '127.0.0.1', '::1', '192.168.1.7'];

@@ -7,7 +7,7 @@ import { pipeline } from 'node:stream/promises';
 import { Compressor, type FileVersion } from './compressor.ts';
 import { answerConditions, rejectRequest, sendContent } from './file-response.ts';
 import { mediaTypeOf } from './media-types.ts';
-import { parseTarget } from '../requests/request-target.ts';
+import { parseTarget } from '../../../signaling/requests/request-target.ts';
 import { respond } from './services.ts';
 
 /** The error codes for a path that leads to no file. */

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { type RunningServer, type ServerOptions, startServer } from '../../../../signaling/http.ts';
+import { type RunningServer, type ServerOptions, startServer } from '../../../../src/cli/serve/http.ts';
 import { sendJoin } from '../../../support/signaling-site.ts';
 
 const PAGE = '<!doctype html><title>app</title>';

@@ -1,4 +1,4 @@
-import type { Target } from '../requests/request-target.ts';
+import type { Target } from '../../../signaling/requests/request-target.ts';
 
 // Some mail gateways and chat apps turn the `#` of a link into `%23`. The browser then sends the fragment to the server,
 // and the page would open without it.
