@@ -19,15 +19,12 @@ describe('a text file', () => {
     }
   });
 
-  it('in UTF-8 may contain the replacement character', () => {
-    expect(decodeText(Buffer.from('a\uFFFD'))).toBe('a\uFFFD');
+  it.each(SAVED_AS)('%s may contain the replacement character', (how) => {
+    expect(decodeText(saved('a\uFFFD', how))).toBe('a\uFFFD');
   });
 
   it.each([
     ['in Latin-1', Buffer.from('München\nKöln', 'latin1')],
-    ['in UTF-16 without a byte-order mark', Buffer.from('{}', 'utf16le')],
-    ['in big-endian UTF-16 without a byte-order mark', Buffer.from('{}', 'utf16le').swap16()],
-    ['in UTF-32', Buffer.from([0xff, 0xfe, 0, 0, 0x31, 0, 0, 0])],
     ['with half a character of UTF-16', Buffer.from('\uFEFFab\uD834\ncd', 'utf16le')],
     ['that ends within a character', Buffer.from('a€').subarray(0, -1)],
   ])('%s is rejected', (_, bytes) => {
