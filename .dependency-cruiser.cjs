@@ -33,8 +33,13 @@ const FOLDERS = [
   only('node', [CORE, BASE, CONFIG], 'An app ships it, so it has no faults, traces or configuration schema.'),
   only('tab', [CORE, BASE, CONFIG, '^src/node/', PROTOCOL], 'An app ships it, like the node.'),
   only('instruments', [CORE, BASE, TEXT, FAULT_RULE, '^src/node/'], 'Plugs faults and traces into a node.'),
-  only('sim', ['^src/(core|shared|node|instruments)/', TAB], 'Runs nodes without a browser.'),
-  only('lab', ['^src/(core|shared|node|instruments|sim)/', TAB, PROTOCOL], 'The lab runs a plain cluster.'),
+  only('harness', ['^src/(core|shared|node|instruments)/', TAB], 'Runs and judges algorithms, anywhere.'),
+  only('sim', ['^src/(core|shared|node|instruments|harness)/', TAB], 'Runs nodes without a browser.'),
+  only(
+    'lab',
+    ['^src/(core|shared|node|instruments|harness|sim)/', TAB, PROTOCOL],
+    'The lab runs a plain cluster.',
+  ),
   never(
     'rooms-are-on-top',
     { path: '^src/', pathNot: ['^src/rooms/', '^src/cli/commands/tabraft\\.ts$'] },

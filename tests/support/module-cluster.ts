@@ -6,10 +6,10 @@ import { judge } from '../../src/instruments/proxy/rules.ts';
 import type { FaultRule, LinkCounters, Status } from '../../src/lab/model/api.ts';
 import type { ClusterPort, MemberAction } from '../../src/lab/model/cluster-port.ts';
 import { timeoutOf, unreached, type Method } from '../../src/lab/model/endpoint.ts';
-import type { Disk } from '../../src/lab/node/custom/disk.ts';
-import { ModuleErrors } from '../../src/lab/node/custom/errors.ts';
+import type { Disk } from '../../src/harness/module/disk.ts';
+import { ModuleErrors } from '../../src/harness/module/errors.ts';
 import { CustomHost } from '../../src/lab/node/custom/host.ts';
-import type { AlgorithmModule } from '../../src/lab/node/custom/module.ts';
+import type { AlgorithmModule } from '../../src/harness/module/module.ts';
 import { sleep, systemClock } from '../../src/shared/base/clock.ts';
 import { answerLoad } from './map-cluster.ts';
 

@@ -15,7 +15,7 @@ import type {
 import type { ClusterPort, MemberAction } from '../../lab/model/cluster-port.ts';
 import { timeoutOf, unanswered, unreached, type Method } from '../../lab/model/endpoint.ts';
 import { TraceMonitor } from '../../lab/consistency/trace-monitor.ts';
-import { ENDLESS_LOOP } from '../../lab/node/custom/path.ts';
+import { ENDLESS_LOOP } from '../../harness/module/path.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { RealBrowser, statusOf, untilLoaded, untilReady } from './browser.ts';
 

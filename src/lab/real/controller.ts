@@ -1,4 +1,4 @@
-import { partsOf } from '../node/custom/path.ts';
+import { partsOf } from '../../harness/module/path.ts';
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import type { Classroom } from '../model/classroom.ts';
 import type { PageController } from '../model/page-controller.ts';

@@ -7,11 +7,12 @@ import type { Tracer } from '../../../instruments/trace/log/tracer.ts';
 import { systemClock, type Clock } from '../../../shared/base/clock.ts';
 import type { Failure, ReadResult, WriteResult } from '../../../shared/base/results.ts';
 import type { CustomDetail, CustomStatus } from '../contract.ts';
-import { NO_DISK, openDisk, type Disk } from './disk.ts';
-import { shortened, ModuleErrors, Expected } from './errors.ts';
-import { Instance } from './instance.ts';
-import type { AlgorithmModule, AlgorithmOperations } from './module.ts';
-import { partsOf } from './path.ts';
+import type { Disk } from '../../../harness/module/disk.ts';
+import { NO_DISK, openDisk } from './disk.ts';
+import { shortened, ModuleErrors, Expected } from '../../../harness/module/errors.ts';
+import { Instance } from '../../../harness/module/instance.ts';
+import type { AlgorithmModule, AlgorithmOperations } from '../../../harness/module/module.ts';
+import { partsOf } from '../../../harness/module/path.ts';
 import type { HostedParts } from '../../../node/worker-main.ts';
 import type { PageConfig } from '../../../shared/config/schema.ts';
 

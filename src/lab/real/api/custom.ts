@@ -3,7 +3,7 @@ import { checkKey, checkValue } from '../../../shared/base/text-checks.ts';
 import type { PageConfig } from '../../../shared/config/schema.ts';
 import { SILENT, timeoutOf } from '../../../tab/index.ts';
 import type { Failure, LabInstruction, Tabraft } from '../../model/api.ts';
-import { aboutHang } from '../../node/custom/path.ts';
+import { aboutHang } from '../../../harness/module/path.ts';
 import type { Call, CallResult, RecordCall } from './check/entries.ts';
 import type { LabNodeApi } from '../../node/contract.ts';
 

@@ -13,7 +13,7 @@ import type { PageConfig } from '../../../shared/config/schema.ts';
 import type { FaultRule } from '../../../shared/config/fault-rule.ts';
 import type { LinkCounters, LinkTraffic, MemberStatus, NodeAction, TracePage } from '../../model/api.ts';
 import type { LabNodeApi, LabStatus, StatesExcerpt, StoredChunks } from '../../node/contract.ts';
-import { aboutHang } from '../../node/custom/path.ts';
+import { aboutHang } from '../../../harness/module/path.ts';
 import { activityOf } from '../../node/idle.ts';
 import { createIceServers } from '../../site/load-config.ts';
 import { describeDevice } from '../persistence.ts';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { Expected, ModuleErrors } from '../../../../../src/lab/node/custom/errors.ts';
+import { Expected, ModuleErrors } from '../../../../../src/harness/module/errors.ts';
 import { REGISTER } from '../../../../support/algorithms.ts';
 import { ModuleCluster } from '../../../../support/module-cluster.ts';
 

@@ -1,4 +1,4 @@
-import { messageOf } from '../../../core/common/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 import { partsOf } from './path.ts';
 
 /** An error that every algorithm must expect, such as a timeout. It is not reported as a bug. */

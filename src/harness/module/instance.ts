@@ -1,10 +1,10 @@
-import type { Clock } from '../../../shared/base/clock.ts';
-import { MAX_CUSTOM_BYTES, type CustomMessage } from '../../../core/message.ts';
-import type { Failure } from '../../../shared/base/results.ts';
+import type { Clock } from '../../shared/base/clock.ts';
+import { MAX_CUSTOM_BYTES, type CustomMessage } from '../../core/message.ts';
+import type { Failure } from '../../shared/base/results.ts';
 import type { Disk } from './disk.ts';
 import { Expected, Failed, type ModuleErrors } from './errors.ts';
 import type { AlgorithmModule, AlgorithmNode, AlgorithmOperations } from './module.ts';
-import { messageOf } from '../../../core/common/error-text.ts';
+import { messageOf } from '../../core/common/error-text.ts';
 
 /** Runs steps at once while it is open, and keeps them in order while it is held. */
 class Gate {
