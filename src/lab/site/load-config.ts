@@ -1,31 +1,49 @@
 import { applyUrlOverrides, parseConfig, type Config, type PageConfig } from '../../shared/config/schema.ts';
 import { messageOf } from '../../core/common/error-text.ts';
+import { sleep, systemClock } from '../../shared/base/clock.ts';
 import { decodeText } from '../../shared/text/decode.ts';
 import { isGatewayError, newestBuild, serverTimeoutMs, within } from './server.ts';
 import { StartError, UnreachableError } from './start-error.ts';
 import { pageCache } from './offline-contract.ts';
 import { IceServers } from '../../tab/index.ts';
 
-/**
- * Returns the server's configuration, or the cached one if the server is slow or `fresh` rejects with an
- * `UnreachableError`.
- */
-async function freshOrLast(fresh: Promise<Config>): Promise<Config> {
-  // Cache even a late response, for the next reload.
-  const remembering = fresh.then((config) => {
-    void remember(config);
-    return config;
-  });
+/** The delays before the retries of a first visit, which has no cached configuration to use instead. */
+const RETRY_DELAYS_MS = [200, 800];
+
+/** Returns the server's configuration, or the cached one if the server is slow or unreachable. */
+async function freshOrLast(): Promise<Config> {
+  const fresh = fetchAndRemember();
   // Avoid an unhandled rejection while the cache is being read.
-  remembering.catch(() => undefined);
+  fresh.catch(() => undefined);
   const last = await remembered();
-  if (last === null) return remembering;
-  const reached = remembering.catch(async (error: unknown) => {
+  if (last === null) return withRetries(fresh);
+  const reached = fresh.catch(async (error: unknown) => {
     // Also use the cache if this page is outdated, because it may have rejected an option meant for a newer build.
     if (error instanceof UnreachableError || (await isOutdated())) return null;
     throw error;
   });
   return (await within(serverTimeoutMs(location.hostname), reached)) ?? last;
+}
+
+/** Caches even a late response, for the next reload. */
+async function fetchAndRemember(): Promise<Config> {
+  const config = await fetchConfig();
+  void remember(config);
+  return config;
+}
+
+async function withRetries(first: Promise<Config>): Promise<Config> {
+  let attempt = first;
+  for (const delayMs of RETRY_DELAYS_MS) {
+    try {
+      return await attempt;
+    } catch (error) {
+      if (!(error instanceof UnreachableError)) throw error;
+    }
+    await sleep(systemClock, delayMs);
+    attempt = fetchAndRemember();
+  }
+  return attempt;
 }
 
 async function isOutdated(): Promise<boolean> {
@@ -63,7 +81,7 @@ async function remembered(): Promise<Config | null> {
 
 /** Returns the host's configuration (the cached one if offline) with URL overrides. Throws a `StartError`. */
 export async function loadConfig(): Promise<PageConfig> {
-  const config = await freshOrLast(fetchConfig());
+  const config = await freshOrLast();
   const overridden = applyUrlOverrides(config, new URLSearchParams(location.search));
   if (!overridden.ok) throw new StartError('The page’s address is not valid', overridden.problems);
   return overridden.config;
@@ -71,12 +89,8 @@ export async function loadConfig(): Promise<PageConfig> {
 
 /** Fetches `config.json` from the page's folder, using the defaults if it is missing. Throws a `StartError`. */
 async function fetchConfig(): Promise<Config> {
-  const response = await fetch('config.json', { cache: 'no-store' }).catch((error: unknown) => {
-    throw new UnreachableError('config.json cannot be loaded', [
-      `The server is not responding: ${messageOf(error)}`,
-    ]);
-  });
-  const text = textOf(response, new Uint8Array(await response.arrayBuffer()));
+  const response = await fetch('config.json', { cache: 'no-store' }).catch(throwUnreachable);
+  const text = textOf(response, new Uint8Array(await response.arrayBuffer().catch(throwUnreachable)));
   const parsed = parseConfig(isMissing(response, text) ? {} : await parseAnswer(response, text));
   if (!parsed.ok) throw new StartError('config.json is not valid', parsed.problems);
   if (parsed.config.signaling.turnSecret !== null)
@@ -84,6 +98,12 @@ async function fetchConfig(): Promise<Config> {
       'signaling.turnSecret: this host exposes it publicly; only tabraft’s server keeps it private',
     ]);
   return parsed.config;
+}
+
+function throwUnreachable(error: unknown): never {
+  throw new UnreachableError('config.json cannot be loaded', [
+    `The server is not responding: ${messageOf(error)}`,
+  ]);
 }
 
 function textOf({ ok }: Response, bytes: Uint8Array): string {

@@ -3,11 +3,13 @@ export function isGatewayError(status: number): boolean {
   return status >= 502 && status <= 504;
 }
 
-/** Like `fetch`, but returns null if the server is down or unreachable. */
+/** Like `fetch`, but waits for the whole body. Returns null if the server is down, or the connection fails. */
 export async function ask(request: Request | string, init?: RequestInit): Promise<Response | null> {
   try {
     const response = await fetch(request, init);
-    return isGatewayError(response.status) ? null : response;
+    if (isGatewayError(response.status)) return null;
+    await response.clone().arrayBuffer();
+    return response;
   } catch {
     return null;
   }

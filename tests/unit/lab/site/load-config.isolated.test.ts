@@ -10,6 +10,12 @@ function answering(status: number, body: string | Uint8Array<ArrayBuffer>, searc
   vi.stubGlobal('fetch', () => Promise.resolve(new Response(body, { status, statusText: 'Some Status' })));
 }
 
+/** A response whose connection is reset after the headers. */
+function reset(): Promise<Response> {
+  const body = new ReadableStream({ pull: (stream) => stream.error(new TypeError('network error')) });
+  return Promise.resolve(new Response(body));
+}
+
 const PAGE = '\n<!doctype html><title>a page</title>';
 const defaults = { timing: { heartbeatMs: 100 }, signaling: { url: null } };
 
@@ -90,6 +96,15 @@ describe('the page', () => {
     });
   });
 
+  test.each([
+    ['before the headers', () => Promise.reject(new TypeError('Failed to fetch'))],
+    ['within the body', reset],
+  ])('retries on a first visit if the connection fails %s', async (_name, fail) => {
+    answering(200, '{"timing":{"heartbeatMs":60}}');
+    vi.stubGlobal('fetch', vi.fn(fetch).mockImplementationOnce(fail));
+    expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
+  });
+
   test('reports an error if no server responds', async () => {
     answering(200, '{}');
     vi.stubGlobal('fetch', () => Promise.reject(new TypeError('Failed to fetch')));
@@ -125,6 +140,13 @@ describe('a browser with a cached configuration', () => {
         : Promise.resolve(new Response(body));
     });
   }
+
+  test('uses it without a retry if the connection fails within the body', async () => {
+    await afterOneVisit();
+    vi.stubGlobal('fetch', vi.fn(reset));
+    expect(await loadConfig()).toMatchObject({ timing: { heartbeatMs: 60 } });
+    expect(fetch).toHaveBeenCalledOnce();
+  });
 
   test('rewrites the cache only when the configuration changes', async () => {
     const put = await afterOneVisit();
