@@ -93,9 +93,10 @@ const BUNDLES = [
     'rooms/test-kits',
     [
       '^src/(core|shared|node|instruments|sim/threads|rooms/simulated-browser)/',
+      '^src/cli/drive/playwright\\.ts$',
       `${LIBRARY}(?!actions/|bindings/)`,
     ],
-    'The test kits of apps need only the simulated browser.',
+    'The test kits of apps need only the simulated browser, and the check of Playwright’s version.',
   ),
   only(
     'rooms/devtools',

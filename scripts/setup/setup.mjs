@@ -16,13 +16,13 @@ const NPM_LOCK_FILE = join(ROOT, 'node_modules', '.package-lock.json');
 /** The same range as `engines` in package.json. */
 export function isSupportedNode(version) {
   const [major = 0, minor = 0] = version.split('.').map(Number);
-  return (major === 20 && minor >= 19) || (major === 22 && minor >= 12) || major > 22;
+  return (major === 20 && minor >= 19) || (major === 22 && minor >= 12) || major >= 24;
 }
 
 /** Checks the version of Node. Installs node_modules if it is missing or older than the lock file. */
 export function setUp() {
   if (!isSupportedNode(process.versions.node)) {
-    exit(`tabraft needs Node 20.19 or a later 20.x, or 22.12 or newer. This is ${process.versions.node}`);
+    exit(`tabraft needs Node 20.19+, 22.12+, or 24 or newer, but not 21 or 23. This is ${process.versions.node}`);
   }
   const wanted = createHash('sha256').update(readFileSync(LOCK_FILE)).digest('hex');
   if (readIfPresent(STAMP_FILE) === wanted) return;

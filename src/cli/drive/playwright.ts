@@ -37,8 +37,7 @@ export function loadPlaywright(install = INSTALL): Playwright {
     const require = createRequire(from);
     const found = PACKAGES.find(({ name }) => isInstalled(name, require));
     if (found === undefined) continue;
-    const { version } = require(`${found.name}/package.json`) as { version: string };
-    if (!isAtLeast(version, LEAST_MINOR)) throw tooOld(found.name, version, require);
+    const version = checkedVersionOf(found.name, require);
     const { chromium, errors } = require(found.name) as typeof PlaywrightApi;
     return {
       chromium,
@@ -48,6 +47,13 @@ export function loadPlaywright(install = INSTALL): Playwright {
     };
   }
   throw new Error(`Playwright is not installed. ${install}`);
+}
+
+/** Returns the version of one of Playwright's packages. If it is too old, throws an error that says how to upgrade. */
+export function checkedVersionOf(name: string, require: NodeJS.Require): string {
+  const { version } = require(`${name}/package.json`) as { version: string };
+  if (!isAtLeast(version, LEAST_MINOR)) throw tooOld(name, version, require);
+  return version;
 }
 
 function isAtLeast(version: string, leastMinor: number): boolean {

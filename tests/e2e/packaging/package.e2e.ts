@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
+import { cp, mkdir, readdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
@@ -186,6 +186,20 @@ test.describe('the tools of the installed tarball', () => {
     await writeFile(join(folder, 'index.js'), '');
     const { status, err } = await tabraft(profile, 'client');
     expect([status, err]).toEqual([1, expect.stringMatching(/1\.60 or newer[^]*playwright-core@latest/)]);
+  });
+
+  test('tabraft/playwright with an old Playwright says what to install', async ({ profile }) => {
+    const folder = join(profile, 'node_modules/@playwright/test');
+    await mkdir(folder, { recursive: true });
+    await writeFile(join(folder, 'package.json'), '{"version":"1.59.1","type":"module","main":"index.js"}');
+    await writeFile(join(folder, 'index.js'), 'export const test = {}, expect = {};');
+    // A link would resolve Playwright from the package's real folder.
+    const own = 'node_modules/tabraft';
+    await cp(join(installed.fromTarball, own), join(profile, own), { recursive: true });
+    const args = ['--input-type=module', '--eval', "import 'tabraft/playwright';"];
+    await expect(run(process.execPath, args, { cwd: profile })).rejects.toThrow(
+      /1\.60 or newer[^]*@playwright\/test@latest/,
+    );
   });
 
   for (const name of ['playwright', 'playwright-core']) {

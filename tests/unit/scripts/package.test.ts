@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, onTestFinished, test } from 'vitest';
-import vite from '../../../node_modules/vite/package.json' with { type: 'json' };
+import bytes from '../../../node_modules/@exodus/bytes/package.json' with { type: 'json' };
 import own from '../../../package.json' with { type: 'json' };
 import { isSupportedNode } from '../../../scripts/setup/setup.mjs';
 
-test('the package requires the Node versions that its build tool, Vite, supports', () => {
-  expect(own.engines).toEqual(vite.engines);
-  const versions = ['18.20.0', '20.18.3', '20.19.0', '21.7.3', '22.11.0', '22.12.0', '23.0.0'];
-  expect(versions.filter(isSupportedNode)).toEqual(['20.19.0', '22.12.0', '23.0.0']);
+test('the package requires the Node versions of its strictest dependency, and the scripts agree', () => {
+  expect(own.engines).toEqual(bytes.engines);
+  const versions = ['18.20.0', '20.18.3', '20.19.0', '21.7.3', '22.11.0', '22.12.0', '23.11.0', '24.0.0'];
+  expect(versions.filter(isSupportedNode)).toEqual(['20.19.0', '22.12.0', '24.0.0']);
 });
 
 // npm rejects a version outside a peer's range even if the peer is optional, and the app never imports its binding.

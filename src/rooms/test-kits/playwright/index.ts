@@ -1,7 +1,11 @@
 /** The entry point of `tabraft/playwright`. See docs/testing/your-app.md. */
 
+import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
+import { checkedVersionOf } from '../../../cli/drive/playwright.ts';
 import { createTest, type TabraftTest } from './fixtures.ts';
+
+checkedVersionOf('@playwright/test', createRequire(import.meta.url));
 
 /** Resolves a browser script, which scripts/package/build-kits.mjs puts in a folder next to the built module. */
 const beside = (name: string): string => fileURLToPath(new URL(`playwright/${name}`, import.meta.url));
