@@ -1,7 +1,7 @@
 import type { Failure, LabInstruction, LinkCounters, Status } from '../../src/lab/model/api.ts';
-import type { ClusterPort } from '../../src/lab/model/cluster-port.ts';
-import { endpointOf } from '../../src/lab/model/endpoint.ts';
-import { runLoad, type Load } from '../../src/lab/consistency/tests/load.ts';
+import type { ClusterPort } from '../../src/harness/cluster/cluster-port.ts';
+import { endpointOf } from '../../src/harness/cluster/endpoint.ts';
+import { runLoad, type Load } from '../../src/harness/engine/tests/load.ts';
 
 export const MEMBERS = ['A', 'B', 'C'];
 export const failed: Failure = { outcome: 'failed', code: 'no-leader', reason: 'nobody leads' };

@@ -5,7 +5,7 @@ import type {
   Status,
   WriteResult,
 } from '../../src/lab/model/api.ts';
-import type { ClusterPort, MemberAction } from '../../src/lab/model/cluster-port.ts';
+import type { ClusterPort, MemberAction } from '../../src/harness/cluster/cluster-port.ts';
 import { parseConfig, type PageConfig } from '../../src/shared/config/schema.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import { encodeTransaction } from '../../src/core/kv/instruction.ts';

@@ -1,4 +1,4 @@
-import type { TestName } from '../../src/lab/consistency/catalog.ts';
+import type { TestName } from '../../src/harness/engine/catalog.ts';
 
 interface StoryBug {
   /** The mutant that has the same bug. */

@@ -16,7 +16,7 @@ import type { PageController } from '../../src/lab/model/page-controller.ts';
 import type { Entered, ShownCode } from '../../src/lab/model/pairing.ts';
 import { formatEvent } from '../../src/instruments/trace/events/event.ts';
 import { TraceInvariants } from '../../src/instruments/check/traces/trace-invariants.ts';
-import { runChartOf } from '../../src/lab/model/run-chart.ts';
+import { runChartOf } from '../../src/harness/engine/run-chart.ts';
 import { checkOperations } from '../../src/instruments/check/linearizability.ts';
 import type {
   LessonAct,

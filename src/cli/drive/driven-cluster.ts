@@ -12,9 +12,9 @@ import type {
   TracePage,
   WriteResult,
 } from '../../lab/model/api.ts';
-import type { ClusterPort, MemberAction } from '../../lab/model/cluster-port.ts';
-import { timeoutOf, unanswered, unreached, type Method } from '../../lab/model/endpoint.ts';
-import { TraceMonitor } from '../../lab/consistency/trace-monitor.ts';
+import type { ClusterPort, MemberAction } from '../../harness/cluster/cluster-port.ts';
+import { timeoutOf, unanswered, unreached, type Method } from '../../harness/cluster/endpoint.ts';
+import { TraceMonitor } from '../../harness/engine/trace-monitor.ts';
 import { ENDLESS_LOOP } from '../../harness/module/path.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { RealBrowser, statusOf, untilLoaded, untilReady } from './browser.ts';

@@ -1,15 +1,15 @@
 import * as Comlink from 'comlink';
 import * as v from 'valibot';
 import type { TestReport, TestRunOptions, Tabraft, TestObstacle } from '../model/api.ts';
-import type { ClusterCondition, ClusterPort, MemberAction } from '../model/cluster-port.ts';
+import type { ClusterCondition, ClusterPort, MemberAction } from '../../harness/cluster/cluster-port.ts';
 import { runsOf } from './report.ts';
-import type { TestResult } from './runner.ts';
-import type { TestOptions, TestProgress } from './test-run.ts';
-import { findTest, TESTS, type TestName } from './catalog.ts';
+import type { TestResult } from '../../harness/engine/runner.ts';
+import type { TestOptions, TestProgress } from '../../harness/engine/test-run.ts';
+import { findTest, TESTS, type TestName } from '../../harness/engine/catalog.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { pageTimeOf } from '../model/page-time.ts';
 import type { TestView } from '../model/view.ts';
-import { ALGORITHM_IDS } from '../model/algorithms.ts';
+import { ALGORITHM_IDS } from '../../harness/cluster/algorithms.ts';
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 
 /** The Comlink interface of the worker that runs a page's consistency tests. */

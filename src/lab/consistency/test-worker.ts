@@ -1,8 +1,8 @@
 import * as Comlink from 'comlink';
 import type { Failure, TracePage } from '../model/api.ts';
-import type { ClusterPort } from '../model/cluster-port.ts';
-import { TraceMonitor } from './trace-monitor.ts';
-import { runTest } from './runner.ts';
+import type { ClusterPort } from '../../harness/cluster/cluster-port.ts';
+import { TraceMonitor } from '../../harness/engine/trace-monitor.ts';
+import { runTest } from '../../harness/engine/runner.ts';
 import type { TestWorkerApi } from './page-tests.ts';
 
 // Tests run in a worker, because a hidden page's timers are throttled to once a second, and because the checker's

@@ -7,7 +7,7 @@ import type {
   StageDetails,
   WrongAnswer,
 } from '../model/view.ts';
-import { Inconclusive } from '../model/script-driver.ts';
+import { Inconclusive } from '../../harness/cluster/script-driver.ts';
 import { LessonStage, type StageDeps } from './stage.ts';
 import * as text from '../texts/lessons.ts';
 

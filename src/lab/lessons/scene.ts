@@ -1,5 +1,5 @@
 import type { LinkCounters, Status } from '../model/api.ts';
-import { unsettled } from '../model/cluster-port.ts';
+import { unsettled } from '../../harness/cluster/cluster-port.ts';
 import {
   isAway,
   isInPreVote,

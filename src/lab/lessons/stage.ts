@@ -1,13 +1,13 @@
 import type { FaultRule, Failure, LabInstruction, ReadResult, WriteResult } from '../model/api.ts';
-import type { ClusterPort } from '../model/cluster-port.ts';
-import type { Endpoint } from '../model/endpoint.ts';
+import type { ClusterPort } from '../../harness/cluster/cluster-port.ts';
+import type { Endpoint } from '../../harness/cluster/endpoint.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { sleep, systemClock, type Clock } from '../../shared/base/clock.ts';
 import { timeOf, type FollowCall, type PageView, type Picture } from '../model/view.ts';
 import { LESSON_KEY } from '../../shared/base/script-keys.ts';
 import { LESSON_VOTERS } from './catalog.ts';
 import { LESSON_RULE_PREFIX } from '../model/script-rules.ts';
-import { Inconclusive, ScriptDriver, STEP_MS } from '../model/script-driver.ts';
+import { Inconclusive, ScriptDriver, STEP_MS } from '../../harness/cluster/script-driver.ts';
 import {
   actorIn,
   describeScene,

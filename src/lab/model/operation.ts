@@ -1,4 +1,4 @@
-import type { AlgorithmThat } from './algorithms.ts';
+import type { AlgorithmThat } from '../../harness/cluster/algorithms.ts';
 import type { Written } from '../../tab/index.ts';
 import type { TraceStory } from '../../instruments/trace/story/telling.ts';
 import type { Algorithm, Consistency, LabInstruction, ReadResult, WriteResult } from './api.ts';

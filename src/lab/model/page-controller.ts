@@ -1,7 +1,7 @@
 import type { StatesExcerpt } from '../node/contract.ts';
 import type { Tabraft } from './api.ts';
 import type { Classroom } from './classroom.ts';
-import type { ClusterPort } from './cluster-port.ts';
+import type { ClusterPort } from '../../harness/cluster/cluster-port.ts';
 import type { OpenPairing } from './pairing.ts';
 import type { Steer } from './simulation.ts';
 import type { FollowCall, LessonAct, PageView } from './view.ts';

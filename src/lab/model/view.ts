@@ -12,8 +12,8 @@ import type {
 import { whyNotStartAnew } from '../../tab/index.ts';
 import type { HistoryEvent } from '../../instruments/check/history/history.ts';
 import type { CheckResult } from '../../instruments/check/linearizability.ts';
-import type { RunChart } from './run-chart.ts';
-import type { OpenWrite } from './open-write.ts';
+import type { RunChart } from '../../harness/engine/run-chart.ts';
+import type { OpenWrite } from '../../harness/engine/open-write.ts';
 import type { TraceVerdict } from '../../instruments/check/traces/trace-invariants.ts';
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
 import type { SimulatedView } from './simulation.ts';

@@ -8,6 +8,7 @@ import type {
   SessionResult,
   WriteResult,
 } from '../../shared/base/results.ts';
+import type { CustomStatus, LogEntryView, PingResult, RegisterStatus } from '../../harness/cluster/api.ts';
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
 import type { TraceChunk } from '../../instruments/trace/log/store.ts';
 import type { ScriptRun } from '../../shared/base/script-keys.ts';
@@ -85,18 +86,6 @@ export interface RegisterDetail {
   readonly hasMore: boolean;
   /** The newest operation that this node has run. */
   readonly operation: Phases | null;
-}
-
-/** The state of a user's algorithm at one member. */
-export interface CustomStatus {
-  readonly outcome: 'ok';
-  /** Identifies the module's text and the voters. Members share messages and values only within one instance. */
-  readonly instance: string;
-  readonly hasCas: boolean;
-  /** The types of messages that the module handles. */
-  readonly types: readonly string[];
-  /** The module's newest error since it started, with its file and line. */
-  readonly error: string | null;
 }
 
 export interface CustomDetail extends Omit<CustomStatus, 'outcome'> {
@@ -318,34 +307,6 @@ export interface LinkTraffic extends FaultCounters {
   sent: number;
   received: number;
   lost: number;
-}
-
-/**
- * A log entry. The kinds, with their `data`, are `transaction` (instructions, or a `malformed` reason),
- * `configuration` (members), `session` (`ttlMs`), `epoch` (a step of ABD's reconfiguration), `level` (the cluster
- * version) and `noop` (null).
- */
-export interface LogEntryView {
-  index: number;
-  term: number;
-  kind: string;
-  data: unknown;
-  /**
-   * The node has applied this transaction, and none of its keys changed, for example because a condition failed. The
-   * node knows this only within its last 4,096 changes, or fewer if the values are large.
-   */
-  changedNothing?: true | undefined;
-}
-
-export type PingResult = { ok: true; rttMs: number } | { ok: false; reason: string };
-
-/** The quorum registers' replica set, according to this node's applied log. Uses the members' display names. */
-export interface RegisterStatus {
-  /** The version number of the replica set, or 0 if there is none yet. */
-  epoch: number;
-  replicas: string[];
-  /** The replicas that have received all register data from earlier epochs. */
-  ready: string[];
 }
 
 export interface KnownEntry extends LogEntryView {

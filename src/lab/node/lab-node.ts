@@ -32,10 +32,8 @@ import type {
   StatesCapture,
   StatesExcerpt,
   StatesPage,
-  LogEntryView,
-  PingResult,
-  RegisterStatus,
 } from './contract.ts';
+import type { LogEntryView, PingResult, RegisterStatus } from '../../harness/cluster/api.ts';
 import { createHost, type CustomHost } from './custom/host.ts';
 import { detailOf, registersOf } from './detail.ts';
 import { excerptOf } from './excerpt.ts';

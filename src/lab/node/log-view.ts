@@ -5,7 +5,7 @@ import type { KeyValueMachine } from '../../core/kv/machine.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { snapshotIndex, type Raft } from '../../core/raft/state.ts';
 import { decodeEnvelope } from '../../core/session/envelope.ts';
-import type { LogEntryView } from './contract.ts';
+import type { LogEntryView } from '../../harness/cluster/api.ts';
 import { changesKeys, isChange } from '../../core/kv/ops.ts';
 
 /**

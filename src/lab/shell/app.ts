@@ -1,6 +1,7 @@
 import { LitElement, html, nothing, type ReactiveController, type ReactiveControllerHost } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
-import { hasLog, algorithmsIn, isAlgorithm, isBuiltIn, busyAlgorithm } from '../model/algorithms.ts';
+import { algorithmsIn, busyAlgorithm } from '../model/algorithms.ts';
+import { hasLog, isAlgorithm, isBuiltIn } from '../../harness/cluster/algorithms.ts';
 import type { ReadEntry } from '../inspect/logs/entry.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { clusterOf } from '../model/news.ts';

@@ -1,4 +1,4 @@
-import { hasLog } from '../model/algorithms.ts';
+import { hasLog } from '../../harness/cluster/algorithms.ts';
 import { snapshotIndex } from '../../core/raft/state.ts';
 import type { SimNode } from '../../sim/nodes/node.ts';
 import type { SteeredCall } from '../../sim/steered/calls.ts';

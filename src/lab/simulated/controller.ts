@@ -11,7 +11,7 @@ import { invoke } from '../real/api/cluster-port.ts';
 import { challengeOf, Grader } from './challenges.ts';
 import type { Moments } from '../playback/moments.ts';
 import { Playback } from '../playback/playback.ts';
-import type { ClusterPort } from '../model/cluster-port.ts';
+import type { ClusterPort } from '../../harness/cluster/cluster-port.ts';
 import { afterLesson, LessonPlayer } from '../lessons/player.ts';
 import { disorderIn, sceneOf } from '../lessons/scene.ts';
 import type { StatesExcerpt } from '../node/contract.ts';

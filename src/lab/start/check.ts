@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import { hasLog } from '../model/algorithms.ts';
+import { hasLog } from '../../harness/cluster/algorithms.ts';
 import type { Algorithm, TestRunOptions, LogEntryView, TestReport } from '../model/api.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
@@ -12,8 +12,8 @@ import { startStyles } from './styles.ts';
 import * as text from '../texts/start.ts';
 import { changesOneKey, isKnownOp } from '../../core/kv/ops.ts';
 import { scriptOf } from '../../shared/base/script-keys.ts';
-import { countOf } from '../consistency/report.ts';
-import { RULE_PREFIX } from '../consistency/catalog.ts';
+import { countOf } from '../../harness/engine/report.ts';
+import { RULE_PREFIX } from '../../harness/engine/catalog.ts';
 import { cellAt } from '../model/cells.ts';
 import { isOfLesson } from '../model/script-rules.ts';
 

@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import { hasLeader } from '../model/algorithms.ts';
+import { hasLeader } from '../../harness/cluster/algorithms.ts';
 import type { Algorithm } from '../model/api.ts';
 import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';

@@ -1,7 +1,7 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import '@awesome.me/webawesome/dist/components/input/input.js';
-import { hasLog } from '../model/algorithms.ts';
+import { hasLog } from '../../harness/cluster/algorithms.ts';
 import type { Algorithm } from '../model/api.ts';
 import { controls } from '../common/look/controls.ts';
 import type { OperationRecord } from '../model/operation.ts';

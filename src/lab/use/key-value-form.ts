@@ -2,7 +2,8 @@ import type WaButton from '@awesome.me/webawesome/dist/components/button/button.
 import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
 import { LitElement, css, html } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
-import { ALGORITHMS, isBuiltIn } from '../model/algorithms.ts';
+import { ALGORITHMS } from '../model/algorithms.ts';
+import { isBuiltIn } from '../../harness/cluster/algorithms.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import type { PageOperation, OperationRecord } from '../model/operation.ts';

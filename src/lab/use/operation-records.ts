@@ -1,5 +1,5 @@
 import type { ReactiveControllerHost } from 'lit';
-import { hasLog } from '../model/algorithms.ts';
+import { hasLog } from '../../harness/cluster/algorithms.ts';
 import { algorithmOfOperation, type PageOperation, type OperationRecord } from '../model/operation.ts';
 import type { PageController } from '../model/page-controller.ts';
 import { pageTime } from '../model/page-time.ts';
@@ -8,7 +8,7 @@ import { runOperation, type Algorithms } from './operation.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import * as text from '../texts/shell.ts';
 import type { LabInstruction, ReadResult, WriteResult } from '../model/api.ts';
-import type { Method } from '../model/endpoint.ts';
+import type { Method } from '../../harness/cluster/endpoint.ts';
 
 /** The node that handles the user's operation. */
 interface PageClient {

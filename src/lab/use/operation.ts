@@ -1,4 +1,4 @@
-import { hasLog } from '../model/algorithms.ts';
+import { hasLog } from '../../harness/cluster/algorithms.ts';
 import { ClusterError } from '../../tab/index.ts';
 import type { Algorithm, Tabraft } from '../model/api.ts';
 import { messageOf } from '../../core/common/error-text.ts';

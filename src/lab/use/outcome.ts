@@ -1,6 +1,6 @@
 import { html, nothing, type TemplateResult } from 'lit';
 import type { Algorithm, WriteResult } from '../model/api.ts';
-import { hasLog } from '../model/algorithms.ts';
+import { hasLog } from '../../harness/cluster/algorithms.ts';
 import { ActionEvent } from '../common/action.ts';
 import { algorithmOfOperation, type OperationRecord } from '../model/operation.ts';
 import { formatMs } from '../texts/format.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { SCENARIOS } from '../../../src/lab/consistency/catalog.ts';
+import { SCENARIOS } from '../../../src/harness/engine/catalog.ts';
 import { STORY_BUGS } from '../../support/story-bugs.ts';
 import { runClient } from '../support/client-command.ts';
 import { expect, test, TestServer } from '../support/fixtures.ts';

@@ -1,6 +1,6 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { SCENARIOS } from '../../../src/lab/consistency/catalog.ts';
+import { SCENARIOS } from '../../../src/harness/engine/catalog.ts';
 import type { TestReport, TestRunOptions } from '../../../src/lab/model/api.ts';
 import type { RealBrowser } from '../../../src/cli/drive/browser.ts';
 import { expect, openTabs, ROOT, test, TestServer, type Tab } from './fixtures.ts';

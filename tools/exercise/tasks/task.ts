@@ -1,7 +1,7 @@
 import type { Bounds } from '../../explore/explore.ts';
 import type { MemberId } from '../../../src/core/common/ids.ts';
 import type { Configuration, Member } from '../../../src/core/raft/log-entry.ts';
-import type { TestName } from '../../../src/lab/consistency/catalog.ts';
+import type { TestName } from '../../../src/harness/engine/catalog.ts';
 import type { RuleName } from '../solution/adapter.ts';
 
 /** An unsafe result allows too much. A result that stalls refuses what Raft needs to make progress. */

@@ -1,4 +1,4 @@
-import { hasLog } from '../../model/algorithms.ts';
+import { hasLog } from '../../../harness/cluster/algorithms.ts';
 import { cellAt } from '../../model/cells.ts';
 import { isInPreVote, type ClientCall, type LiveNode, type PageView } from '../../model/view.ts';
 import { leadersAmong } from '../../playback/members.ts';

@@ -1,4 +1,4 @@
-import { hasLeader, hasLog, isBuiltIn } from '../../model/algorithms.ts';
+import { hasLeader, hasLog, isBuiltIn } from '../../../harness/cluster/algorithms.ts';
 import type { Algorithm, FaultRule } from '../../model/api.ts';
 import { isolationRules } from '../../common/action.ts';
 import { cellAt } from '../../model/cells.ts';

@@ -1,5 +1,5 @@
 import { html, nothing, css } from 'lit';
-import { hasLog } from '../../model/algorithms.ts';
+import { hasLog } from '../../../harness/cluster/algorithms.ts';
 import { FLIGHT_KINDS, type Flight } from '../../playback/flights.ts';
 import { openerOf } from './choice.ts';
 import './message-panel.ts';

@@ -1,6 +1,7 @@
 import { html, nothing, svg, css } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { hasLog, ALGORITHMS, algorithmsIn } from '../../model/algorithms.ts';
+import { ALGORITHMS, algorithmsIn } from '../../model/algorithms.ts';
+import { hasLog } from '../../../harness/cluster/algorithms.ts';
 import { icon } from '../../common/look/icons.ts';
 import { fitLabel, shortKey, shortValue, writeLabel } from '../../common/entry-label.ts';
 import type { ClientCall } from '../../model/view.ts';

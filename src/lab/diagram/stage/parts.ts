@@ -1,5 +1,5 @@
 import { html, nothing } from 'lit';
-import { hasLog } from '../../model/algorithms.ts';
+import { hasLog } from '../../../harness/cluster/algorithms.ts';
 import { clusterAt } from '../../playback/cluster-at.ts';
 import { isCalm } from '../../common/look/reduced-motion.ts';
 import { timeOf, type Picture } from '../../model/view.ts';

@@ -1,4 +1,5 @@
-import { isBuiltIn, busyAlgorithm } from '../../model/algorithms.ts';
+import { busyAlgorithm } from '../../model/algorithms.ts';
+import { isBuiltIn } from '../../../harness/cluster/algorithms.ts';
 import type { Algorithm } from '../../model/api.ts';
 import { labelsOf, type LabelOf } from '../../common/entry-label.ts';
 import { leadersAmong } from '../../playback/members.ts';

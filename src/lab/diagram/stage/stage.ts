@@ -1,6 +1,6 @@
 import { LitElement, adoptStyles, html, nothing, svg, css } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import { hasLeader } from '../../model/algorithms.ts';
+import { hasLeader } from '../../../harness/cluster/algorithms.ts';
 import { repeat } from '../../common/look/repeat.ts';
 import type { Algorithm } from '../../model/api.ts';
 import { ActionEvent } from '../../common/action.ts';

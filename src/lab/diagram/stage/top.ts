@@ -13,7 +13,7 @@ import { nobody } from '../../texts/diagram.ts';
 import { NEWS_MS } from '../../model/news.ts';
 import type { Moments } from '../../playback/moments.ts';
 import type { Figure } from '../layout/places.ts';
-import { hasLeader } from '../../model/algorithms.ts';
+import { hasLeader } from '../../../harness/cluster/algorithms.ts';
 import { timeOf, type TimelineSpan } from '../../model/view.ts';
 import { electionIn } from '../../playback/elections.ts';
 import { momentAt } from '../../playback/moment-at.ts';

@@ -8,7 +8,7 @@ import {
   type ChartLane,
   type FaultPeriod,
   type SliceState,
-} from '../../model/run-chart.ts';
+} from '../../../harness/engine/run-chart.ts';
 import * as text from '../../texts/tests.ts';
 import { faultName } from './words.ts';
 

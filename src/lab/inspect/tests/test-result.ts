@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing, type PropertyValues } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
-import { hasLog } from '../../model/algorithms.ts';
+import { hasLog } from '../../../harness/cluster/algorithms.ts';
 import type { TestFigure } from '../../model/api.ts';
 import * as text from '../../texts/tests.ts';
 import { ActionEvent } from '../../common/action.ts';

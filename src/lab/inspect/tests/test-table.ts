@@ -1,8 +1,9 @@
 import { css, html, nothing } from 'lit';
 import type { Algorithm } from '../../model/api.ts';
 import { icon } from '../../common/look/icons.ts';
-import { countOf, endOf, isSameTest, runsOf, type TestChoice } from '../../consistency/report.ts';
-import { TESTS, type TestDescription, type TestName } from '../../consistency/catalog.ts';
+import { isSameTest, runsOf, type TestChoice } from '../../consistency/report.ts';
+import { countOf, endOf } from '../../../harness/engine/report.ts';
+import { TESTS, type TestDescription, type TestName } from '../../../harness/engine/catalog.ts';
 import type { TestView } from '../../model/view.ts';
 import * as text from '../../texts/tests.ts';
 import { algorithmName, titleOf } from './words.ts';

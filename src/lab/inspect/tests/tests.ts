@@ -9,7 +9,7 @@ import { controls } from '../../common/look/controls.ts';
 import { icon } from '../../common/look/icons.ts';
 import { TabMemory } from '../../common/tab-memory.ts';
 import * as actions from '../../texts/actions.ts';
-import { TESTS, RULE_PREFIX } from '../../consistency/catalog.ts';
+import { TESTS, RULE_PREFIX } from '../../../harness/engine/catalog.ts';
 import { runsOf, type TestChoice } from '../../consistency/report.ts';
 import * as views from '../../texts/views.ts';
 import { stateOf, type PageView, type TestView } from '../../model/view.ts';

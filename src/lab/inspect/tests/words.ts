@@ -1,7 +1,8 @@
 import { PRESETS } from '../../../instruments/proxy/presets.ts';
-import { ALGORITHMS, hasLog } from '../../model/algorithms.ts';
+import { ALGORITHMS } from '../../model/algorithms.ts';
+import { hasLog } from '../../../harness/cluster/algorithms.ts';
 import { capitalized, sentence } from '../../texts/format.ts';
-import { countOf, endOf } from '../../consistency/report.ts';
+import { countOf, endOf } from '../../../harness/engine/report.ts';
 import type { TestView } from '../../model/view.ts';
 import * as text from '../../texts/tests.ts';
 

@@ -1,5 +1,5 @@
 import { toBase64Url } from '../../../shared/base/base64url.ts';
-import { Inconclusive } from '../../model/script-driver.ts';
+import { Inconclusive } from '../../../harness/cluster/script-driver.ts';
 import type { LessonRun } from '../run.ts';
 import {
   actorIn,

@@ -1,5 +1,5 @@
 import type { ReadResult, WriteResult } from '../../model/api.ts';
-import { Inconclusive } from '../../model/script-driver.ts';
+import { Inconclusive } from '../../../harness/cluster/script-driver.ts';
 import type { LessonRun } from '../run.ts';
 import { actorIn, holders, isFollowing, leaderIn, termAt, uncommitted } from '../scene.ts';
 import { expectOk } from '../stage.ts';

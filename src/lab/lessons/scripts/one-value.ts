@@ -1,5 +1,5 @@
 import { LESSON_VOTERS } from '../catalog.ts';
-import { Inconclusive } from '../../model/script-driver.ts';
+import { Inconclusive } from '../../../harness/cluster/script-driver.ts';
 import type { LessonRun } from '../run.ts';
 import { actorIn, termAt } from '../scene.ts';
 import { expectOk, type LessonWrite } from '../stage.ts';

@@ -1,5 +1,5 @@
 import type { WriteResult } from '../../model/api.ts';
-import { Inconclusive } from '../../model/script-driver.ts';
+import { Inconclusive } from '../../../harness/cluster/script-driver.ts';
 import type { LessonRun } from '../run.ts';
 import { isFollowing, leaderIn, type SceneMember } from '../scene.ts';
 import { expectOk } from '../stage.ts';

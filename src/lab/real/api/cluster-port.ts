@@ -1,6 +1,6 @@
 import type { Algorithm, FaultRule, LinkCounters, Status, Tabraft } from '../../model/api.ts';
-import type { ClusterPort, MemberAction } from '../../model/cluster-port.ts';
-import { timeoutOf, unanswered, unreached, type Method } from '../../model/endpoint.ts';
+import type { ClusterPort, MemberAction } from '../../../harness/cluster/cluster-port.ts';
+import { timeoutOf, unanswered, unreached, type Method } from '../../../harness/cluster/endpoint.ts';
 import { CALL_METHODS, type CallResponse, type CallMethod } from '../tabs/messages.ts';
 import { strangerAmong } from '../../../instruments/proxy/rules.ts';
 import type { RemoteCallOutcome, RemoteMember } from '../tabs/remote-nodes.ts';

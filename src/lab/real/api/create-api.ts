@@ -1,8 +1,8 @@
 import { whyNotStartAnew, type SharedData } from '../../../tab/index.ts';
 import type { PageConfig } from '../../../shared/config/schema.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
-import type { ClusterPort } from '../../model/cluster-port.ts';
-import type { Agent } from '../../consistency/library/agent.ts';
+import type { ClusterPort } from '../../../harness/cluster/cluster-port.ts';
+import type { Agent } from '../../../harness/engine/library/agent.ts';
 import type { Tests } from '../../consistency/page-tests.ts';
 import type { LinkCounters, Status, Tabraft, TracePage, NodeAction } from '../../model/api.ts';
 import { NO_NODE, type LabHandle } from '../tabs/lab-handle.ts';
@@ -266,7 +266,7 @@ export function createApi(deps: ApiDeps): Tabraft {
 function agentOnDemand(api: () => Tabraft): Agent {
   let agent: Agent | undefined;
   return async (...call) => {
-    const loaded = await import('../../consistency/library/agent.ts').catch(messageOf);
+    const loaded = await import('../../../harness/engine/library/agent.ts').catch(messageOf);
     if (typeof loaded === 'string') return { outcome: 'failed', code: 'unreachable', reason: loaded };
     agent ??= loaded.createAgent(api().cluster, api());
     return agent(...call);

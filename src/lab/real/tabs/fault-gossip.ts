@@ -3,7 +3,7 @@ import type { FaultRule } from '../../model/api.ts';
 import { MAX_RULE_ENTRIES, RuleEntrySchema, RollCall, type RuleEntry } from './messages.ts';
 import { isTransient, isOfLesson } from '../../model/script-rules.ts';
 import { STORAGE_KEYS } from '../../../shared/base/storage-keys.ts';
-import { RULE_PREFIX } from '../../consistency/catalog.ts';
+import { RULE_PREFIX } from '../../../harness/engine/catalog.ts';
 
 const KEY = STORAGE_KEYS.labFaults.key();
 

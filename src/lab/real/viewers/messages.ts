@@ -1,5 +1,5 @@
 import * as v from 'valibot';
-import { ALGORITHM_IDS } from '../../model/algorithms.ts';
+import { ALGORITHM_IDS } from '../../../harness/cluster/algorithms.ts';
 import { Id, browserMeshWeb, Mesh, deriveKeys, WITHOUT_NODE, type MeshHandlers } from '../../../tab/index.ts';
 import { MAX_MEMBERS } from '../../../core/raft/log-entry.ts';
 import type { ClassScene } from '../../model/classroom.ts';

@@ -4,10 +4,10 @@ import { checkOperations } from '../../../../src/instruments/check/linearizabili
 import type { Shared } from '../../../../src/tab/api/types.ts';
 import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { createRandom } from '../../../../src/core/common/random.ts';
-import type { ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
-import { createAgent, type Agent } from '../../../../src/lab/consistency/library/agent.ts';
-import { LibraryWorkload } from '../../../../src/lab/consistency/library/workload.ts';
-import { TestRun } from '../../../../src/lab/consistency/test-run.ts';
+import type { ClusterPort } from '../../../../src/harness/cluster/cluster-port.ts';
+import { createAgent, type Agent } from '../../../../src/harness/engine/library/agent.ts';
+import { LibraryWorkload } from '../../../../src/harness/engine/library/workload.ts';
+import { TestRun } from '../../../../src/harness/engine/test-run.ts';
 import { SimTabs } from '../../../support/sim-tabs.ts';
 
 type Bug = (cluster: Cluster) => Partial<Shared>;

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { PageConfig } from '../../../../src/shared/config/schema.ts';
 import type { Raft } from '../../../../src/core/raft/state.ts';
-import { SCENARIOS } from '../../../../src/lab/consistency/catalog.ts';
+import { SCENARIOS } from '../../../../src/harness/engine/catalog.ts';
 import type { TestReport } from '../../../../src/lab/model/api.ts';
 import type { Mutant } from '../../../../src/sim/common/mutant.ts';
 import { NODE_MUTANTS } from '../../../../src/sim/mutants/node-mutants.ts';

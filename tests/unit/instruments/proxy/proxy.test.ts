@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { FaultRule } from '../../../../src/lab/model/api.ts';
 import type { MemberId } from '../../../../src/core/common/ids.ts';
 import type { Message } from '../../../../src/core/message.ts';
-import { RULE_PREFIX } from '../../../../src/lab/consistency/catalog.ts';
+import { RULE_PREFIX } from '../../../../src/harness/engine/catalog.ts';
 import { parseFaultRule } from '../../../../src/shared/config/schema.ts';
 import { createRandom } from '../../../../src/core/common/random.ts';
 import { LESSON_RULE_PREFIX } from '../../../../src/lab/model/script-rules.ts';

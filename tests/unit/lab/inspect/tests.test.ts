@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { runChartOf, SLICES } from '../../../../src/lab/model/run-chart.ts';
+import { runChartOf, SLICES } from '../../../../src/harness/engine/run-chart.ts';
 import { healingOf, nextStepOf } from '../../../../src/lab/inspect/tests/tests.ts';
 import { marksOf, placeLabels } from '../../../../src/lab/inspect/tests/run-picture.ts';
 import { commandOf, playwrightTestOf } from '../../../../src/lab/inspect/tests/scripts.ts';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { FaultRule, Status } from '../../../../src/lab/model/api.ts';
-import type { ClusterPort } from '../../../../src/lab/model/cluster-port.ts';
-import { unreached } from '../../../../src/lab/model/endpoint.ts';
+import type { ClusterPort } from '../../../../src/harness/cluster/cluster-port.ts';
+import { unreached } from '../../../../src/harness/cluster/endpoint.ts';
 import { LESSONS, whyCannotStart, type LessonName } from '../../../../src/lab/lessons/catalog.ts';
 import { LessonRun, type LessonScript } from '../../../../src/lab/lessons/run.ts';
 import { describeScene, disorderIn, sceneOf, termAt, type Scene } from '../../../../src/lab/lessons/scene.ts';

@@ -1,6 +1,6 @@
 import { html, nothing, css } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { hasLeader, hasLog } from '../../../model/algorithms.ts';
+import { hasLeader, hasLog } from '../../../../harness/cluster/algorithms.ts';
 import { endOf, keyRoomBeside, shortKey, shortValue } from '../../../common/entry-label.ts';
 import type { NodeDetail } from '../../../node/contract.ts';
 import { isAway, type LiveNode } from '../../../model/view.ts';

@@ -1,6 +1,6 @@
 import { html, nothing } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { hasLog } from '../../../model/algorithms.ts';
+import { hasLog } from '../../../../harness/cluster/algorithms.ts';
 import { LESSON_MARK } from '../../../common/entry-label.ts';
 import { scriptOf } from '../../../../shared/base/script-keys.ts';
 import { extensionIn, transportOf, type LinkTransport } from '../../findings/footnotes.ts';

@@ -1,5 +1,5 @@
 import { html, nothing, css } from 'lit';
-import { hasLeader, hasLog } from '../../../model/algorithms.ts';
+import { hasLeader, hasLog } from '../../../../harness/cluster/algorithms.ts';
 import { icon } from '../../../common/look/icons.ts';
 import { hueOf } from '../../../common/names.ts';
 import { isAway } from '../../../model/view.ts';

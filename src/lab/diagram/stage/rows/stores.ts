@@ -1,6 +1,6 @@
 import { html, nothing } from 'lit';
 import { shortKey } from '../../../common/entry-label.ts';
-import { isBuiltIn, type RegisterAlgorithm } from '../../../model/algorithms.ts';
+import { isBuiltIn, type RegisterAlgorithm } from '../../../../harness/cluster/algorithms.ts';
 import type { LiveNode } from '../../../model/view.ts';
 import type { CustomDetail, NodeDetail } from '../../../node/contract.ts';
 import type { Cells, StageScene } from '../scene.ts';

@@ -1,4 +1,4 @@
-import { hasLog } from '../../../model/algorithms.ts';
+import { hasLog } from '../../../../harness/cluster/algorithms.ts';
 import { labelsOf, writeLabel } from '../../../common/entry-label.ts';
 import { cellAt } from '../../../model/cells.ts';
 import type { Moment } from '../../../playback/moments.ts';

@@ -9,7 +9,7 @@ import type { StageHost } from '../choice.ts';
 import type { StageScene } from '../scene.ts';
 import type { SlowMotion } from './slow-motion.ts';
 import { isTelling, keyOf, stacked, tokenOf, tokensOfWrite, pillLabel, type Token } from './tokens.ts';
-import { hasLeader } from '../../../model/algorithms.ts';
+import { hasLeader } from '../../../../harness/cluster/algorithms.ts';
 import type { TraceEvent } from '../../../../instruments/trace/events/event.ts';
 
 /** Creates an overlay for animations that covers the ring and is hidden from screen readers. */

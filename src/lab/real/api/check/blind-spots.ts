@@ -6,7 +6,7 @@ import {
   type CheckOptions,
   type CheckResult,
 } from '../../../../instruments/check/linearizability.ts';
-import { hasLog, isBuiltIn } from '../../../model/algorithms.ts';
+import { hasLog, isBuiltIn } from '../../../../harness/cluster/algorithms.ts';
 import { scriptOf } from '../../../../shared/base/script-keys.ts';
 import { entriesOf, scopeOfKey, type Entry, type TabState } from './entries.ts';
 import { isAnswer, keysOf, type RecordedCall, type UsedKey } from './history.ts';

@@ -1,7 +1,7 @@
 import type { HistoryEvent } from '../../../../instruments/check/history/history.ts';
 import type { RecordedAnswer, RecordedRequest } from '../../../../instruments/check/history/recorder.ts';
 import type { RequestedChange, StoreCondition } from '../../../../instruments/check/history/store-request.ts';
-import { hasLog } from '../../../model/algorithms.ts';
+import { hasLog } from '../../../../harness/cluster/algorithms.ts';
 import type { Algorithm, LabInstruction } from '../../../model/api.ts';
 import { entriesOf, type Call, type CallResult, type Entry, type TabState } from './entries.ts';
 

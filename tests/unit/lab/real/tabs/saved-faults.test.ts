@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { RULE_PREFIX } from '../../../../../src/lab/consistency/catalog.ts';
+import { RULE_PREFIX } from '../../../../../src/harness/engine/catalog.ts';
 import type { FaultRule } from '../../../../../src/lab/model/api.ts';
 import { FaultGossip, SavedFaults } from '../../../../../src/lab/real/tabs/fault-gossip.ts';
 

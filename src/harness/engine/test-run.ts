@@ -1,0 +1,399 @@
+import type { FaultRule } from '../../shared/config/fault-rule.ts';
+import type { WriteResult } from '../../shared/base/results.ts';
+import type { TestFigure, TestViolation } from './report.ts';
+import type { CustomStatus, Status } from '../cluster/api.ts';
+import type { HistoryEvent } from '../../instruments/check/history/history.ts';
+import { nextInteger, type Random } from '../../core/common/random.ts';
+import { messageOf } from '../../core/common/error-text.ts';
+import { FaultsInForce } from '../../instruments/proxy/faults-in-force.ts';
+import type { Undo } from '../../instruments/proxy/kinds.ts';
+import { presetRules } from '../../instruments/proxy/presets.ts';
+import type { TraceEvent } from '../../instruments/trace/events/event.ts';
+import { TestClient, sleep, type RetryPolicy } from './client.ts';
+import {
+  unsettled,
+  type ClusterCondition,
+  type ClusterPort,
+  type MemberAction,
+} from '../cluster/cluster-port.ts';
+import type { Algorithm } from '../cluster/api.ts';
+import type { OpenWrite } from './open-write.ts';
+import { Inconclusive, ScriptDriver, STEP_MS } from '../cluster/script-driver.ts';
+import { systemClock } from '../../shared/base/clock.ts';
+import { RULE_PREFIX } from './catalog.ts';
+import type { TraceMonitor } from './trace-monitor.ts';
+
+export interface ModuleAtStart extends CustomStatus {
+  /** ABD's epoch, which rises with each set of voters. Unlike the instance, it also shows a change that was undone. */
+  readonly epoch: number;
+}
+
+/** The cluster has broken a guarantee. */
+export class TestFailure extends Error {}
+
+/** The cluster has violated a named safety property. */
+export class PropertyViolated extends TestFailure {
+  constructor(readonly violation: TestViolation) {
+    const { property, section, detail } = violation;
+    super(`Violation of ${property}${section === null ? '' : ` (${section})`}: ${detail}.`);
+  }
+}
+
+/** The cluster did not recover in time. This fails the test only if there were no external faults. */
+export class Overdue extends Error {}
+
+export interface TestOptions {
+  readonly algorithm: Algorithm;
+  readonly seed: number;
+  /** How long the nemesis injects faults. */
+  readonly durationMs: number;
+  /** The kinds of faults that the nemesis injects. An empty list selects all supported kinds. */
+  readonly faults: readonly string[];
+}
+
+export interface TestProgress {
+  /** The test's progress, from 0 to 1. */
+  readonly fraction: number;
+  readonly text: string;
+}
+
+export interface TestRunDeps {
+  readonly port: ClusterPort;
+  /** The actions that `port.act` supports. */
+  readonly actions: readonly MemberAction[];
+  readonly random: Random;
+  readonly signal: AbortSignal;
+  onStep(text: string): void;
+  onProgress(progress: TestProgress): void;
+  /** Returns the cluster's current state and fault rules. Omitted if only the test can cause faults. */
+  condition?(): Promise<ClusterCondition>;
+  /** Omitted if the cluster does not record traces. */
+  readonly traces?: TraceMonitor;
+  /** Opens a tab, promotes it to voter, and returns a function that removes it. Omitted if tabs cannot be opened. */
+  addVoter?(): Promise<Undo>;
+  onFault?(kind: string, member: string): void;
+  onRepaired?(): void;
+}
+
+const SETTLE_TIMEOUT_MS = 120_000;
+const POLL_MS = 100;
+/** How long a client of a user's module retries. A new module is more often broken than slow. */
+const MODULE_TIMEOUT_MS = 10_000;
+/** The deadline of one read of the traces. An overloaded machine may record events faster than it can read them. */
+const TRACE_READ_MS = 30_000;
+const TRACE_POLL_MS = 25;
+
+/** Drives the cluster for a test, and observes it through the nodes' traces, which `onTraceEvent` delivers. */
+export class TestRun extends ScriptDriver<void> {
+  readonly history: HistoryEvent[] = [];
+  /** The writes in the history that ended without an answer. */
+  readonly openWrites: OpenWrite[] = [];
+  readonly figures: TestFigure[] = [];
+  /** How often each kind of fault was injected. */
+  readonly faults: Record<string, number> = {};
+  /** The active faults, which last until `repair` is called or the run ends. */
+  readonly faultsInForce = new FaultsInForce();
+  /** The names of the members whose tabs are open. */
+  members: readonly string[] = [];
+  voters: readonly string[] = [];
+  /** The user's module at the start of the run. Null for a built-in algorithm. */
+  module: ModuleAtStart | null = null;
+  /** The first failure of `checkInBackground`. */
+  sideFailure: TestFailure | null = null;
+  readonly #clients: Pick<TestClient, 'ended' | 'completed'>[] = [];
+  /**
+   * A random string included in every key, so that a run never reads another run's writes. It must start with a digit
+   * for `scriptOf` to recognize the keys.
+   */
+  readonly #tag = Math.floor(Math.random() * 10 * 36 ** 5)
+    .toString(36)
+    .padStart(6, '0');
+  #fraction = 0;
+  readonly #atEnd: Undo[] = [];
+
+  constructor(
+    readonly options: TestOptions,
+    private readonly deps: TestRunDeps,
+  ) {
+    super({ port: deps.port, signal: deps.signal, clock: systemClock, rulePrefix: RULE_PREFIX });
+  }
+
+  get random(): Random {
+    return this.deps.random;
+  }
+
+  get actions(): readonly MemberAction[] {
+    return this.deps.actions;
+  }
+
+  get operations(): number {
+    return this.#clients.reduce((sum, { ended }) => sum + ended, 0);
+  }
+
+  get completed(): number {
+    return this.#clients.reduce((sum, { completed }) => sum + completed, 0);
+  }
+
+  /** Counts operations that a tab has made for this test. */
+  addOperations(counts: Pick<TestClient, 'ended' | 'completed'>): void {
+    this.#clients.push(counts);
+  }
+
+  /** Merges separately recorded events into the history, by time. The clients must have stopped. */
+  addHistory(events: readonly HistoryEvent[]): void {
+    const { history, openWrites } = this;
+    const merged = [...history, ...events].sort((one, other) => one.time - other.time);
+    const positions = new Map(merged.map((event, index) => [event, index]));
+    const moved = history.map((event) => positions.get(event) ?? 0);
+    for (const [at, write] of openWrites.entries())
+      openWrites[at] = { ...write, call: moved[write.call] ?? 0 };
+    for (const [index, event] of merged.entries()) history[index] = { ...event, index };
+  }
+
+  step(text: string): void {
+    this.deps.onStep(text);
+  }
+
+  progress(fraction: number, text: string): void {
+    this.#fraction = Math.max(this.#fraction, Math.min(1, fraction));
+    this.deps.onProgress({ fraction: this.#fraction, text });
+  }
+
+  key(name: string): string {
+    return this.ownKey(this.options.algorithm, `test-${this.#tag}-${name}`);
+  }
+
+  /** Creates a client that sends requests to the members in `options.at`, or by default to any open member. */
+  client(
+    name: string,
+    options: { at?: readonly string[]; retryPolicy?: Partial<RetryPolicy> } = {},
+  ): TestClient {
+    const { at, retryPolicy = {} } = options;
+    const client = new TestClient({
+      name,
+      algorithm: this.options.algorithm,
+      port: this.deps.port,
+      random: this.random,
+      members: () => at ?? this.members,
+      history: this.history,
+      openWrites: this.openWrites,
+      signal: this.signal,
+      retryPolicy: { ...(this.module !== null && { totalMs: MODULE_TIMEOUT_MS }), ...retryPolicy },
+    });
+    this.#clients.push(client);
+    return client;
+  }
+
+  /** Creates a client of one member, under a name that no other client has. */
+  newClient(role: string, member: string, retryPolicy: Partial<RetryPolicy> = {}): TestClient {
+    return this.client(`${role} ${this.#clients.length + 1} at ${member}`, { at: [member], retryPolicy });
+  }
+
+  pick<T>(choices: readonly T[]): T {
+    const choice = choices[nextInteger(this.random, 0, choices.length - 1)];
+    if (choice === undefined) throw new Inconclusive('There is nothing to choose from.');
+    return choice;
+  }
+
+  /** Asserts that a response is correct. A wrong response fails the test, whatever faults are active. */
+  expect(holds: boolean, claim: string): asserts holds {
+    if (!holds) throw new TestFailure(claim);
+    this.checkCancelled();
+  }
+
+  /** Asserts that the cluster recovered from the test's faults within a generous deadline. */
+  expectInTime(holds: boolean, claim: string): asserts holds {
+    this.checkCancelled();
+    if (!holds) throw new Overdue(claim);
+  }
+
+  /** Asserts a precondition. If it does not hold, the test is inconclusive. */
+  need(holds: boolean, claim: string): asserts holds {
+    this.checkCancelled();
+    if (!holds) throw new Inconclusive(claim);
+  }
+
+  /** Runs a secondary check. Its failure may only be a symptom, so the checker's verdict takes precedence. */
+  async checkInBackground(check: () => Promise<void> | undefined): Promise<void> {
+    try {
+      await check();
+    } catch (error) {
+      if (!(error instanceof TestFailure)) throw error;
+      this.step(error.message);
+      this.sideFailure ??= error;
+    }
+  }
+
+  protected async look(): Promise<void> {
+    await this.readTraces();
+  }
+
+  protected async changed(): Promise<void> {
+    await this.needRules();
+    await this.nap(TRACE_POLL_MS);
+  }
+
+  protected describeTimeout(what: string): string {
+    return `The test waited ${STEP_MS / 1000} s for ${what}.`;
+  }
+
+  async pause(delayMs: number): Promise<void> {
+    await sleep(delayMs, this.signal);
+    this.checkCancelled();
+  }
+
+  /** Like `pause`, but it does not throw if the run is cancelled: the caller checks that. */
+  async nap(delayMs: number): Promise<void> {
+    await sleep(delayMs, this.signal);
+  }
+
+  /** Waits until every voter is reachable, a leader is known, and the registers have been transferred to the voters. */
+  async settle(voters: number): Promise<void> {
+    const deadline = performance.now() + SETTLE_TIMEOUT_MS;
+    for (;;) {
+      this.checkCancelled();
+      const missing = await this.#missing(voters);
+      if (missing === null) return;
+      if (performance.now() > deadline)
+        throw new Inconclusive(`The cluster was not ready within ${SETTLE_TIMEOUT_MS / 1000} s: ${missing}.`);
+      this.progress(0, `waiting for the cluster: ${missing}`);
+      await sleep(POLL_MS, this.signal);
+    }
+  }
+
+  async #missing(voters: number): Promise<string | null> {
+    let status;
+    try {
+      status = await this.deps.port.status();
+    } catch (error) {
+      return messageOf(error);
+    }
+    this.members = status.members.filter(({ reachable }) => reachable).map(({ name }) => name);
+    this.voters = status.members.filter(({ kind }) => kind === 'voter').map(({ name }) => name);
+    return unsettled(status, voters);
+  }
+
+  async status(): Promise<Status> {
+    return this.deps.port.status();
+  }
+
+  async leader(): Promise<string | null> {
+    return (await this.deps.port.status()).leader;
+  }
+
+  /** Checks the new trace events. Returns the members whose traces were unavailable, or were not read in time. */
+  async readTraces(signal = this.signal): Promise<readonly string[]> {
+    const limit = new AbortController();
+    const timer = setTimeout(() => limit.abort(), TRACE_READ_MS);
+    signal.addEventListener('abort', () => limit.abort(), { signal: limit.signal });
+    if (signal.aborted) limit.abort();
+    try {
+      return (await this.deps.traces?.read(this.members, limit.signal)) ?? this.members;
+    } finally {
+      clearTimeout(timer);
+      limit.abort();
+    }
+  }
+
+  /** Calls the listener for each event that is read, until the run ends. */
+  onTraceEvent(listener: (event: TraceEvent) => void): void {
+    const unsubscribe = this.deps.traces?.subscribe(listener);
+    this.onEnd(() => Promise.resolve(unsubscribe?.()));
+  }
+
+  /** Adds a voter until the run ends, if the test can open tabs. */
+  async addVoter(): Promise<void> {
+    if (this.deps.addVoter === undefined) return;
+    const remove = await this.deps.addVoter();
+    const { members } = this;
+    this.onEnd(async () => {
+      this.members = members;
+      await remove();
+    });
+    await this.settle(this.voters.length + 1);
+    this.step(`opened another tab for this test; the voters are ${this.voters.join(', ')}`);
+  }
+
+  async links(): ReturnType<ClusterPort['links']> {
+    return this.deps.port.links();
+  }
+
+  async act(action: MemberAction, member: string): Promise<void> {
+    await this.deps.port.act(action, member);
+  }
+
+  /** Asks another voter to remove the member. Retries while a different configuration change is in progress. */
+  async removeMember(name: string): Promise<WriteResult> {
+    // Pick the voter outside the loop, so that the number of retries does not affect later seeded random choices.
+    const { raft } = this.at(this.pick(this.voters.filter((other) => other !== name)));
+    const deadline = performance.now() + SETTLE_TIMEOUT_MS;
+    for (;;) {
+      const result = await raft.removeMember(name);
+      const isRejected = result.outcome === 'failed' && result.code === 'change-refused';
+      if (!isRejected || performance.now() > deadline) return result;
+      await sleep(POLL_MS);
+    }
+  }
+
+  /** Registers `undo` to run during cleanup, regardless of the test's outcome. */
+  onEnd(undo: Undo): void {
+    this.#atEnd.push(undo);
+  }
+
+  /** Adds a fault to the run's chart, where it lasts until `repair`. */
+  onFault(kind: string, member: string): void {
+    this.deps.onFault?.(kind, member);
+  }
+
+  /** Undoes all faults, the last one first. */
+  async repair(): Promise<void> {
+    await this.faultsInForce.repair();
+    this.deps.onRepaired?.();
+  }
+
+  /** Isolates a member during `work`. The test is inconclusive if the user heals it early. */
+  async whileIsolated(member: string, work: () => Promise<void>): Promise<void> {
+    const ids = await this.setRules(this.preset('isolate', member));
+    this.faultsInForce.add(() => this.clearRules(ids));
+    this.onFault('isolate', member);
+    await work();
+    await this.needRules(`${member} was healed while the test needed it cut off.`);
+    await this.repair();
+  }
+
+  /** Ends the test as inconclusive if the user has cleared one of the test's fault rules. */
+  async needRules(claim = 'A fault rule was cleared while the test needed it.'): Promise<void> {
+    const ids = this.rules;
+    const inForce = (await this.deps.condition?.())?.rules.map(({ id }) => id) ?? ids;
+    this.need(
+      ids.every((id) => inForce.includes(id)),
+      claim,
+    );
+  }
+
+  /** The rules of a preset for this run's members. */
+  preset(name: string, ...names: string[]): FaultRule[] {
+    const rules = presetRules(name, { names, members: this.members });
+    if (typeof rules === 'string') throw new Inconclusive(rules);
+    return rules;
+  }
+
+  /** Ends all faults. Throws if one of them remains. */
+  async healAll(): Promise<void> {
+    const problems = await this.heal();
+    await this.repair();
+    if (problems.length > 0) throw new Error(problems.join(' '));
+  }
+
+  /** Removes all faults, rules and keys of this run as far as possible. Reports what is left. */
+  async cleanUp(): Promise<void> {
+    try {
+      await this.healAll();
+    } finally {
+      // Delete the keys even if the repair fails, for example because a member's tab has closed.
+      for (const undo of this.#atEnd) await undo();
+      const left = await this.deleteKeys(this.members);
+      if (left.length > 0) this.step(`could not delete these test keys: ${left.join(', ')}`);
+    }
+  }
+}

@@ -1,0 +1,236 @@
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import type { TestName } from '../../../../src/harness/engine/catalog.ts';
+import { endOf } from '../../../../src/harness/engine/report.ts';
+import { runTest } from '../../../../src/harness/engine/runner.ts';
+import type { Load } from '../../../../src/harness/engine/tests/load.ts';
+import type { TestReport } from '../../../../src/lab/model/api.ts';
+import { unreached } from '../../../../src/harness/cluster/endpoint.ts';
+import { CASPAXOS, edited, MISTAKES, REGISTER, STORE, TIE_BREAK } from '../../../support/algorithms.ts';
+import { ModuleCluster } from '../../../support/module-cluster.ts';
+
+beforeEach(() => void vi.useFakeTimers());
+afterEach(() => void vi.useRealTimers().restoreAllMocks());
+
+async function run(name: TestName, cluster: ModuleCluster, faults = ['pause', 'crash']): Promise<TestReport> {
+  const running = runTest(
+    { name, voters: 1 },
+    { algorithm: 'custom', seed: 1, durationMs: 2000, faults },
+    {
+      port: cluster,
+      actions: ['pause', 'resume', 'crash', 'restart', 'wipe'],
+      signal: new AbortController().signal,
+      onStep: () => undefined,
+      onProgress: () => undefined,
+    },
+  );
+  await vi.advanceTimersByTimeAsync(200_000);
+  expect(cluster.rules).toEqual([]);
+  return (await running).report;
+}
+
+const COMMON: TestName[] = [
+  'read-after-write',
+  'fault-tolerant-linearizability',
+  'eventual-consistency',
+  'partial-write',
+  'concurrent-writes',
+  'durability',
+  'nemesis',
+  'performance',
+];
+
+it.each(COMMON)('the example passes %s', async (name) => {
+  expect((await run(name, new ModuleCluster(REGISTER))).error).toBeUndefined();
+});
+
+const CLASSIC = Object.entries(MISTAKES).map(([name, mistake]) => ({ name, ...mistake }));
+const TIES = ['>', '>='].flatMap((read) =>
+  ['>', '>='].map((store) => ({
+    name: `reading with ${read} and storing with ${store}`,
+    text: edited(
+      REGISTER,
+      [TIE_BREAK, `b.n ${read} a.n`],
+      [STORE, `node.storage.set(key, item.n ${store} held(key).n ? item : held(key))`],
+    ),
+    caughtBy: 'concurrent-writes' as const,
+  })),
+);
+const HASTY = ['===', '!=='].map((comparison) => ({
+  name: `waiting for the disk only if the sender ${comparison} the receiver`,
+  text: edited(REGISTER, [
+    `([key, item]) => ${STORE}`,
+    `([key, item], from) => { const stored = ${STORE}; if (from ${comparison} node.id) return stored; }`,
+  ]),
+  caughtBy: 'durability' as const,
+}));
+const ONE_PHASE_READ = {
+  name: 'CASPaxos without the second phase of a read',
+  text: edited(CASPAXOS, ["(await majority('accept'", "change(value) === value || (await majority('accept'"]),
+  caughtBy: 'partial-write' as const,
+};
+
+describe.each([
+  ['ABC', [...CLASSIC, ...TIES, ...HASTY, ONE_PHASE_READ]],
+  ['ABCDE', CLASSIC],
+])('with the voters %s', (voters, mistakes) => {
+  it.each(mistakes)('$caughtBy catches $name, in any order of responses', async ({ text, caughtBy }) => {
+    for (const seed of [1, 2, 3]) {
+      const { passed, verdict } = await run(caughtBy, new ModuleCluster(text, voters, seed));
+      expect([passed, verdict]).toEqual([false, 'not linearizable']);
+    }
+  });
+});
+
+it.each<TestName>([...COMMON, 'state-machine'])('CASPaxos passes %s', async (name) => {
+  let calls = 0;
+  vi.spyOn(Math, 'random').mockImplementation(() => ((calls += 1) * 0.618_033) % 1);
+  expect((await run(name, new ModuleCluster(CASPAXOS))).error).toBeUndefined();
+});
+
+it('a failure shows only the operations that contradict each other', async () => {
+  const { steps } = await run('partial-write', new ModuleCluster(MISTAKES['no write-back']?.text ?? ''));
+  expect(steps.slice(-4)).toEqual([
+    expect.stringMatching(/^the shortest wrong part, on .*partial-store/),
+    expect.stringMatching(/^ {2}0\.0 to \? ms +writer \d at A: put "of A", outcome unknown$/),
+    expect.stringMatching(/^ {2}1\d{3}\.\d to 1\d{3}\.\d ms +reader \d at B: get, read "of A"$/),
+    expect.stringMatching(/ reader \d at C: get, read nothing$/),
+  ]);
+});
+
+it.each<[TestName, RegExp]>([
+  ['partial-write', /"store" was dropped; with A, B read "of A"; without A, C read "of A"$/],
+  ['concurrent-writes', /"store" was dropped; then A read "of A", C read "of [AB]", B read/],
+  ['durability', /disks of B, C were stalled, a write at B was not acknowledged$/],
+])('%s reaches its situation with the example, and does not retry a hopeless write', async (name, step) => {
+  const { steps, durationMs } = await run(name, new ModuleCluster(REGISTER));
+  expect(steps).toContainEqual(expect.stringMatching(step));
+  expect(durationMs).toBeLessThan(4000);
+});
+
+it('the Fibonacci test needs cas, and catches one that is not atomic', async () => {
+  const without = await run('state-machine', new ModuleCluster(REGISTER));
+  expect([endOf(without), without.error]).toEqual(['inconclusive', expect.stringContaining('has no cas')]);
+  const cas = `async cas(key, expected, value) {
+    if ((await this.get(key)) !== expected) return false;
+    await this.put(key, value);
+    return true;
+  },`;
+  const racy = edited(REGISTER, ['async get(key) {', `${cas} async get(key) {`]);
+  expect(await run('state-machine', new ModuleCluster(racy))).toMatchObject({
+    error: expect.stringContaining('two clients appended at position 20') as unknown,
+  });
+});
+
+it('a read that outlasts its test does not blame the module for the deletion of the test’s keys', async () => {
+  const slowReads = `export default function start(node) {
+    let held = null;
+    let wake;
+    const deleted = new Promise((resolve) => (wake = resolve));
+    node.on('get', () => deleted.then(() => held));
+    node.on('put', (value) => wake((held = value)));
+    node.on('cas', ([expected, value]) => held === expected && (held = value) === value);
+    const ask = (type, body) => node.call(node.members[0], type, body, 5000);
+    return {
+      get: () => ask('get', null),
+      put: (key, value) => ask('put', value),
+      cas: (key, expected, value) => ask('cas', [expected, value]),
+    };
+  }`;
+  expect(await run('state-machine', new ModuleCluster(slowReads))).toMatchObject({
+    inconclusive: true,
+    verdict: 'linearizable',
+    error: expect.stringContaining('a racing client could not read') as unknown,
+  });
+});
+
+it('no two operations of the performance test compete for a key', async () => {
+  const cluster = new ModuleCluster(REGISTER);
+  const call = cluster.call.bind(cluster);
+  const busy: unknown[] = [];
+  let mostBusy = 0;
+  let shared = 0;
+  cluster.call = (member, method, args) => {
+    if (method !== 'custom.put') return call(member, method, args);
+    if (busy.includes(args[0])) shared += 1;
+    mostBusy = Math.max(mostBusy, busy.push(args[0]));
+    return call(member, method, args).finally(() => busy.splice(busy.indexOf(args[0]), 1));
+  };
+  expect((await run('performance', cluster)).passed).toBe(true);
+  expect([mostBusy, shared]).toEqual([64, 0]);
+});
+
+it('the performance test names a tab that cannot run its load', async () => {
+  const cluster = new ModuleCluster(REGISTER);
+  const call = cluster.call.bind(cluster);
+  cluster.call = (member, method, args) =>
+    member === 'B' && method === 'tests.agent'
+      ? Promise.reject(new Error('No such call.'))
+      : call(member, method, args);
+  expect(await run('performance', cluster)).toMatchObject({
+    inconclusive: true,
+    error: 'B cannot run this test. Reload its tab. No such call.',
+  });
+});
+
+it('the performance test deletes its keys only after the loads of all tabs have ended', async () => {
+  const cluster = new ModuleCluster(REGISTER);
+  const call = cluster.call.bind(cluster);
+  const written: unknown[] = [];
+  cluster.call = (member, method, args) => {
+    const [load] = (method === 'tests.agent' ? args[1] : []) as Load[];
+    if (member === 'B' && load?.operation === 'put' && load.inFlight > 1)
+      return Promise.resolve(unreached('Gone.'));
+    if (method === 'custom.put') written.push(args[1]);
+    return call(member, method, args);
+  };
+  expect(await run('performance', cluster)).toMatchObject({ inconclusive: true });
+  expect(new Set(written.slice(written.indexOf(null)))).toEqual(new Set([null]));
+});
+
+it('a test is inconclusive if new voters empty the state', async () => {
+  const cluster = new ModuleCluster(REGISTER);
+  setTimeout(() => cluster.configure('ABCD'), 500);
+  expect(await run('partial-write', cluster)).toMatchObject({
+    inconclusive: true,
+    verdict: null,
+    error: expect.stringContaining('the voters changed during the run') as unknown,
+  });
+});
+
+it('a test is inconclusive if the voters change and then change back', async () => {
+  const cluster = new ModuleCluster(REGISTER);
+  setTimeout(() => cluster.configure('ABCD'), 500);
+  setTimeout(() => cluster.configure('ABC'), 1000);
+  expect(await run('nemesis', cluster, ['pause'])).toMatchObject({ inconclusive: true, verdict: null });
+});
+
+it('a test does not start while the tabs run different texts', async () => {
+  const cluster = new ModuleCluster(REGISTER);
+  cluster.start('B', 'algorithm/ffffffffffffffff/mine.js');
+  expect(await run('read-after-write', cluster)).toMatchObject({
+    inconclusive: true,
+    operations: 0,
+    error: expect.stringContaining('Reload all of them') as unknown,
+  });
+});
+
+it('a test names an error that the module swallows, and one that prevents its start', async () => {
+  const swallowed = await run('read-after-write', new ModuleCluster(edited(REGISTER, [STORE, 'item.no.n'])));
+  expect(endOf(swallowed)).toBe('inconclusive');
+  expect(swallowed.steps).toContainEqual(expect.stringMatching(/^error in mine\.js:12:\d+: TypeError/));
+  const broken = await run('nemesis', new ModuleCluster('export default (node) => node.no.n;'));
+  expect(broken.error).toMatch(/^The algorithm does not run at A: mine\.js:1:\d+: TypeError/);
+  expect(broken.durationMs).toBeLessThan(1000);
+});
+
+it('the nemesis does not wipe a voter of a module', async () => {
+  expect((await run('nemesis', new ModuleCluster(REGISTER), ['wipe'])).error).toContain('not available here');
+});
+
+it('durability does not crash a node whose data is only in memory', async () => {
+  const cluster = new ModuleCluster(REGISTER);
+  vi.spyOn(cluster, 'status').mockResolvedValue({ ...(await cluster.status()), isInMemory: true });
+  const act = vi.spyOn(cluster, 'act');
+  expect((await run('durability', cluster)).error).toContain('only in memory');
+  expect(act).not.toHaveBeenCalled();
+});
