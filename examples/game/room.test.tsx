@@ -22,6 +22,18 @@ function show({ cluster }: ClusterTab<Json>, name: string) {
   return within(container);
 }
 
+/** Opens a room of two tabs, in which Ada chooses Red and Bob chooses Yellow. */
+async function startGame() {
+  const network = createTestNetwork({ seed: 1 });
+  const [host, guest] = await network.openTabs(2, OPTIONS);
+  const ada = show(host, 'Ada');
+  const bob = show(guest, 'Bob');
+  await network.until(() => bob.queryByText(/^Watching: .*Ada/));
+  fireEvent.click(ada.getByText('Play Red'));
+  fireEvent.click(bob.getByText('Play Yellow'));
+  return { network, host, ada, bob };
+}
+
 test('a spectator replaces a player whose tab has crashed, and an unused turn is skipped', async () => {
   const network = createTestNetwork({ seed: 1 });
   const [host, guest] = await network.openTabs(3, { app: 'game', codec: 'json', quorum: 'dynamic' });
@@ -47,13 +59,7 @@ test('a spectator replaces a player whose tab has crashed, and an unused turn is
 
 // The first outage ends just before the turn would, and the second after it.
 test.each([50_000, 90_000])('an outage of %i ms does not count against the turn', async (outageMs) => {
-  const network = createTestNetwork({ seed: 1 });
-  const [host, guest] = await network.openTabs(2, OPTIONS);
-  const ada = show(host, 'Ada');
-  const bob = show(guest, 'Bob');
-  await network.until(() => bob.queryByText(/^Watching: .*Ada/));
-  fireEvent.click(ada.getByText('Play Red'));
-  fireEvent.click(bob.getByText('Play Yellow'));
+  const { network, host, ada, bob } = await startGame();
   await network.until(() => ada.queryByText('Your turn.') && ada.queryByText('Bob'));
   fireEvent.click(ada.getByLabelText('Column 4'));
   await network.until(() => bob.queryByText('Your turn.'));
@@ -69,13 +75,7 @@ test.each([50_000, 90_000])('an outage of %i ms does not count against the turn'
 });
 
 test('the clock ends with the game', async () => {
-  const network = createTestNetwork({ seed: 1 });
-  const [host, guest] = await network.openTabs(2, OPTIONS);
-  const ada = show(host, 'Ada');
-  const bob = show(guest, 'Bob');
-  await network.until(() => bob.queryByText(/^Watching: .*Ada/));
-  fireEvent.click(ada.getByText('Play Red'));
-  fireEvent.click(bob.getByText('Play Yellow'));
+  const { network, ada, bob } = await startGame();
   for (const player of [ada, bob, ada, bob, ada, bob, ada]) {
     await network.sleep(500);
     fireEvent.click(player.getByLabelText(player === ada ? 'Column 1' : 'Column 2'));
