@@ -1,6 +1,8 @@
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import './all-views.ts';
+import { ActionEvent } from '../../src/lab/common/action.ts';
+import { commandFor } from '../../src/lab/inspect/faults/faults.ts';
 import { LabApp } from '../../src/lab/shell/app.ts';
 import '../../src/lab/common/look/theme.css';
 import { FakeController, readyView } from './fake-controller.ts';
@@ -44,4 +46,19 @@ test.each([
   await expect.poll(() => controller.view.rules).toEqual([rule]);
   await button('Heal all faults').click();
   await expect.element(slider).toHaveValue('0');
+});
+
+test('commands run in order while the page is still loading the code that performs them', async () => {
+  const own = new FakeController(readyView());
+  const app = Object.assign(new LabApp(), { controller: own });
+  const slideTo = (amount: number) => app.dispatchEvent(new ActionEvent(commandFor('delay', amount)));
+  const unsubscribe = own.subscribe(() => {
+    unsubscribe();
+    slideTo(30);
+  });
+  slideTo(10);
+  slideTo(20);
+  await expect
+    .poll(() => own.calls.map(({ args }) => args))
+    .toMatchObject([10, 20, 30].map((ms) => [{ delayMs: [ms, ms] }]));
 });

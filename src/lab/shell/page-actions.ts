@@ -31,7 +31,7 @@ export class PageActions implements ReactiveController {
   #isToReload = false;
   /** The kinds of action that are in flight, and of which only one can run at a time. */
   readonly #running = new Set<Action['kind']>();
-  #later: typeof Later | null = null;
+  #later: Promise<typeof Later> | null = null;
 
   constructor(
     private readonly host: ReactiveControllerHost,
@@ -44,9 +44,12 @@ export class PageActions implements ReactiveController {
     whenVisible(() => void this.#loadLater().catch(() => undefined));
   }
 
-  /** Caches the module, so that a command starts in the same task as its click. */
-  async #loadLater(): Promise<typeof Later> {
-    return (this.#later ??= await import('./later.ts'));
+  /** All commands wait for one promise, so they start in order, and in the task of their click once it has resolved. */
+  #loadLater(): Promise<typeof Later> {
+    return (this.#later ??= import('./later.ts').catch((error: unknown) => {
+      this.#later = null;
+      throw error;
+    }));
   }
 
   hostUpdated(): void {
