@@ -1,59 +1,50 @@
+import type { TracePage } from '../../instruments/trace/log/pages.ts';
 import type { Failure, ReadResult } from '../../shared/base/results.ts';
 import type { ClusterApi } from './api.ts';
 
-type AgentCall = (name: string, args: readonly unknown[], o: { timeoutMs: number }) => Promise<ReadResult>;
+/** The methods of a member's `window.tabraft` that clients call, wherever its tab is. */
+export const REMOTE_METHODS = [
+  'raft.get',
+  'raft.transact',
+  'raft.openSession',
+  'raft.removeMember',
+  'abd.get',
+  'abd.put',
+  'custom.get',
+  'custom.put',
+  'custom.cas',
+  'custom.status',
+  'custom.stallDisk',
+  'ping',
+  'trace.page',
+  'tests.agent',
+] as const;
 
-/** The part of a member's `window.tabraft` that clients use, wherever its tab is. */
-export interface Endpoint {
-  readonly raft: Pick<ClusterApi['raft'], 'get' | 'transact' | 'openSession' | 'removeMember'>;
-  readonly abd: ClusterApi['abd'];
-  readonly custom: ClusterApi['custom'];
-  readonly ping: ClusterApi['ping'];
-  readonly agent: AgentCall;
+export type Method = (typeof REMOTE_METHODS)[number];
+
+interface Groups extends Omit<ClusterApi, 'ping'> {
+  trace: { page(after: number, o: { timeoutMs: number }): Promise<TracePage | Failure> };
+  tests: { agent(name: string, args: readonly unknown[], o: { timeoutMs: number }): Promise<ReadResult> };
 }
 
-export type Method =
-  | 'raft.get'
-  | 'raft.transact'
-  | 'raft.openSession'
-  | 'raft.removeMember'
-  | 'abd.get'
-  | 'abd.put'
-  | `custom.${keyof ClusterApi['custom']}`
-  | 'ping'
-  | 'trace.page'
-  | 'tests.agent';
+type NameIn<Group extends string, M = Method> = M extends `${Group}.${infer Name}` ? Name : never;
+
+export type Endpoint = Pick<ClusterApi, 'ping'> & {
+  readonly [Group in keyof Groups]: Pick<Groups[Group], NameIn<Group> & keyof Groups[Group]>;
+};
 
 /** The member's endpoint. Expected failures are returned, not thrown. */
 export function endpointOf(
   port: { call(member: string, method: Method, args: readonly unknown[]): Promise<unknown> },
   member: string,
 ): Endpoint {
-  const method =
-    <F extends (...args: never[]) => Promise<unknown>>(name: Method) =>
-    async (...args: Parameters<F>): Promise<Awaited<ReturnType<F>>> =>
-      (await port.call(member, name, args)) as Awaited<ReturnType<F>>;
-  return {
-    raft: {
-      get: method<ClusterApi['raft']['get']>('raft.get'),
-      transact: method<ClusterApi['raft']['transact']>('raft.transact'),
-      openSession: method<ClusterApi['raft']['openSession']>('raft.openSession'),
-      removeMember: method<ClusterApi['raft']['removeMember']>('raft.removeMember'),
-    },
-    abd: {
-      get: method<ClusterApi['abd']['get']>('abd.get'),
-      put: method<ClusterApi['abd']['put']>('abd.put'),
-    },
-    custom: {
-      get: method<ClusterApi['custom']['get']>('custom.get'),
-      put: method<ClusterApi['custom']['put']>('custom.put'),
-      cas: method<ClusterApi['custom']['cas']>('custom.cas'),
-      status: method<ClusterApi['custom']['status']>('custom.status'),
-      stallDisk: method<ClusterApi['custom']['stallDisk']>('custom.stallDisk'),
-    },
-    ping: method<ClusterApi['ping']>('ping'),
-    agent: method<AgentCall>('tests.agent'),
-  };
+  const endpoint: Record<string, object> = {};
+  for (const method of REMOTE_METHODS) {
+    const call = async (...args: unknown[]): Promise<unknown> => port.call(member, method, args);
+    const [group = '', name] = method.split('.');
+    endpoint[group] = name === undefined ? call : { ...endpoint[group], [name]: call };
+  }
+  return endpoint as Endpoint;
 }
 
 /** The timeout in the options of a call, or `otherwise`. */

@@ -1,6 +1,7 @@
 import * as Comlink from 'comlink';
-import type { Failure, TracePage } from '../model/api.ts';
+import type { TracePage } from '../model/api.ts';
 import type { ClusterPort } from '../../harness/cluster/cluster-port.ts';
+import { endpointOf } from '../../harness/cluster/endpoint.ts';
 import { TraceMonitor } from '../../harness/engine/trace-monitor.ts';
 import { runTest } from '../../harness/engine/runner.ts';
 import type { TestWorkerApi } from './page-tests.ts';
@@ -30,9 +31,9 @@ const api: TestWorkerApi = {
 };
 
 async function tracePage(port: ClusterPort, member: string, after: number): Promise<TracePage | null> {
-  const call = port.call(member, 'trace.page', [after, { timeoutMs: TRACE_TIMEOUT_MS }]);
+  const call = endpointOf(port, member).trace.page(after, { timeoutMs: TRACE_TIMEOUT_MS });
   // The call rejects if the node has stopped, or keeps no trace.
-  const response = (await call.catch(() => null)) as TracePage | Failure | null;
+  const response = await call.catch(() => null);
   return response !== null && 'lines' in response ? response : null;
 }
 

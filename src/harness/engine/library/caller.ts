@@ -43,7 +43,7 @@ export class Caller {
     name: N,
     ...args: Arguments<N>
   ): Promise<LibraryAnswer<Awaited<ReturnType<LibraryAgentCalls[N]>>>> {
-    const result = await this.run.at(member).agent(name, args, { timeoutMs: TIMEOUT_MS });
+    const result = await this.run.at(member).tests.agent(name, args, { timeoutMs: TIMEOUT_MS });
     if (result.outcome !== 'ok') return result;
     return {
       outcome: 'ok',

@@ -91,7 +91,7 @@ async function loadAt(
   run.checkCancelled();
   const response = await run
     .at(member)
-    .agent('load', [load], { timeoutMs: LOAD_MS + TIMEOUT_MS })
+    .tests.agent('load', [load], { timeoutMs: LOAD_MS + TIMEOUT_MS })
     .catch((error: unknown) => {
       throw new Inconclusive(`${member} cannot run this test. Reload its tab. ${messageOf(error)}`);
     });

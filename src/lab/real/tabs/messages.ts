@@ -1,8 +1,9 @@
 import * as v from 'valibot';
+import { REMOTE_METHODS, type Method } from '../../../harness/cluster/endpoint.ts';
 import { Id, fragmentOf, parseFragment } from '../../../tab/index.ts';
 import { parseFaultRule } from '../../../shared/config/schema.ts';
 import type { FaultRule } from '../../../shared/config/fault-rule.ts';
-import type { Algorithm, LinkTraffic, NodeAction } from '../../model/api.ts';
+import type { LinkTraffic, NodeAction } from '../../model/api.ts';
 import type { BriefEntry, LogSummary, NodeDetail, LiveRole } from '../../node/contract.ts';
 import { MAX_CHANGES, MAX_KEY_LENGTH, SHOWN_ENTRIES } from '../../node/shorten.ts';
 import { MAX_TIME_MS } from '../../../instruments/trace/events/fields.ts';
@@ -107,33 +108,14 @@ const ROLES = [
 export const NODE_STATES = ['running', 'paused', 'stopped'] as const;
 /** The `window.tabraft` methods that a page may call remotely. `node.*` methods act on the receiver's node. */
 export const CALL_METHODS = [
-  'raft.get',
-  'raft.transact',
-  'raft.openSession',
-  'raft.removeMember',
-  'abd.get',
-  'abd.put',
-  'custom.get',
-  'custom.put',
-  'custom.cas',
-  'custom.status',
-  'custom.stallDisk',
-  'ping',
-  'trace.page',
-  'tests.agent',
+  ...REMOTE_METHODS,
   'node.pause',
   'node.resume',
   'node.restart',
   'node.crash',
   'node.campaign',
   'node.wipe',
-] as const satisfies readonly (
-  | `${Algorithm}.${string}`
-  | 'ping'
-  | 'trace.page'
-  | 'tests.agent'
-  | `node.${NodeAction}`
-)[];
+] as const satisfies readonly (Method | `node.${NodeAction}`)[];
 export type CallMethod = (typeof CALL_METHODS)[number];
 const MAX_ARGUMENTS = 4;
 const MAX_LINKS = 128;
