@@ -1,43 +1,14 @@
 import { hasLog, type RegisterAlgorithm } from '../cluster/algorithms.ts';
 import type { Consistency, Failure, ReadResult, WriteResult } from '../../shared/base/results.ts';
-import type { LabInstruction } from '../cluster/api.ts';
+import type { Algorithm, LabInstruction } from '../cluster/api.ts';
 import type { HistoryEvent } from '../../instruments/check/history/history.ts';
 import { nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
+import { sleep, systemClock } from '../../shared/base/clock.ts';
 import { ClientSession } from '../../core/session/client.ts';
 import type { ClusterPort } from '../cluster/cluster-port.ts';
 import { endpointOf, type Endpoint } from '../cluster/endpoint.ts';
-import type { Algorithm } from '../cluster/api.ts';
 import { digestOf, type OpenWrite, type Try } from './open-write.ts';
 import { Recorder, type RecordedRequest } from '../../instruments/check/history/recorder.ts';
-
-/** Pending sleeps on a signal share one abort listener, because Node warns if a signal has more than ten. */
-const sleepersBySignal = new WeakMap<AbortSignal, Set<() => void>>();
-
-/** Resolves after `delayMs`, or at once when `signal` is aborted. */
-export async function sleep(delayMs: number, signal?: AbortSignal): Promise<void> {
-  if (signal?.aborted === true) return;
-  const sleepers = signal === undefined ? null : sleepersOf(signal);
-  await new Promise<void>((resolve) => {
-    const timer = setTimeout(wake, delayMs);
-    sleepers?.add(wake);
-    function wake(): void {
-      clearTimeout(timer);
-      sleepers?.delete(wake);
-      resolve();
-    }
-  });
-}
-
-function sleepersOf(signal: AbortSignal): Set<() => void> {
-  const known = sleepersBySignal.get(signal);
-  if (known !== undefined) return known;
-  const sleepers = new Set<() => void>();
-  sleepersBySignal.set(signal, sleepers);
-  signal.addEventListener('abort', () => {
-    for (const wake of sleepers) wake();
-  });
-  return sleepers;
-}
 
 /** A client's timeouts and retry policy. */
 export interface RetryPolicy {
@@ -274,7 +245,7 @@ export class TestClient {
         };
       }
       if (member !== null) this.#avoidedUntil.set(member, performance.now() + AVOIDED_MS);
-      await sleep(pauseMs * (0.5 + nextFraction(random) / 2), signal);
+      await sleep(systemClock, pauseMs * (0.5 + nextFraction(random) / 2));
       pauseMs = Math.min(2 * pauseMs, longestPauseMs);
     }
   }

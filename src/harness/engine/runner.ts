@@ -19,7 +19,7 @@ import {
 } from './test-run.ts';
 import type { TestName } from './catalog.ts';
 import { reviewModule, untilModuleRuns } from './module-watch.ts';
-import { sleep } from './client.ts';
+import { sleep, systemClock } from '../../shared/base/clock.ts';
 import { WatchedPort } from './watched-port.ts';
 import {
   duplicatedReplies,
@@ -210,7 +210,7 @@ async function watch(port: WatchedPort, deps: RunnerDeps, ending: AbortControlle
   while (!ending.signal.aborted) {
     await look();
     if (deps.signal.aborted || port.isBlocked || deps.traces?.hasViolations === true) ending.abort();
-    await sleep(LOOK_MS, ending.signal);
+    else await sleep(systemClock, LOOK_MS);
   }
   await look();
 }

@@ -9,7 +9,7 @@ import { FaultsInForce } from '../../instruments/proxy/faults-in-force.ts';
 import type { Undo } from '../../instruments/proxy/kinds.ts';
 import { presetRules } from '../../instruments/proxy/presets.ts';
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
-import { TestClient, sleep, type RetryPolicy } from './client.ts';
+import { TestClient, type RetryPolicy } from './client.ts';
 import {
   unsettled,
   type ClusterCondition,
@@ -19,7 +19,7 @@ import {
 import type { Algorithm } from '../cluster/api.ts';
 import type { OpenWrite } from './open-write.ts';
 import { Inconclusive, ScriptDriver, STEP_MS } from '../cluster/script-driver.ts';
-import { systemClock } from '../../shared/base/clock.ts';
+import { sleep, systemClock } from '../../shared/base/clock.ts';
 import { RULE_PREFIX } from './catalog.ts';
 import type { TraceMonitor } from './trace-monitor.ts';
 
@@ -238,13 +238,14 @@ export class TestRun extends ScriptDriver<void> {
   }
 
   async pause(delayMs: number): Promise<void> {
-    await sleep(delayMs, this.signal);
+    await this.nap(delayMs);
     this.checkCancelled();
   }
 
   /** Like `pause`, but it does not throw if the run is cancelled: the caller checks that. */
   async nap(delayMs: number): Promise<void> {
-    await sleep(delayMs, this.signal);
+    for (let leftMs = delayMs; leftMs >= 0 && !this.signal.aborted; leftMs -= POLL_MS)
+      await sleep(this.clock, Math.min(leftMs, POLL_MS));
   }
 
   /** Waits until every voter is reachable, a leader is known, and the registers have been transferred to the voters. */
@@ -257,7 +258,7 @@ export class TestRun extends ScriptDriver<void> {
       if (performance.now() > deadline)
         throw new Inconclusive(`The cluster was not ready within ${SETTLE_TIMEOUT_MS / 1000} s: ${missing}.`);
       this.progress(0, `waiting for the cluster: ${missing}`);
-      await sleep(POLL_MS, this.signal);
+      await this.nap(POLL_MS);
     }
   }
 
@@ -331,7 +332,7 @@ export class TestRun extends ScriptDriver<void> {
       const result = await raft.removeMember(name);
       const isRejected = result.outcome === 'failed' && result.code === 'change-refused';
       if (!isRejected || performance.now() > deadline) return result;
-      await sleep(POLL_MS);
+      await sleep(this.clock, POLL_MS);
     }
   }
 

@@ -10,7 +10,7 @@ import { TraceMonitor } from '../../../../src/harness/engine/trace-monitor.ts';
 import { Inconclusive } from '../../../../src/harness/cluster/script-driver.ts';
 import { PropertyViolated, type TestProgress } from '../../../../src/harness/engine/test-run.ts';
 import { SCENARIOS, TESTS, type TestName } from '../../../../src/harness/engine/catalog.ts';
-import { sleep } from '../../../../src/harness/engine/client.ts';
+import { sleep, systemClock } from '../../../../src/shared/base/clock.ts';
 import {
   answerLoad,
   failed,
@@ -49,14 +49,14 @@ class UsedCluster {
     },
     call: async (member, method, args) => {
       if (method === 'tests.agent' && args[0] === 'load') return answerLoad(this.port, member, args);
-      await sleep(30);
+      await sleep(systemClock, 30);
       return this.#answers(member) ? this.fake.call(member, method, args) : failed;
     },
     setRules: (rules) => this.fake.setRules(rules),
     clearRules: (ids) => this.fake.clearRules(ids),
     links: () => this.fake.links(),
     act: async (action, member) => {
-      await sleep(1);
+      await sleep(systemClock, 1);
       if (this.states.get(member) === 'gone') throw new Error('There is no connection.');
       if (action === 'pause') this.states.set(member, 'paused');
       else if (action === 'crash') this.states.set(member, 'stopped');
@@ -139,7 +139,9 @@ describe.each(NAMES)('%s', (name) => {
 
 it('the nemesis injects every kind of fault on a slow machine', async () => {
   const cluster = new UsedCluster();
-  vi.spyOn(cluster.port, 'links').mockImplementation(() => sleep(20_000).then(() => cluster.fake.links()));
+  vi.spyOn(cluster.port, 'links').mockImplementation(() =>
+    sleep(systemClock, 20_000).then(() => cluster.fake.links()),
+  );
   const kinds = ['bridge', 'isolate', 'majorities-ring', 'one-way', 'split'];
   const { report } = await cluster.run('nemesis', kinds);
   expect([report.error, Object.keys(report.faults).sort()]).toEqual([undefined, kinds]);
