@@ -1,70 +1,15 @@
+import type { CustomMessage } from '../../core/message.ts';
 import type { Clock } from '../../shared/base/clock.ts';
-import { MAX_CUSTOM_BYTES, type CustomMessage } from '../../core/message.ts';
 import type { Failure } from '../../shared/base/results.ts';
+import { METHODS, workloadNamed, type WorkloadName } from '../workloads/all.ts';
+import type { Call, InvokeResult, Method } from '../workloads/workload.ts';
+import type { Bundle, Globals } from './bundle.ts';
 import type { Disk } from './disk.ts';
-import { Expected, Failed, type ModuleErrors } from './errors.ts';
-import type { AlgorithmModule, AlgorithmNode, AlgorithmOperations } from './module.ts';
-import { messageOf } from '../../core/common/error-text.ts';
-
-/** Runs steps at once while it is open, and keeps them in order while it is held. */
-class Gate {
-  #waiting: (() => void)[] | null = null;
-  #isClosed = false;
-
-  get isHeld(): boolean {
-    return this.#waiting !== null;
-  }
-
-  get waiting(): number {
-    return this.#waiting?.length ?? 0;
-  }
-
-  run(step: () => void): void {
-    if (this.#isClosed) return;
-    if (this.#waiting === null) step();
-    else this.#waiting.push(step);
-  }
-
-  /** Resolves when a step would run. */
-  pass(): Promise<void> {
-    return new Promise((resolve) => this.run(resolve));
-  }
-
-  setHeld(isHeld: boolean): void {
-    const waiting = this.#waiting ?? [];
-    this.#waiting = isHeld ? waiting : null;
-    if (!isHeld) for (const step of waiting) this.run(step);
-  }
-
-  /** Drops the waiting steps, and all later ones. */
-  close(): void {
-    this.#isClosed = true;
-    this.#waiting = null;
-  }
-}
-
-/** Encodes a message or a stored value. Throws instead of silently dropping data, as `JSON.stringify` would. */
-function toJson(what: string, value: unknown): string {
-  let json: string;
-  try {
-    json = JSON.stringify(value ?? null, rejectLossy);
-  } catch (error) {
-    throw new TypeError(`${what} is not JSON: ${messageOf(error).split('\n')[0]}`, { cause: error });
-  }
-  const bytes = new TextEncoder().encode(json).length;
-  if (bytes > MAX_CUSTOM_BYTES)
-    throw new RangeError(`${what} has ${bytes} bytes, but the limit is ${MAX_CUSTOM_BYTES}`);
-  return json;
-}
-
-function rejectLossy(this: Record<string, unknown>, key: string): unknown {
-  // Read the original, because the replacer's argument has already passed through `toJSON`.
-  const value = this[key];
-  if (typeof value === 'number' && !Number.isFinite(value)) throw new Error(`it contains ${value}`);
-  const kind = Object.prototype.toString.call(value).slice('[object '.length, -1);
-  if (['Object', 'Array', 'String', 'Number', 'Boolean', 'Null', 'Undefined'].includes(kind)) return value;
-  throw new Error(`it contains a value of type ${kind}`);
-}
+import { CallError, Failed, shortened, textOf, type ModuleErrors } from './errors.ts';
+import { Gate } from './gate.ts';
+import { toJson } from './json.ts';
+import type { AlgorithmNode, CallErrorCode } from './module.ts';
+import { createTimers } from './timers.ts';
 
 const CALL_TIMEOUT_MS = 500;
 /** A timer with a longer delay, such as `Infinity`, would fire at once. */
@@ -73,36 +18,52 @@ const MAX_DELAY_MS = 2 ** 31 - 1;
 const MAX_WAITING = 10_000;
 const MAX_TYPES = 64;
 const TYPE = /^\w{1,32}$/;
+const RESPONSE = 'Response';
+const SHOWN_RESULT_LENGTH = 80;
 
 /** A message's content. Members are identified by name. */
 export type Letter = Pick<CustomMessage, 'name' | 'call' | 'isResponse' | 'body'>;
 
+/** The body of a response. The sender of a message without a handler is told even if it expects no response. */
+interface Response {
+  readonly value?: unknown;
+  readonly error?: string;
+  readonly code?: CallErrorCode | 'no-handler';
+}
+
 export interface InstanceDeps {
   readonly clock: Pick<Clock, 'after'>;
+  readonly globals: Globals;
   readonly errors: ModuleErrors;
   readonly id: string;
   readonly members: readonly string[];
+  /** Calls are numbered from here. It must be far from earlier runs' numbers, so that a late response matches no call. */
+  readonly firstCall: number;
   /** Rejects with an `Expected` that it has already reported. */
-  load(): Promise<AlgorithmModule>;
+  load(): Promise<Bundle>;
   openDisk(): Promise<Disk>;
   isMember(name: string): boolean;
   send(to: string, letter: Letter): void;
   onChange(): void;
 }
 
-interface Handler {
-  readonly handle: (body: unknown, from: string) => unknown;
-  /** Where the module registered it. */
-  readonly place: string;
+/** A module that has started. */
+export interface Started {
+  readonly workload: WorkloadName;
+  /** The workload's methods that the module has. */
+  readonly methods: readonly string[];
+  readonly operations: Readonly<Record<string, ((...args: unknown[]) => unknown) | undefined>>;
 }
 
 /** One run of a user's module, with fixed members. */
 export class Instance {
   /** The stored values as JSON, with the most recently written last. */
   readonly values = new Map<string, string>();
-  readonly handlers = new Map<string, Handler>();
+  readonly handlers = new Map<string, (body: unknown, from: string) => unknown>();
   /** Null until the module has started. */
-  operations: AlgorithmOperations | null = null;
+  started: Started | null = null;
+  /** Resolves with the reason if the module could not start. */
+  readonly starting: Promise<Started | string>;
   disk: Disk | null = null;
   /** Everything that wakes the module passes through this gate, so that a pause holds it and `close` ends it. */
   readonly awake = new Gate();
@@ -110,18 +71,18 @@ export class Instance {
   readonly writes = new Gate();
   /** Holds messages for which a module that is still starting has no handler yet. */
   readonly #early = new Gate();
-  /** Resolves with the reason if the module could not start. */
-  readonly #started: Promise<AlgorithmOperations | string>;
-  readonly #calls = new Map<number, (response: string) => void>();
+  readonly #calls = new Map<number, (response: Response) => void>();
+  /** The stack of each type's first message. Capturing one for every message would be slow. */
+  readonly #origins = new Map<string, Error>();
   readonly #running = new Set<(failure: Failure) => void>();
-  /** Starts at random, so that a late response to an earlier run matches no call. */
-  #lastCall = Math.floor(Math.random() * 2 ** 48);
+  #lastCall: number;
   readonly #opening: Promise<Disk>;
 
   constructor(private readonly deps: InstanceDeps) {
+    this.#lastCall = deps.firstCall;
     this.#early.setHeld(true);
     this.#opening = deps.openDisk();
-    this.#started = this.#start()
+    this.starting = this.#start()
       .catch((error: unknown) => {
         this.handlers.clear();
         this.#early.close();
@@ -130,20 +91,39 @@ export class Instance {
       .finally(() => deps.onChange());
   }
 
-  async #start(): Promise<AlgorithmOperations> {
-    const [start, disk] = await Promise.all([this.deps.load(), this.#opening]);
+  /** The number of clients' operations that have not ended. */
+  get pending(): number {
+    return this.#running.size;
+  }
+
+  async #start(): Promise<Started> {
+    const { errors, globals } = this.deps;
+    const [bundle, disk] = await Promise.all([this.deps.load(), this.#opening]);
+    errors.bundle = bundle;
     this.disk = disk;
     for (const [key, json] of disk.rows) this.values.set(key, json);
     await this.awake.pass();
-    const operations = (await start(this.#nodeOf(disk))) as Partial<AlgorithmOperations> | undefined;
-    if (typeof operations?.get !== 'function' || typeof operations.put !== 'function')
-      throw new TypeError('the default export must return an object with the functions get and put');
-    this.operations = operations as AlgorithmOperations;
+    const timers = createTimers((ms, step) => this.#after(ms, step), errors);
+    const exported = await bundle.default({ ...globals, ...timers });
+    const workload = workloadNamed(exported.workload);
+    const start = exported.default as ((node: AlgorithmNode) => unknown) | undefined;
+    if (typeof start !== 'function') throw new TypeError('expected `export default function start(node)`');
+    const operations = ((await start(this.#nodeOf(disk))) ?? {}) as Started['operations'];
+    const all = Object.entries<Method>(METHODS[workload]);
+    const methods = all.map(([name]) => name).filter((name) => typeof operations[name] === 'function');
+    const required = all.filter(([, { isOptional }]) => isOptional !== true).map(([name]) => name);
+    if (!required.every((name) => methods.includes(name))) {
+      const wanted = `the function${required.length > 1 ? 's' : ''} ${required.join(' and ')}`;
+      throw new TypeError(
+        `the default export must return an object with ${wanted}, for the workload "${workload}"`,
+      );
+    }
+    this.started = { workload, methods, operations };
     this.#early.setHeld(false);
-    return this.operations;
+    return this.started;
   }
 
-  /** Ends the module's work. Its native timers still fire, but can no longer send or store anything. */
+  /** Ends the module's work. None of its timers, handlers or storage completions runs afterwards. */
   close(reason: string): void {
     for (const gate of [this.awake, this.writes, this.#early]) gate.close();
     for (const finish of this.#running) finish({ outcome: 'unknown', code: 'not-running', reason });
@@ -151,8 +131,23 @@ export class Instance {
     this.#opening.then((disk) => disk.close()).catch(() => undefined);
   }
 
-  /** Runs a client's operation. The module may continue it after the timeout. */
-  operate<R>(run: (operations: AlgorithmOperations) => Promise<R>, timeoutMs: number): Promise<R | Failure> {
+  /** The result of the module's `state()`, which is not a copy. Undefined if it has none, or it throws. */
+  state(): unknown {
+    const operations = this.started?.operations;
+    try {
+      return operations?.['state']?.();
+    } catch (error) {
+      this.deps.errors.reportUncaught(error, operations?.['state']);
+      return undefined;
+    }
+  }
+
+  /** Calls one of the workload's methods. The module may continue the call after the timeout. */
+  invoke(call: Call, timeoutMs: number): Promise<InvokeResult> {
+    return this.whenStarted((started) => this.#invoke(started, call), timeoutMs);
+  }
+
+  whenStarted<R>(run: (started: Started) => Promise<R>, timeoutMs: number): Promise<R | Failure> {
     if (this.awake.isHeld)
       return Promise.resolve({ outcome: 'failed', code: 'not-running', reason: 'This node is paused.' });
     return new Promise((resolve) => {
@@ -162,56 +157,94 @@ export class Instance {
         resolve(result);
       };
       const cancel = this.deps.clock.after(timeoutMs, () => {
-        const reason = `The algorithm did not ${this.operations === null ? 'start' : 'answer'} within ${timeoutMs} ms.`;
+        const reason = `The algorithm did not ${this.started === null ? 'start' : 'answer'} within ${timeoutMs} ms.`;
         finish({ outcome: 'unknown', code: 'timed-out', reason });
       });
       this.#running.add(finish);
-      void this.#attempt(run).then(finish);
+      void this.starting.then(async (started) =>
+        finish(
+          typeof started === 'string'
+            ? { outcome: 'failed', code: 'invalid', reason: started }
+            : await run(started),
+        ),
+      );
     });
   }
 
-  async #attempt<R>(run: (operations: AlgorithmOperations) => Promise<R>): Promise<R | Failure> {
-    const started = await this.#started;
-    if (typeof started === 'string') return { outcome: 'failed', code: 'invalid', reason: started };
+  async #invoke({ workload, methods, operations }: Started, { f, args }: Call): Promise<InvokeResult> {
+    const method = methods.includes(f) ? METHODS[workload][f] : undefined;
+    if (method === undefined)
+      return {
+        outcome: 'failed',
+        code: 'invalid',
+        reason: `The module has no ${f}, only ${methods.join(', ')}.`,
+      };
     try {
-      return await run(started);
+      const result = await operations[f]?.(...args.map((arg) => copyOf(arg, f)));
+      if (method.result === undefined) return { outcome: 'ok', result: null };
+      if (method.result.accepts(result, args)) return { outcome: 'ok', result: copyOf(result, f) };
+      const shown = shortened(
+        typeof result === 'string' ? JSON.stringify(result) : textOf(result),
+        SHOWN_RESULT_LENGTH,
+      );
+      throw new TypeError(`${f} must return ${method.result.shape}, not ${shown}`);
     } catch (error) {
       const outcome = error instanceof Failed ? 'failed' : 'unknown';
-      return { outcome, code: 'algorithm', reason: this.deps.errors.report(error) };
+      return { outcome, code: 'algorithm', reason: this.deps.errors.report(error, operations[f]) };
     }
   }
 
   receive(from: string, letter: Letter): void {
     if (this.awake.waiting + this.#early.waiting >= MAX_WAITING) return;
     const handle = (): void => this.awake.run(() => void this.#handle(from, letter));
-    if (letter.isResponse) this.awake.run(() => this.#calls.get(letter.call)?.(letter.body));
+    if (letter.isResponse) this.awake.run(() => this.#onResponse(letter));
     else if (this.handlers.has(letter.name)) handle();
     else this.#early.run(handle);
+  }
+
+  #onResponse({ name, call, body }: Letter): void {
+    const response = JSON.parse(body) as Response;
+    if (response.code === 'no-handler')
+      this.deps.errors.report(
+        new TypeError(response.error),
+        this.#origins.get(name.slice(0, -RESPONSE.length)),
+      );
+    this.#calls.get(call)?.(response);
   }
 
   async #handle(from: string, { name, call, body }: Letter): Promise<void> {
     const handler = this.handlers.get(name);
     let response: string;
-    try {
-      if (handler === undefined) throw new Error(`there is no handler for "${name}"; add one with node.on`);
-      const value = await handler.handle(JSON.parse(body), from);
-      if (call === 0) return;
-      response = toJson(`the response to "${name}"`, { value });
-    } catch (error) {
-      response = JSON.stringify({ error: this.deps.errors.report(error, handler?.place) });
+    if (handler === undefined) {
+      const error = `there is no handler for "${name}"; add one with node.on`;
+      response = JSON.stringify({ error, code: 'no-handler' } satisfies Response);
+    } else {
+      try {
+        const value = await handler(JSON.parse(body), from);
+        if (call === 0) return;
+        response = toJson({ value }, 'the response to', name);
+      } catch (thrown) {
+        const error = this.deps.errors.report(thrown, handler);
+        if (call === 0) return;
+        response = JSON.stringify({
+          error,
+          code: thrown instanceof Failed ? 'refused' : 'threw',
+        } satisfies Response);
+      }
     }
-    if (call !== 0) this.#post(from, { name: `${name}Response`, call, isResponse: true, body: response });
+    this.#post(from, { name: name + RESPONSE, call, isResponse: true, body: response });
   }
 
   #nodeOf(disk: Disk): AlgorithmNode {
-    const { id, members, errors } = this.deps;
+    const { id, members } = this.deps;
     return {
       id,
       members: Object.freeze([...members]),
-      on: (type, handle) => {
+      on: (type, handler) => {
         checkType(type);
+        if (typeof handler !== 'function') throw new TypeError(`the handler of "${type}" is not a function`);
         if (this.handlers.size >= MAX_TYPES) throw new RangeError(`the limit is ${MAX_TYPES} message types`);
-        this.handlers.set(type, { handle, place: errors.caller() });
+        this.handlers.set(type, handler);
       },
       send: (to, type, body) => this.#request(to, type, body, 0),
       call: (to, type, body, timeoutMs = CALL_TIMEOUT_MS) => this.#call(to, type, body, timeoutMs),
@@ -226,40 +259,52 @@ export class Instance {
     };
   }
 
-  async #call(to: string, type: string, body: unknown, timeoutMs: number): Promise<unknown> {
+  #call(to: string, type: string, body: unknown, timeoutMs: number): Promise<unknown> {
     this.#lastCall += 1;
     const call = this.#lastCall;
-    this.#request(to, type, body, call);
-    const response = await new Promise<string | null>((resolve) => {
-      const cancel = this.#after(timeoutMs, () => resolve(null));
-      this.#calls.set(call, (json) => {
+    const answer = new Promise((resolve, reject) => {
+      this.#request(to, type, body, call);
+      const finish = ({ value, error, code }: Response): void => {
         cancel();
-        resolve(json);
-      });
+        this.#calls.delete(call);
+        if (error === undefined) return resolve(value);
+        // A call that the module does not await is not an uncaught error.
+        answer.catch(() => undefined);
+        reject(
+          new CallError(error, code === 'no-handler' ? 'threw' : (code ?? 'threw'), this.#origins.get(type)),
+        );
+      };
+      const cancel = this.#after(timeoutMs, () =>
+        finish({ error: `${to} did not answer "${type}" within ${timeoutMs} ms.`, code: 'timed-out' }),
+      );
+      this.#calls.set(call, finish);
     });
-    this.#calls.delete(call);
-    if (response === null) throw new Expected(`${to} did not answer "${type}" within ${timeoutMs} ms.`);
-    const { value, error } = JSON.parse(response) as { value?: unknown; error?: string };
-    if (error !== undefined) throw new Expected(error);
-    return value;
+    return answer;
   }
 
   #request(to: string, name: string, body: unknown, call: number): void {
     const json = this.#loudly(() => {
       if (!this.deps.isMember(to)) throw new TypeError(`there is no member "${to}"`);
-      checkType(name);
-      return toJson(`the message "${name}"`, body);
+      if (!this.#origins.has(name)) {
+        checkType(name);
+        if (this.#origins.size < MAX_TYPES) this.#origins.set(name, new Error(name));
+      }
+      return toJson(body, 'the message', name);
     });
     this.#post(to, { name, call, isResponse: false, body: json });
   }
 
   async #set(disk: Disk, key: string, value: unknown): Promise<void> {
-    const json = this.#loudly(() => toJson(`the value of "${checkedKey(key)}"`, value));
+    const json = this.#loudly(() => toJson(value, 'the value of', checkedKey(key)));
     this.values.delete(key);
     this.values.set(key, json);
     this.deps.onChange();
     await this.writes.pass();
-    await disk.write(key, json).finally(() => this.awake.pass());
+    try {
+      await disk.write(key, json);
+    } finally {
+      await this.awake.pass();
+    }
   }
 
   /** Reports a misuse at once, because a module usually ignores a rejected call as it would a lost message. */
@@ -274,13 +319,25 @@ export class Instance {
 
   #post(to: string, letter: Letter): void {
     // A message to the node itself crosses no link, so no fault rule applies to it.
-    if (to === this.deps.id) queueMicrotask(() => this.receive(to, letter));
+    if (to === this.deps.id) void Promise.resolve().then(() => this.receive(to, letter));
     else this.awake.run(() => this.deps.send(to, letter));
   }
 
+  /** A timer that is due during a pause can still be cancelled by a step that runs before it. */
   #after(ms: number, step: () => void): () => void {
-    return this.deps.clock.after(Math.min(ms, MAX_DELAY_MS), () => this.awake.run(step));
+    let isCancelled = false;
+    const delayMs = ms > 0 ? Math.min(ms, MAX_DELAY_MS) : 0;
+    const cancel = this.deps.clock.after(delayMs, () => this.awake.run(() => isCancelled || step()));
+    return () => {
+      isCancelled = true;
+      cancel();
+    };
   }
+}
+
+/** The module and the history must not share an object, because the module may change it later. */
+function copyOf(value: unknown, f: string): unknown {
+  return typeof value === 'object' && value !== null ? JSON.parse(toJson(value, 'a value of', f)) : value;
 }
 
 function checkType(type: unknown): void {

@@ -1,0 +1,100 @@
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { basename, dirname, extname, relative, resolve } from 'node:path';
+import { build, type BuildFailure, type BuildOptions, type Loader, type Message } from 'esbuild';
+import { messageOf } from '../../core/common/error-text.ts';
+import { GLOBALS, TIMERS } from '../../harness/module/bundle.ts';
+import { decodeText } from '../../shared/text/decode.ts';
+
+/** A user's module, bundled with its imports. */
+export interface BundledModule {
+  /** `algorithm/HASH/FILE`. The hash covers only the user's files, because it also names the module's stored data. */
+  readonly path: string;
+  /** An ES module of the type `Bundle`. */
+  readonly text: string;
+}
+
+const SHADOWED = [...TIMERS, ...GLOBALS];
+const LOADERS: Readonly<Record<string, Loader>> = {
+  '.js': 'js',
+  '.mjs': 'js',
+  '.cjs': 'js',
+  '.ts': 'ts',
+  '.mts': 'ts',
+  '.cts': 'ts',
+  '.json': 'json',
+};
+
+/** Wraps the code in a function. The inner one lets a module use top-level `await`, and declare a shadowed name. */
+const AS_FACTORY = {
+  format: 'esm',
+  banner: { js: `export default ({ ${SHADOWED.join(', ')} }) => (async (__exported) => {` },
+  footer: { js: 'return __exported; })();' },
+  define: Object.fromEntries(
+    SHADOWED.flatMap((name) => ['globalThis', 'self'].map((global) => [`${global}.${name}`, name])),
+  ),
+} satisfies BuildOptions;
+
+/** Throws an error that names the file and line of each problem. */
+export async function bundleModule(file: string): Promise<BundledModule> {
+  if (!/\.m?[jt]s$/.test(file))
+    throw new Error(`expected a JavaScript or TypeScript file (.js, .mjs, .ts or .mts), received ${file}`);
+  const entry = resolve(file);
+  const folder = dirname(entry);
+  readModule(entry, file);
+  const sources = new Map<string, Buffer>();
+  const { outputFiles, warnings } = await build({
+    ...AS_FACTORY,
+    stdin: {
+      contents: `import * as all from ${JSON.stringify(`./${basename(entry)}`)}; __exported = all;`,
+      resolveDir: folder,
+    },
+    absWorkingDir: folder,
+    outfile: 'bundle.js',
+    write: false,
+    bundle: true,
+    target: 'es2022',
+    sourcemap: 'external',
+    logLevel: 'silent',
+    plugins: [
+      {
+        name: 'sources',
+        setup(bundler) {
+          bundler.onResolve({ filter: /^(https?:)?\/\// }, () => ({
+            errors: [{ text: 'A URL cannot be imported. Save the file, or install its package.' }],
+          }));
+          bundler.onLoad({ filter: /\.([cm]?[jt]s|json)$/, namespace: 'file' }, ({ path }) => {
+            const { bytes, text } = readModule(path, relative(folder, path));
+            sources.set(relative(folder, path).replaceAll('\\', '/'), bytes);
+            return { contents: text, loader: LOADERS[extname(path)] ?? 'js' };
+          });
+        },
+      },
+    ],
+  }).catch((failure: BuildFailure) => {
+    throw new Error(failure.errors.map(describeMessage).join('\n'), { cause: failure });
+  });
+  const missing = warnings.find(({ id }) => id === 'import-is-undefined');
+  if (missing !== undefined) throw new Error(describeMessage(missing));
+  const hash = createHash('sha256');
+  for (const name of [...sources.keys()].sort()) hash.update(sources.get(name) ?? '');
+  const path = `algorithm/${hash.digest('hex').slice(0, 16)}/${encodeURIComponent(basename(entry))}`;
+  const [sourceMap, code] = outputFiles.map(({ text }) => text);
+  return { path, text: `${code}export const sourceMap = ${sourceMap};\n//# sourceURL=${path}\n` };
+}
+
+function readModule(path: string, name: string): { readonly bytes: Buffer; readonly text: string } {
+  try {
+    const bytes = readFileSync(path);
+    return { bytes, text: decodeText(bytes) };
+  } catch (cause) {
+    const isMissing = (cause as NodeJS.ErrnoException).code === 'ENOENT';
+    throw new Error(`${name}: ${isMissing ? 'there is no such file' : messageOf(cause)}`, { cause });
+  }
+}
+
+function describeMessage({ location, text, detail }: Message): string {
+  // An error of `readModule` already names its file.
+  if (location === null || detail instanceof Error) return text;
+  return `${location.file}:${location.line}:${location.column + 1}: ${text}`;
+}

@@ -1,0 +1,76 @@
+import type { Random } from '../../core/common/random.ts';
+import type { Failure } from '../../shared/base/results.ts';
+
+/** One of the functions that a module's `start` returns. */
+export interface Method {
+  readonly parameters: readonly string[];
+  /** Absent if the result is ignored. `shape` completes "must return …". */
+  readonly result?: { readonly shape: string; accepts(result: unknown, args: readonly unknown[]): boolean };
+  readonly isOptional?: true;
+}
+
+export type Methods = Readonly<Record<string, Method>>;
+
+export interface Call {
+  readonly f: string;
+  readonly args: readonly unknown[];
+}
+
+export type InvokeResult = { outcome: 'ok'; result: unknown } | Failure;
+
+/** A call in a history. Until it has ended, its outcome is `unknown`. */
+export interface Operation extends Call {
+  readonly member: string;
+  /** `failed` never takes effect. `unknown` may take effect at any later time, or never. */
+  outcome: 'ok' | 'failed' | 'unknown';
+  /** The result if the outcome is `ok`, and otherwise the reason. */
+  result: unknown;
+  /** Positions in the order of all calls and returns. `return` is Infinity if the outcome is `unknown`. */
+  readonly call: number;
+  return: number;
+  readonly callMs: number;
+  returnMs: number | null;
+}
+
+/** Why a run does not pass. */
+export interface Finding {
+  /** A short name for what must hold, such as `linearizability`. Shrinking keeps it the same. */
+  readonly property: string;
+  readonly text: string;
+  /** The smallest evidence. */
+  readonly operations?: readonly Operation[];
+  /** The run shows neither that the module is right nor that it is wrong. */
+  readonly isUndecided?: true;
+}
+
+export interface GeneratorSetting {
+  readonly random: Random;
+  /** Starts every key and value, so that they differ from those of other generators. */
+  readonly prefix: string;
+  /** The methods that the module has. */
+  readonly methods: readonly string[];
+}
+
+/** Draws the next call. A workload without reads always writes. */
+export type Generator = (kind: 'read' | 'write', history: readonly Operation[]) => Call;
+
+/** Repeats a call at a member until it succeeds. Rejects once the progress limit has passed. */
+export type Insist = (member: string, call: Call) => Promise<Operation>;
+
+/** What clients ask of a module, and what must hold. The same workload drives the simulator and real tabs. */
+export interface Workload {
+  /** Whether a running node must also answer while it is cut off from the others. */
+  readonly isAvailable: boolean;
+  generator(setting: GeneratorSetting): Generator;
+  /**
+   * Makes one round of reads after all faults have ended. Returns what the members still lack, and is then called
+   * again until the progress limit.
+   */
+  readFinally(
+    history: readonly Operation[],
+    members: readonly string[],
+    insist: Insist,
+  ): Promise<Finding | null>;
+  /** Judges a history, which may lack the final reads. */
+  check(history: readonly Operation[]): Finding | null;
+}
