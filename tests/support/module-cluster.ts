@@ -1,4 +1,8 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { runInThisContext } from 'node:vm';
+import { bundleModule } from '../../src/cli/common/bundle-module.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import { createRandom, nextInteger } from '../../src/core/common/random.ts';
 import type { CustomMessage } from '../../src/core/message.ts';
@@ -7,15 +11,34 @@ import type { FaultRule, LinkCounters, Status } from '../../src/lab/model/api.ts
 import type { ClusterPort, MemberAction } from '../../src/harness/cluster/cluster-port.ts';
 import { timeoutOf, unreached, type Method } from '../../src/harness/cluster/endpoint.ts';
 import type { Disk } from '../../src/harness/module/disk.ts';
-import { ModuleErrors } from '../../src/harness/module/errors.ts';
-import { CustomHost } from '../../src/lab/node/custom/host.ts';
-import type { AlgorithmModule } from '../../src/harness/module/module.ts';
+import type { Bundle } from '../../src/harness/module/bundle.ts';
+import { keyCalls } from '../../src/harness/module/key-calls.ts';
+import { CustomHost } from '../../src/harness/module/host.ts';
 import { sleep, systemClock } from '../../src/shared/base/clock.ts';
 import { answerLoad } from './map-cluster.ts';
 
-const PATH = 'algorithm/0123456789abcdef/mine.js';
 /** Longer than an operation, so that a test that does not wait for a rule runs without it. */
 const RULE_DELAY_MS = 50;
+
+interface Loaded {
+  readonly path: string;
+  readonly bundle: Bundle;
+}
+
+/** Bundles the text as the file `mine.js`. It is evaluated as a script, because Vitest would rewrite an import. */
+async function load(text: string): Promise<Loaded> {
+  const folder = mkdtempSync(join(tmpdir(), 'tabraft-module-'));
+  writeFileSync(join(folder, 'mine.js'), text);
+  const bundled = await bundleModule(join(folder, 'mine.js')).finally(() =>
+    rmSync(folder, { recursive: true }),
+  );
+  const script = bundled.text
+    .replace('export default', 'exports.default =')
+    .replace(/^export const /m, 'exports.');
+  const bundle = {} as Bundle;
+  (runInThisContext(`(exports) => {${script}}`, bundled.path) as (exports: Bundle) => void)(bundle);
+  return { path: bundled.path, bundle };
+}
 
 /** Runs a module's text in the real hosts, over links and disks with short, seeded delays. Use fake timers. */
 export class ModuleCluster implements ClusterPort {
@@ -30,10 +53,14 @@ export class ModuleCluster implements ClusterPort {
   /** Each set of voters so far. */
   readonly #epochs: string[] = [];
 
-  constructor(
-    private readonly text: string,
-    voters = 'ABC',
-    seed = 1,
+  static async of(text: string, voters = 'ABC', seed = 1): Promise<ModuleCluster> {
+    return new ModuleCluster(await load(text), voters, seed);
+  }
+
+  private constructor(
+    private readonly module: Loaded,
+    voters: string,
+    seed: number,
   ) {
     this.#random = createRandom(seed);
     this.configure(voters);
@@ -63,19 +90,23 @@ export class ModuleCluster implements ClusterPort {
     return host;
   }
 
+  keysAt(name: string): ReturnType<typeof keyCalls> {
+    return keyCalls((f, args, o) => this.at(name).invoke(f, args, o?.timeoutMs ?? 1000));
+  }
+
   /** Starts the member's node. Another `path` stands for an edit. */
-  start(name: string, path = PATH): void {
+  start(name: string, path = this.module.path): void {
     this.hosts.get(name)?.close();
     const onWarning = (text: string): void => void this.warnings.push(text);
-    const script = `(() => {${this.text.replace('export default', 'return')}\n})`;
-    const evaluate = runInThisContext(script, { filename: path }) as () => AlgorithmModule;
     const host = new CustomHost({
       path,
       memberId: name as MemberId,
       clock: systemClock,
-      errors: new ModuleErrors(path, onWarning),
+      globals: { Math, Date, performance, crypto, console },
+      maxPending: 4096,
+      onError: onWarning,
       tracer: null,
-      load: () => Promise.resolve(evaluate()),
+      load: () => Promise.resolve(this.module.bundle),
       openDisk: (instance) => Promise.resolve(this.#diskOf(`${name} ${instance}`)),
       send: (message) => this.#send(message),
       onWarning,
@@ -121,9 +152,10 @@ export class ModuleCluster implements ClusterPort {
     if (method === 'tests.agent') return answerLoad(this, member, args);
     const [key, first, second] = args as [string, string | null, string | null];
     const timeoutMs = timeoutOf(args, 5000);
-    if (method === 'custom.get') return host.get(key, timeoutMs);
-    if (method === 'custom.put') return host.put(key, first, timeoutMs);
-    if (method === 'custom.cas') return host.cas(key, first, second, timeoutMs);
+    if (method === 'custom.get') return this.keysAt(member).get(key, { timeoutMs });
+    if (method === 'custom.put') return this.keysAt(member).put(key, first, { timeoutMs });
+    if (method === 'custom.cas') return this.keysAt(member).cas(key, first, second, { timeoutMs });
+    if (method === 'custom.invoke') return host.invoke(key, args[1] as unknown[], timeoutMs);
     if (method === 'custom.status') return host.status(timeoutMs);
     host.stallDisk(Number(args[0]));
     return { outcome: 'ok' };

@@ -177,6 +177,7 @@ export class FakeController implements PageController {
         },
       },
       custom: {
+        invoke: () => Promise.resolve({ outcome: 'ok', result: null }),
         get: async (key, options) => {
           await this.#called('custom.get', key, options);
           return { outcome: 'ok', value: this.store.get(key) ?? null };
@@ -193,7 +194,15 @@ export class FakeController implements PageController {
           ]);
         },
         status: () =>
-          Promise.resolve({ outcome: 'ok', instance: 'one', hasCas: true, types: [], error: null }),
+          Promise.resolve({
+            outcome: 'ok',
+            instance: 'one',
+            workload: 'register',
+            methods: ['get', 'put', 'cas'],
+            hasCas: true,
+            types: [],
+            error: null,
+          }),
         stallDisk: () => Promise.resolve({ outcome: 'ok' }),
       },
       faults: {

@@ -25,6 +25,8 @@ openPageForEachTest();
 const MODULE: CustomDetail = {
   file: 'register.js',
   instance: 'first',
+  workload: 'register',
+  methods: ['get', 'put'],
   hasCas: false,
   types: ['query', 'store'],
   held: [],

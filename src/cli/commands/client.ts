@@ -144,7 +144,7 @@ interface Planned {
 async function main(assets: ToolAssets): Promise<number> {
   const flags = parse(commandOf(assets)).opts();
   const { url, config } = flags;
-  const { algorithms, module } = algorithmsOf(flags.algorithm, url);
+  const { algorithms, module } = await algorithmsOf(flags.algorithm, url);
   for (const name of flags.test ?? []) expectTest(name, algorithms);
   const configured = url === undefined ? serversIn(config ?? assets.configFile) : await serversAt(url);
   const servers = configured.map(({ name }) => name);
@@ -202,7 +202,10 @@ function mismatchOf({ tabs, servers }: Options): string | null {
     : null;
 }
 
-function algorithmsOf(text: string, url: string | undefined): Pick<Options, 'algorithms' | 'module'> {
+async function algorithmsOf(
+  text: string,
+  url: string | undefined,
+): Promise<Pick<Options, 'algorithms' | 'module'>> {
   if (text === 'both') return { algorithms: ['raft', 'abd'], module: null };
   if (isAlgorithm(text) && (isBuiltIn(text) || url !== undefined))
     return { algorithms: [text], module: null };
@@ -212,7 +215,7 @@ function algorithmsOf(text: string, url: string | undefined): Pick<Options, 'alg
     throw new UsageError(
       '--algorithm: with --url, give the file to that server, and use --algorithm custom here',
     );
-  const problem = whyNoAlgorithm(text);
+  const problem = await whyNoAlgorithm(text);
   if (problem !== null) throw new UsageError(problem);
   return { algorithms: ['custom'], module: text };
 }

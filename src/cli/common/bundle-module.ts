@@ -8,10 +8,14 @@ import { decodeText } from '../../shared/text/decode.ts';
 
 /** A user's module, bundled with its imports. */
 export interface BundledModule {
-  /** `algorithm/HASH/FILE`. The hash covers only the user's files, because it also names the module's stored data. */
+  /**
+   * `algorithm/HASH/FILE?VERSION`. The hash covers only the user's files, because it also names the module's stored
+   * data. The version covers the whole bundle, which differs between releases.
+   */
   readonly path: string;
   /** An ES module of the type `Bundle`. */
   readonly text: string;
+  readonly sourceMap: string;
 }
 
 const SHADOWED = [...TIMERS, ...GLOBALS];
@@ -71,16 +75,25 @@ export async function bundleModule(file: string): Promise<BundledModule> {
         },
       },
     ],
-  }).catch((failure: BuildFailure) => {
-    throw new Error(failure.errors.map(describeMessage).join('\n'), { cause: failure });
+  }).catch((cause: unknown) => {
+    const { errors } = cause as Partial<BuildFailure>;
+    throw new Error(errors?.map(describeMessage).join('\n') ?? messageOf(cause), { cause });
   });
   const missing = warnings.find(({ id }) => id === 'import-is-undefined');
   if (missing !== undefined) throw new Error(describeMessage(missing));
-  const hash = createHash('sha256');
-  for (const name of [...sources.keys()].sort()) hash.update(sources.get(name) ?? '');
-  const path = `algorithm/${hash.digest('hex').slice(0, 16)}/${encodeURIComponent(basename(entry))}`;
-  const [sourceMap, code] = outputFiles.map(({ text }) => text);
-  return { path, text: `${code}export const sourceMap = ${sourceMap};\n//# sourceURL=${path}\n` };
+  const [sourceMap = '', code] = outputFiles.map(({ text }) => text);
+  const text = `${code}export const sourceMap = ${sourceMap};\n`;
+  const path = pathOf(
+    file,
+    Buffer.concat([...sources.keys()].sort().flatMap((name) => sources.get(name) ?? [])),
+    text,
+  );
+  return { path, text: `${text}//# sourceURL=${path}\n`, sourceMap };
+}
+
+export function pathOf(file: string, sources: Buffer | string, bundle: string): string {
+  const hash = (data: Buffer | string): string => createHash('sha256').update(data).digest('hex');
+  return `algorithm/${hash(sources).slice(0, 16)}/${encodeURIComponent(basename(file))}?${hash(bundle).slice(0, 8)}`;
 }
 
 function readModule(path: string, name: string): { readonly bytes: Buffer; readonly text: string } {

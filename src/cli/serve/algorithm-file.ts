@@ -1,57 +1,49 @@
-import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
-import { basename } from 'node:path';
 import { messageOf } from '../../../signaling/requests/log.ts';
+import { bundleModule, pathOf, type BundledModule } from '../common/bundle-module.ts';
 
-/** How many texts are kept for tabs that have not been reloaded since an edit. */
+/** How many bundles are kept for tabs that have not been reloaded since an edit. */
 const MAX_VERSIONS = 100;
 
-/** Describes why a file cannot be a user's algorithm. Returns null if it can. */
-export function whyNoAlgorithm(file: string): string | null {
-  const read = readModule(file);
-  if (typeof read === 'string') return `--algorithm: ${file}: ${read}`;
-  return /\.m?js$/.test(file)
-    ? null
-    : `--algorithm: expected a JavaScript file (.js or .mjs), received ${file}`;
+/** Describes why a file cannot be a user's algorithm. Resolves with null if it can. */
+export function whyNoAlgorithm(file: string): Promise<string | null> {
+  return bundleModule(file).then(
+    () => null,
+    (error: unknown) => `--algorithm: ${messageOf(error)}`,
+  );
 }
 
-function readModule(file: string): Buffer | string {
-  try {
-    return readFileSync(file);
-  } catch (error) {
-    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
-    return isMissing ? 'there is no such file' : `the file cannot be read: ${messageOf(error)}`;
-  }
-}
-
-/** Serves a user's algorithm. Each text has its own path, so a tab keeps its version until it is reloaded. */
+/** Serves a user's algorithm. Each bundle has its own path, so a tab keeps its version until it is reloaded. */
 export class AlgorithmFile {
-  /** By hash: a text of the module, or the reason why it could not be read. */
-  readonly #versions = new Map<string, Buffer | string>();
+  /** By path: a bundle, or the reason why there is none. */
+  readonly #versions = new Map<string, BundledModule | string>();
 
   constructor(private readonly file: string) {}
 
-  /** Reads the file again, and returns the path of its text. */
-  currentPath(): string {
-    const read = readModule(this.file);
-    const hash = createHash('sha256').update(read).digest('hex').slice(0, 16);
-    this.#versions.delete(hash);
-    this.#versions.set(hash, read);
+  /** Bundles the file again, and returns the bundle's path. */
+  async currentPath(): Promise<string> {
+    const version = await bundleModule(this.file).catch(messageOf);
+    const path = typeof version === 'string' ? pathOf(this.file, version, version) : version.path;
+    this.#versions.delete(path);
+    this.#versions.set(path, version);
     for (const old of [...this.#versions.keys()].slice(0, -MAX_VERSIONS)) this.#versions.delete(old);
-    return `algorithm/${hash}/${encodeURIComponent(basename(this.file))}`;
+    return path;
   }
 
-  serve(path: string, response: ServerResponse): void {
-    const hash = path.split('/')[2] ?? '';
+  async serve(path: string, response: ServerResponse): Promise<void> {
     // A tab may have loaded its configuration before this server started.
-    if (!this.#versions.has(hash)) this.currentPath();
-    const version = this.#versions.get(hash) ?? 'the file has changed; reload all tabs';
+    if (!this.#versions.has(path)) await this.currentPath();
+    const version = this.#versions.get(path) ?? 'The module has changed. Reload all tabs.';
     const isFound = typeof version !== 'string';
     response.writeHead(isFound ? 200 : 404, {
       'Content-Type': `text/${isFound ? 'javascript' : 'plain'}; charset=utf-8`,
-      'Cache-Control': 'no-store',
+      'Cache-Control': isFound ? 'private, max-age=31536000, immutable' : 'no-store',
     });
-    response.end(version);
+    response.end(isFound ? forDebuggers(version) : version);
   }
+}
+
+/** Only browsers get this comment. Node would apply the map to stacks, whose places would then be mapped twice. */
+function forDebuggers({ text, sourceMap }: BundledModule): string {
+  return `${text}//# sourceMappingURL=data:application/json;base64,${Buffer.from(sourceMap).toString('base64')}\n`;
 }

@@ -98,11 +98,11 @@ const LAB_HEADERS = {
   ].join('; '),
 };
 
-function checkFiles(options: ServerOptions): void {
+async function checkFiles(options: ServerOptions): Promise<void> {
   const { configFile, distDir, algorithmFile = null, appDir = null, turnSecret = null } = options;
   const config = readConfig(configFile, turnSecret);
   if (!config.ok) throw new StartProblem(wrongConfig(configFile, `\n  ${config.problems.join('\n  ')}`));
-  const noAlgorithm = algorithmFile === null ? null : whyNoAlgorithm(algorithmFile);
+  const noAlgorithm = algorithmFile === null ? null : await whyNoAlgorithm(algorithmFile);
   if (noAlgorithm !== null) throw new StartProblem(noAlgorithm);
   if (appDir !== null) {
     checkApp(appDir, configFile);
@@ -123,7 +123,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     trustProxy = false,
     log = textLog,
   } = options;
-  checkFiles(options);
+  await checkFiles(options);
 
   const services = startServices({
     configFile,

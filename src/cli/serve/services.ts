@@ -98,10 +98,10 @@ export function startServices(services: ServiceOptions): Services {
     return false;
   };
   /** Reads the file for each request, so that an edit needs no restart. */
-  const serveConfig = (response: ServerResponse): void => {
+  const serveConfig = async (response: ServerResponse): Promise<void> => {
     const checked = readAndWarn();
     if (checked.ok) {
-      respond(response, 200, { ...forPages(checked.config), algorithm: algorithm?.currentPath() });
+      respond(response, 200, { ...forPages(checked.config), algorithm: await algorithm?.currentPath() });
       return;
     }
     log.error(wrongConfig(configFile, ` ${checked.problems.join('; ')}`));
@@ -112,9 +112,9 @@ export function startServices(services: ServiceOptions): Services {
     serveData(request, response, next) {
       const { path, query } = parseTarget(request.url);
       if (path === '/config.json' && !isApp) {
-        if (admitHost(request, response)) serveConfig(response);
+        if (admitHost(request, response)) void serveConfig(response);
       } else if (path.startsWith('/algorithm/') && algorithm !== null) {
-        if (admitHost(request, response)) algorithm.serve(path, response);
+        if (admitHost(request, response)) void algorithm.serve(path.slice(1) + query, response);
       } else if (path === '/healthz' && new URLSearchParams(query).has('address')) {
         // This is a query, because a new path could shadow an app's route.
         respond(response, 200, { address: signaling.addressOf(request) }, 'no-store');

@@ -107,6 +107,10 @@ export interface CustomStatus {
   readonly outcome: 'ok';
   /** Identifies the module's text and the voters. Members share messages and values only within one instance. */
   readonly instance: string;
+  /** The module's workload, such as `register`. Null until the module has started. */
+  readonly workload: string | null;
+  /** The workload's methods that the module has. */
+  readonly methods: readonly string[];
   readonly hasCas: boolean;
   /** The types of messages that the module handles. */
   readonly types: readonly string[];
@@ -202,6 +206,12 @@ export interface ClusterApi {
    * `index` and `term` are 0.
    */
   custom: {
+    /** Calls one of the methods of the module's workload. The arguments and the result are JSON values. */
+    invoke(
+      f: string,
+      args: readonly unknown[],
+      o?: Timeout,
+    ): Promise<{ outcome: 'ok'; result: unknown } | Failure>;
     get(key: string, o?: Timeout): Promise<ReadResult>;
     put(key: string, value: string | null, o?: Timeout): Promise<WriteResult>;
     cas(key: string, expected: string | null, value: string | null, o?: Timeout): Promise<WriteResult>;

@@ -10,6 +10,7 @@ export const REMOTE_METHODS = [
   'raft.removeMember',
   'abd.get',
   'abd.put',
+  'custom.invoke',
   'custom.get',
   'custom.put',
   'custom.cas',

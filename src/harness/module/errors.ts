@@ -9,6 +9,9 @@ export class Expected extends Error {}
 /** Thrown by `node.fail`. */
 export class Failed extends Expected {}
 
+/** The module could not be loaded. The message already names the place. */
+export class LoadError extends Error {}
+
 /** The rejection of `node.call`. */
 export class CallError extends Expected {
   override readonly name = 'CallError';
@@ -72,9 +75,8 @@ export class ModuleErrors {
   #tell(error: unknown, origin: unknown): string {
     const place = (error instanceof Error ? this.#placeOf(error) : null) ?? this.#placeOf(origin);
     const what = error instanceof Error ? textOf(error) : `threw ${textOf(error)}`;
-    const text = shortened(
-      `${place ?? partsOf(this.path).file}: ${error instanceof Expected ? 'uncaught ' : ''}${what}`,
-    );
+    const placed = `${place ?? partsOf(this.path).file}: ${error instanceof Expected ? 'uncaught ' : ''}${what}`;
+    const text = shortened(error instanceof LoadError ? error.message : placed);
     this.newest = text;
     this.onError(text, error);
     return text;
@@ -89,7 +91,8 @@ export class ModuleErrors {
 export function textOf(value: unknown): string {
   try {
     if (value instanceof Error) return `${value.name}: ${messageOf(value)}`;
-    return typeof value === 'object' ? JSON.stringify(value, withCollections) : String(value as string);
+    if (typeof value !== 'object') return String(value);
+    return JSON.stringify(value, withCollections);
   } catch {
     return 'a value that cannot be shown';
   }

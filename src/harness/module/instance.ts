@@ -39,7 +39,6 @@ export interface InstanceDeps {
   readonly members: readonly string[];
   /** Calls are numbered from here. It must be far from earlier runs' numbers, so that a late response matches no call. */
   readonly firstCall: number;
-  /** Rejects with an `Expected` that it has already reported. */
   load(): Promise<Bundle>;
   openDisk(): Promise<Disk>;
   isMember(name: string): boolean;
@@ -179,6 +178,12 @@ export class Instance {
         code: 'invalid',
         reason: `The module has no ${f}, only ${methods.join(', ')}.`,
       };
+    if (args.length !== method.parameters.length)
+      return {
+        outcome: 'failed',
+        code: 'invalid',
+        reason: `Expected ${f}(${method.parameters.join(', ')}).`,
+      };
     try {
       const result = await operations[f]?.(...args.map((arg) => copyOf(arg, f)));
       if (method.result === undefined) return { outcome: 'ok', result: null };
@@ -267,7 +272,10 @@ export class Instance {
       const finish = ({ value, error, code }: Response): void => {
         cancel();
         this.#calls.delete(call);
-        if (error === undefined) return resolve(value);
+        if (error === undefined) {
+          resolve(value);
+          return;
+        }
         // A call that the module does not await is not an uncaught error.
         answer.catch(() => undefined);
         reject(

@@ -1,6 +1,6 @@
-/** The parts of `PageConfig.algorithm`, which has the form `algorithm/HASH/FILE`. */
+/** The parts of `PageConfig.algorithm`, which has the form `algorithm/HASH/FILE?VERSION`. */
 export function partsOf(path: string): { readonly hash: string; readonly file: string } {
-  const [, hash = '', file = ''] = path.split('/');
+  const [, hash = '', file = ''] = path.split(/[/?]/);
   return { hash, file: decodeURIComponent(file) };
 }
 

@@ -1,17 +1,15 @@
 import type { PageConfig } from '../../shared/config/schema.ts';
 import type { FaultCounters, FaultRule } from '../../shared/config/fault-rule.ts';
 import type { NodeApi, NodeStatus, Role } from '../../node/contract/contract.ts';
-import type {
-  Consistency,
-  Failure,
-  ReadResult,
-  SessionResult,
-  WriteResult,
-} from '../../shared/base/results.ts';
+import type { Consistency, Failure, SessionResult, WriteResult } from '../../shared/base/results.ts';
 import type { CustomStatus, LogEntryView, PingResult, RegisterStatus } from '../../harness/cluster/api.ts';
+import type { CustomDetail } from '../../harness/module/host.ts';
+import type { InvokeResult } from '../../harness/workloads/workload.ts';
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
 import type { TraceChunk } from '../../instruments/trace/log/store.ts';
 import type { ScriptRun } from '../../shared/base/script-keys.ts';
+
+export type { CustomDetail };
 
 /** The role that a node reports to pages. Observers report `learner`, because earlier releases lack their role. */
 export type LiveRole = Exclude<Role, 'observer'>;
@@ -86,15 +84,6 @@ export interface RegisterDetail {
   readonly hasMore: boolean;
   /** The newest operation that this node has run. */
   readonly operation: Phases | null;
-}
-
-export interface CustomDetail extends Omit<CustomStatus, 'outcome'> {
-  readonly file: string;
-  /** The most recently stored values as shortened JSON, oldest first. */
-  readonly held: readonly { readonly key: string; readonly value: string }[];
-  readonly hasMore: boolean;
-  /** What ended the previous instance, if this member had stored values in it. */
-  readonly emptiedBy: 'edit' | 'voters' | null;
 }
 
 /** The value of one key in a member's local state machine. */
@@ -268,14 +257,7 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
   change(kind: 'promote' | 'remove' | 'transfer', name: string, timeoutMs: number): Promise<WriteResult>;
   ping(name: string, timeoutMs: number): Promise<PingResult>;
 
-  customGet(key: string, timeoutMs: number): Promise<ReadResult>;
-  customPut(key: string, value: string | null, timeoutMs: number): Promise<WriteResult>;
-  customCas(
-    key: string,
-    expected: string | null,
-    value: string | null,
-    timeoutMs: number,
-  ): Promise<WriteResult>;
+  customInvoke(f: string, args: readonly unknown[], timeoutMs: number): Promise<InvokeResult>;
   customStatus(timeoutMs: number): Promise<CustomStatus | Failure>;
   stallDisk(ms: number): { outcome: 'ok' };
   /** Returns unless the worker hangs. */

@@ -34,7 +34,8 @@ import type {
   StatesPage,
 } from './contract.ts';
 import type { LogEntryView, PingResult, RegisterStatus } from '../../harness/cluster/api.ts';
-import { createHost, type CustomHost } from './custom/host.ts';
+import type { CustomHost } from '../../harness/module/host.ts';
+import { createHost } from './custom/loader.ts';
 import { detailOf, registersOf } from './detail.ts';
 import { excerptOf } from './excerpt.ts';
 import { InstrumentPlug } from '../../instruments/plug.ts';

@@ -139,9 +139,7 @@ export function createLabWorker(platform: WorkerPlatform): LabNodeApi {
     capturedStates: (capture, from) => host.node.capturedStates(capture, from),
     change: (what, name, timeoutMs) => host.node.change(what, name, timeoutMs),
     ping: (name, timeoutMs) => host.node.ping(name, timeoutMs),
-    customGet: (...call) => host.node.custom.get(...call),
-    customPut: (...call) => host.node.custom.put(...call),
-    customCas: (...call) => host.node.custom.cas(...call),
+    customInvoke: (...call) => host.node.custom.invoke(...call),
     customStatus: (timeoutMs) => host.node.custom.status(timeoutMs),
     stallDisk: (ms) => {
       host.node.custom.stallDisk(ms);

@@ -118,10 +118,10 @@ test('each mistake in a module is reported with its place, and Raft keeps runnin
   });
 
   await load('export default function start(node) {\n  return { get() { ) } };\n}');
-  expect(await get(tab, 'color')).toEqual(refusal(":2:20: SyntaxError: Unexpected token ')'"));
-  await load("import 'lodash';\nexport default () => {};");
-  expect(await get(tab, 'color')).toEqual(refusal(': Error: it cannot be loaded; it must have no imports'));
+  expect(await get(tab, 'color')).toEqual(refusal(':2:20: Unexpected ")"'));
+  await load("import 'no-such-package';\nexport default () => {};");
+  expect(await get(tab, 'color')).toEqual(refusal(':1:8: Could not resolve "no-such-package"'));
   await load(null);
-  expect(await get(tab, 'color')).toEqual(refusal(': Error: there is no such file'));
+  expect(await get(tab, 'color')).toEqual(refusal(': there is no such file'));
   expect(await tab.put('raft', 'runs')).toMatchObject({ outcome: 'ok' });
 });

@@ -3,8 +3,12 @@ import { checkKey, checkValue } from '../../../shared/base/text-checks.ts';
 import type { PageConfig } from '../../../shared/config/schema.ts';
 import { SILENT, timeoutOf } from '../../../tab/index.ts';
 import type { Failure, LabInstruction, Tabraft } from '../../model/api.ts';
+import { messageOf } from '../../../core/common/error-text.ts';
+import { toJson } from '../../../harness/module/json.ts';
+import { keyCalls, toKeyResult } from '../../../harness/module/key-calls.ts';
+import type { InvokeResult } from '../../../harness/workloads/workload.ts';
 import { aboutHang } from '../../../harness/module/path.ts';
-import type { Call, CallResult, RecordCall } from './check/entries.ts';
+import type { Call, RecordCall } from './check/entries.ts';
 import type { LabNodeApi } from '../../node/contract.ts';
 
 type RemoteNode = Remote<LabNodeApi>;
@@ -17,6 +21,15 @@ export type WithNode = <T>(
 
 const MAX_STALL_MS = 3_600_000;
 const NO_MODULE = 'There is no algorithm of yours. Start the server with --algorithm FILE.';
+
+type KeyArguments = readonly [key: string, first: string | null, second: string | null];
+
+/** The register's methods as `tabraft.check` records them. */
+const KEY_CALLS = {
+  get: (key) => ({ f: 'get', algorithm: 'custom', key }),
+  put: (key, val) => writeOf({ op: 'SET', key, val }),
+  cas: (key, expected, val) => writeOf({ op: 'ASSERT', key, val: expected }, { op: 'SET', key, val }),
+} satisfies Record<string, (...args: KeyArguments) => Call>;
 
 /** Implements `tabraft.custom`, which calls the module that the server was given with `--algorithm`. */
 export function createCustom(
@@ -36,38 +49,43 @@ export function createCustom(
     const result = await around(() => withNode<T>(timeoutMs, (node) => call(node, timeoutMs)));
     return result === SILENT ? { ...SILENT, reason: aboutHang(algorithm) } : result;
   }
-  const recorded =
-    (call: Call) =>
-    <R extends CallResult>(run: () => Promise<R>): Promise<R> =>
-      record(call, run);
-  const problemOf = (key: string, ...values: (string | null)[]): string | null =>
-    values.reduce(
-      (problem, value) => problem ?? checkValue(value, limits.valueBytes),
-      checkKey(key, limits.keyBytes),
+
+  function problemOf(f: string, args: readonly unknown[]): string | null {
+    if (typeof f !== 'string' || !Array.isArray(args))
+      return 'expected a method’s name and an array of arguments';
+    if (Object.hasOwn(KEY_CALLS, f))
+      return args
+        .slice(1)
+        .reduce<string | null>(
+          (problem, value) => problem ?? checkValue(value, limits.valueBytes),
+          checkKey(args[0], limits.keyBytes),
+        );
+    try {
+      toJson(args, 'an argument of', f);
+      return null;
+    } catch (error) {
+      return messageOf(error);
+    }
+  }
+
+  const invoke: Tabraft['custom']['invoke'] = (f, args, options) =>
+    ask<InvokeResult>(
+      options,
+      problemOf(f, args),
+      (node, ms) => node.customInvoke(f, args, ms),
+      async (run) => {
+        if (!Object.hasOwn(KEY_CALLS, f)) return run();
+        let result: InvokeResult = SILENT;
+        await record(KEY_CALLS[f as keyof typeof KEY_CALLS](...(args as KeyArguments)), async () =>
+          toKeyResult(f, (result = await run())),
+        );
+        return result;
+      },
     );
 
   return {
-    get: (key, options) =>
-      ask(
-        options,
-        problemOf(key),
-        (node, ms) => node.customGet(key, ms),
-        recorded({ f: 'get', algorithm: 'custom', key }),
-      ),
-    put: (key, value, options) =>
-      ask(
-        options,
-        problemOf(key, value),
-        (node, ms) => node.customPut(key, value, ms),
-        recorded(writeOf({ op: 'SET', key, val: value })),
-      ),
-    cas: (key, expected, value, options) =>
-      ask(
-        options,
-        problemOf(key, expected, value),
-        (node, ms) => node.customCas(key, expected, value, ms),
-        recorded(writeOf({ op: 'ASSERT', key, val: expected }, { op: 'SET', key, val: value })),
-      ),
+    invoke,
+    ...keyCalls(invoke),
     status: (options) => ask(options, null, (node, ms) => node.customStatus(ms)),
     stallDisk(ms) {
       const isValid = typeof ms === 'number' && ms >= 0 && ms <= MAX_STALL_MS;

@@ -144,6 +144,9 @@ export type TabDevice = v.InferOutput<typeof DeviceSchema>;
 const Short = v.pipe(v.string(), v.maxLength(64));
 const CUSTOM_STATUS = {
   instance: Short,
+  // Tabs of 2.0.0 send neither.
+  workload: v.optional(v.nullable(Short), 'register'),
+  methods: v.optional(v.pipe(v.array(Short), v.maxLength(64), v.readonly()), ['get', 'put']),
   hasCas: v.boolean(),
   types: v.pipe(v.array(Short), v.maxLength(64), v.readonly()),
   error: v.nullable(v.pipe(v.string(), v.maxLength(MAX_PROBLEM_LENGTH))),
@@ -157,6 +160,7 @@ const AnswerSchema = v.nullable(
     v.object({ outcome: v.literal('ok'), session: Version }),
     v.object({ outcome: v.literal('ok'), ...CUSTOM_STATUS }),
     v.strictObject({ outcome: v.literal('ok') }),
+    v.object({ outcome: v.literal('ok'), result: v.unknown() }),
     v.object({ outcome: v.picklist(['failed', 'unknown']), reason: v.string(), code: v.string() }),
     v.object({ ok: v.literal(true), rttMs: v.number() }),
     v.object({ ok: v.literal(false), reason: v.string() }),

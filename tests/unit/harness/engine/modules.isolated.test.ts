@@ -40,7 +40,7 @@ const COMMON: TestName[] = [
 ];
 
 it.each(COMMON)('the example passes %s', async (name) => {
-  expect((await run(name, new ModuleCluster(REGISTER))).error).toBeUndefined();
+  expect((await run(name, await ModuleCluster.of(REGISTER))).error).toBeUndefined();
 });
 
 const CLASSIC = Object.entries(MISTAKES).map(([name, mistake]) => ({ name, ...mistake }));
@@ -75,7 +75,7 @@ describe.each([
 ])('with the voters %s', (voters, mistakes) => {
   it.each(mistakes)('$caughtBy catches $name, in any order of responses', async ({ text, caughtBy }) => {
     for (const seed of [1, 2, 3]) {
-      const { passed, verdict } = await run(caughtBy, new ModuleCluster(text, voters, seed));
+      const { passed, verdict } = await run(caughtBy, await ModuleCluster.of(text, voters, seed));
       expect([passed, verdict]).toEqual([false, 'not linearizable']);
     }
   });
@@ -84,11 +84,11 @@ describe.each([
 it.each<TestName>([...COMMON, 'state-machine'])('CASPaxos passes %s', async (name) => {
   let calls = 0;
   vi.spyOn(Math, 'random').mockImplementation(() => ((calls += 1) * 0.618_033) % 1);
-  expect((await run(name, new ModuleCluster(CASPAXOS))).error).toBeUndefined();
+  expect((await run(name, await ModuleCluster.of(CASPAXOS))).error).toBeUndefined();
 });
 
 it('a failure shows only the operations that contradict each other', async () => {
-  const { steps } = await run('partial-write', new ModuleCluster(MISTAKES['no write-back']?.text ?? ''));
+  const { steps } = await run('partial-write', await ModuleCluster.of(MISTAKES['no write-back']?.text ?? ''));
   expect(steps.slice(-4)).toEqual([
     expect.stringMatching(/^the shortest wrong part, on .*partial-store/),
     expect.stringMatching(/^ {2}0\.0 to \? ms +writer \d at A: put "of A", outcome unknown$/),
@@ -102,13 +102,13 @@ it.each<[TestName, RegExp]>([
   ['concurrent-writes', /"store" was dropped; then A read "of A", C read "of [AB]", B read/],
   ['durability', /disks of B, C were stalled, a write at B was not acknowledged$/],
 ])('%s reaches its situation with the example, and does not retry a hopeless write', async (name, step) => {
-  const { steps, durationMs } = await run(name, new ModuleCluster(REGISTER));
+  const { steps, durationMs } = await run(name, await ModuleCluster.of(REGISTER));
   expect(steps).toContainEqual(expect.stringMatching(step));
   expect(durationMs).toBeLessThan(4000);
 });
 
 it('the Fibonacci test needs cas, and catches one that is not atomic', async () => {
-  const without = await run('state-machine', new ModuleCluster(REGISTER));
+  const without = await run('state-machine', await ModuleCluster.of(REGISTER));
   expect([endOf(without), without.error]).toEqual(['inconclusive', expect.stringContaining('has no cas')]);
   const cas = `async cas(key, expected, value) {
     if ((await this.get(key)) !== expected) return false;
@@ -116,7 +116,7 @@ it('the Fibonacci test needs cas, and catches one that is not atomic', async () 
     return true;
   },`;
   const racy = edited(REGISTER, ['async get(key) {', `${cas} async get(key) {`]);
-  expect(await run('state-machine', new ModuleCluster(racy))).toMatchObject({
+  expect(await run('state-machine', await ModuleCluster.of(racy))).toMatchObject({
     error: expect.stringContaining('two clients appended at position 20') as unknown,
   });
 });
@@ -136,7 +136,7 @@ it('a read that outlasts its test does not blame the module for the deletion of 
       cas: (key, expected, value) => ask('cas', [expected, value]),
     };
   }`;
-  expect(await run('state-machine', new ModuleCluster(slowReads))).toMatchObject({
+  expect(await run('state-machine', await ModuleCluster.of(slowReads))).toMatchObject({
     inconclusive: true,
     verdict: 'linearizable',
     error: expect.stringContaining('a racing client could not read') as unknown,
@@ -144,7 +144,7 @@ it('a read that outlasts its test does not blame the module for the deletion of 
 });
 
 it('no two operations of the performance test compete for a key', async () => {
-  const cluster = new ModuleCluster(REGISTER);
+  const cluster = await ModuleCluster.of(REGISTER);
   const call = cluster.call.bind(cluster);
   const busy: unknown[] = [];
   let mostBusy = 0;
@@ -160,7 +160,7 @@ it('no two operations of the performance test compete for a key', async () => {
 });
 
 it('the performance test names a tab that cannot run its load', async () => {
-  const cluster = new ModuleCluster(REGISTER);
+  const cluster = await ModuleCluster.of(REGISTER);
   const call = cluster.call.bind(cluster);
   cluster.call = (member, method, args) =>
     member === 'B' && method === 'tests.agent'
@@ -173,7 +173,7 @@ it('the performance test names a tab that cannot run its load', async () => {
 });
 
 it('the performance test deletes its keys only after the loads of all tabs have ended', async () => {
-  const cluster = new ModuleCluster(REGISTER);
+  const cluster = await ModuleCluster.of(REGISTER);
   const call = cluster.call.bind(cluster);
   const written: unknown[] = [];
   cluster.call = (member, method, args) => {
@@ -188,7 +188,7 @@ it('the performance test deletes its keys only after the loads of all tabs have 
 });
 
 it('a test is inconclusive if new voters empty the state', async () => {
-  const cluster = new ModuleCluster(REGISTER);
+  const cluster = await ModuleCluster.of(REGISTER);
   setTimeout(() => cluster.configure('ABCD'), 500);
   expect(await run('partial-write', cluster)).toMatchObject({
     inconclusive: true,
@@ -198,14 +198,14 @@ it('a test is inconclusive if new voters empty the state', async () => {
 });
 
 it('a test is inconclusive if the voters change and then change back', async () => {
-  const cluster = new ModuleCluster(REGISTER);
+  const cluster = await ModuleCluster.of(REGISTER);
   setTimeout(() => cluster.configure('ABCD'), 500);
   setTimeout(() => cluster.configure('ABC'), 1000);
   expect(await run('nemesis', cluster, ['pause'])).toMatchObject({ inconclusive: true, verdict: null });
 });
 
 it('a test does not start while the tabs run different texts', async () => {
-  const cluster = new ModuleCluster(REGISTER);
+  const cluster = await ModuleCluster.of(REGISTER);
   cluster.start('B', 'algorithm/ffffffffffffffff/mine.js');
   expect(await run('read-after-write', cluster)).toMatchObject({
     inconclusive: true,
@@ -215,20 +215,25 @@ it('a test does not start while the tabs run different texts', async () => {
 });
 
 it('a test names an error that the module swallows, and one that prevents its start', async () => {
-  const swallowed = await run('read-after-write', new ModuleCluster(edited(REGISTER, [STORE, 'item.no.n'])));
+  const swallowed = await run(
+    'read-after-write',
+    await ModuleCluster.of(edited(REGISTER, [STORE, 'item.no.n'])),
+  );
   expect(endOf(swallowed)).toBe('inconclusive');
   expect(swallowed.steps).toContainEqual(expect.stringMatching(/^error in mine\.js:12:\d+: TypeError/));
-  const broken = await run('nemesis', new ModuleCluster('export default (node) => node.no.n;'));
+  const broken = await run('nemesis', await ModuleCluster.of('export default (node) => node.no.n;'));
   expect(broken.error).toMatch(/^The algorithm does not run at A: mine\.js:1:\d+: TypeError/);
   expect(broken.durationMs).toBeLessThan(1000);
 });
 
 it('the nemesis does not wipe a voter of a module', async () => {
-  expect((await run('nemesis', new ModuleCluster(REGISTER), ['wipe'])).error).toContain('not available here');
+  expect((await run('nemesis', await ModuleCluster.of(REGISTER), ['wipe'])).error).toContain(
+    'not available here',
+  );
 });
 
 it('durability does not crash a node whose data is only in memory', async () => {
-  const cluster = new ModuleCluster(REGISTER);
+  const cluster = await ModuleCluster.of(REGISTER);
   vi.spyOn(cluster, 'status').mockResolvedValue({ ...(await cluster.status()), isInMemory: true });
   const act = vi.spyOn(cluster, 'act');
   expect((await run('durability', cluster)).error).toContain('only in memory');

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { Expected, ModuleErrors } from '../../../../../src/harness/module/errors.ts';
-import { REGISTER } from '../../../../support/algorithms.ts';
-import { ModuleCluster } from '../../../../support/module-cluster.ts';
+import { Expected } from '../../../../src/harness/module/errors.ts';
+import { REGISTER } from '../../../support/algorithms.ts';
+import { ModuleCluster } from '../../../support/module-cluster.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -12,13 +12,13 @@ async function settled<T>(work: Promise<T>): Promise<T> {
 }
 
 /** A cluster whose `get` runs `body`, which is on line 3. `setup` is on line 2. */
-function clusterWith(body: string, setup = ''): ModuleCluster {
-  return new ModuleCluster(`export default async function start(node) {
+function clusterWith(body: string, setup = ''): Promise<ModuleCluster> {
+  return ModuleCluster.of(`export default async function start(node) {
     ${setup};
     return { put() {}, async get(key) { ${body} } };
   }`);
 }
-const read = (cluster: ModuleCluster, name = 'A') => settled(cluster.at(name).get('key', 1000));
+const read = (cluster: ModuleCluster, name = 'A') => settled(cluster.keysAt(name).get('key'));
 const heldBy = (cluster: ModuleCluster, name: string) => cluster.at(name).detail()?.held;
 
 it.each([
@@ -28,8 +28,8 @@ it.each([
   ['await node.call("B", "slow", 1, 70)', 'unknown', /within 70 ms/, 0],
   ['await Promise.any(["B", "C"].map((to) => node.call(to, "refuse")))', 'unknown', /^no$/, 0],
   ['key.a.b', 'unknown', /^mine\.js:3:\d+: TypeError: Cannot read/, 1],
-  ['throw "text"', 'unknown', /^mine\.js: threw text$/, 1],
-  ['return 1', 'unknown', /^mine\.js: TypeError: get must return a string or null, not number$/, 1],
+  ['throw "text"', 'unknown', /^mine\.js:3:\d+: threw text$/, 1],
+  ['return 1', 'unknown', /^mine\.js:3:\d+: TypeError: get must return a string or null, not 1$/, 1],
   ['await node.call("B", "throw")', 'unknown', /^mine\.js:2:\d+: TypeError: Cannot read/, 1],
   ['await node.call("B", "other")', 'unknown', /no handler for "other"/, 1],
   ['node.send("Z", "slow")', 'unknown', /^mine\.js:3:\d+: TypeError: there is no member "Z"$/, 1],
@@ -37,7 +37,7 @@ it.each([
   ['node.on("", () => {})', 'unknown', /a message type has 1 to 32/, 1],
   ['for (let n = 0; ; n += 1) node.on("t" + n, () => {})', 'unknown', /limit is 64 message types/, 1],
   ['node.send("B", "slow", { at: new Date() })', 'unknown', /"slow" is not JSON: .* type Date$/, 1],
-  ['node.send("B", "slow", [1n])', 'unknown', /:3:\d+: TypeError: .* type BigInt$/, 1],
+  ['node.send("B", "slow", [1n])', 'unknown', /:3:\d+: TypeError: .* a BigInt$/, 1],
   ['node.send("B", "slow", NaN)', 'unknown', /it contains NaN$/, 1],
   [
     'const a = []; a.push(a); node.send("B", "slow", a)',
@@ -55,7 +55,7 @@ it.each([
   ['node.storage.get(1)', 'unknown', /a storage key must be a string/, 1],
 ])('an operation that runs %s is %s, with a reason', async (body, outcome, reason, warnings) => {
   const handlers = `node.on('refuse', () => node.fail('no')); node.on('throw', (body) => body.a); node.on('slow', () => node.sleep(600))`;
-  const cluster = clusterWith(body, handlers);
+  const cluster = await clusterWith(body, handlers);
   await read(cluster);
   expect(await read(cluster)).toEqual({
     outcome,
@@ -66,19 +66,19 @@ it.each([
 });
 
 it('a misused call is reported even if the module ignores its rejection', async () => {
-  const cluster = clusterWith('await node.call("B", "x", new Map()).catch(() => {}); return null');
+  const cluster = await clusterWith('await node.call("B", "x", new Map()).catch(() => {}); return null');
   expect(await read(cluster)).toEqual({ outcome: 'ok', value: null });
   expect(cluster.at('A').detail()?.error).toMatch(/^mine\.js:3:\d+: TypeError: the message "x" is not JSON/);
 });
 
 it('a timeout or a sleep of Infinity does not end at once', async () => {
   const body = 'return Promise.race([node.call("B", "slow", 1, Infinity), node.sleep(Infinity)])';
-  const cluster = clusterWith(body, `node.on('slow', () => node.sleep(600).then(() => 'late'))`);
+  const cluster = await clusterWith(body, `node.on('slow', () => node.sleep(600).then(() => 'late'))`);
   expect(await read(cluster)).toEqual({ outcome: 'ok', value: 'late' });
 });
 
 it('a module without get and put does not start', async () => {
-  expect(await read(new ModuleCluster('export default () => ({ get() {} })'))).toMatchObject({
+  expect(await read(await ModuleCluster.of('export default () => ({ get() {} })'))).toMatchObject({
     outcome: 'failed',
     code: 'invalid',
     reason: expect.stringContaining('must return an object with the functions get and put') as unknown,
@@ -90,12 +90,12 @@ it('modules can call each other while they start, and a message waits for a late
     const ids = await Promise.all(node.members.map((to) => node.call(to, 'id')));
     if (node.id === 'B') await node.sleep(200);
     node.on('late', (body, from) => from + ids.join(''))`;
-  const cluster = clusterWith('return node.call("B", "late")', setup);
+  const cluster = await clusterWith('return node.call("B", "late")', setup);
   expect(await read(cluster, 'C')).toEqual({ outcome: 'ok', value: 'CABC' });
 });
 
 it('a message without a call gets no response', async () => {
-  const cluster = clusterWith(
+  const cluster = await clusterWith(
     'node.send("B", "note", 7); return null',
     "node.on('note', (n) => node.storage.set('n', n))",
   );
@@ -103,43 +103,49 @@ it('a message without a call gets no response', async () => {
   expect([heldBy(cluster, 'B'), cluster.sent.length]).toEqual([[{ key: 'n', value: '7' }], 1]);
 });
 
-it('a pause refuses operations, and holds messages, sleeps and storage completions', async () => {
+it('a pause refuses operations, and holds messages, timers and storage completions', async () => {
   const setup = `const seen = []; node.on('note', () => void seen.push('message'));
     node.sleep(50).then(() => seen.push('sleep'));
-    setTimeout(() => node.storage.set('k', 1).then(() => seen.push('stored')), 60);
-    setTimeout(() => node.send('B', 'note'), 70);
-    setTimeout(() => seen.push('resumed'), 1999)`;
-  const cluster = clusterWith('return seen.join()', setup);
+    setTimeout(() => seen.push('timeout'), 60);
+    const interval = self.setInterval(() => (seen.push('interval'), clearInterval(interval)), 65);
+    setTimeout(() => node.storage.set('k', 1).then(() => seen.push('stored')), 10);
+    if (node.id === 'A') setTimeout(() => node.send('B', 'note'), 70);
+    if (node.id === 'B') globalThis.seen = seen`;
+  const cluster = await clusterWith('return seen.join()', setup);
   await vi.advanceTimersByTimeAsync(10);
   cluster.at('B').setPaused(true);
   expect(await read(cluster, 'B')).toMatchObject({ outcome: 'failed', reason: 'This node is paused.' });
+  expect(Reflect.get(globalThis, 'seen')).toEqual([]);
   cluster.at('B').setPaused(false);
-  await vi.advanceTimersByTimeAsync(10);
+  await vi.advanceTimersByTimeAsync(0);
   const result = await read(cluster, 'B');
-  expect(result.outcome === 'ok' && result.value?.split(',')).toEqual([
-    'resumed',
-    ...Array.from({ length: 5 }, () => expect.stringMatching(/message|sleep|stored/) as unknown),
+  expect(result.outcome === 'ok' && result.value?.split(',').sort()).toEqual([
+    'interval',
+    'message',
+    'sleep',
+    'stored',
+    'timeout',
   ]);
 });
 
 it('a stalled write is lost in a crash, and stored if the stall ends first', async () => {
-  const cluster = new ModuleCluster(REGISTER, 'A');
+  const cluster = await ModuleCluster.of(REGISTER, 'A');
   cluster.at('A').stallDisk(3000);
-  expect(await settled(cluster.at('A').put('key', 'lost', 1000))).toMatchObject({ code: 'timed-out' });
+  expect(await settled(cluster.keysAt('A').put('key', 'lost'))).toMatchObject({ code: 'timed-out' });
   cluster.start('A');
   expect(await read(cluster)).toEqual({ outcome: 'ok', value: null });
   cluster.at('A').stallDisk(100);
-  expect(await settled(cluster.at('A').put('key', 'kept', 1000))).toMatchObject({ outcome: 'ok' });
+  expect(await settled(cluster.keysAt('A').put('key', 'kept'))).toMatchObject({ outcome: 'ok' });
   cluster.start('A');
   expect(await read(cluster)).toEqual({ outcome: 'ok', value: 'kept' });
 });
 
 it('a learner is a client, and only another set of voters starts empty', async () => {
-  const cluster = new ModuleCluster(REGISTER);
-  await settled(cluster.at('A').put('key', 'old', 1000));
+  const cluster = await ModuleCluster.of(REGISTER);
+  await settled(cluster.keysAt('A').put('key', 'old'));
   cluster.configure('ABC', 'D');
   expect([await read(cluster, 'D'), heldBy(cluster, 'D')]).toEqual([{ outcome: 'ok', value: 'old' }, []]);
-  const interrupted = cluster.at('A').get('key', 1000);
+  const interrupted = cluster.keysAt('A').get('key');
   cluster.configure('ABCD');
   expect(await interrupted).toMatchObject({ outcome: 'unknown', reason: 'The voters have changed.' });
   expect(await read(cluster, 'D')).toEqual({ outcome: 'ok', value: null });
@@ -150,24 +156,29 @@ it('a learner is a client, and only another set of voters starts empty', async (
 });
 
 it('a new learner does not restart the module', async () => {
-  const cluster = clusterWith('return String((reads += 1))', 'let reads = 0');
+  const cluster = await clusterWith('return String((reads += 1))', 'let reads = 0');
   await read(cluster);
   cluster.configure('ABC', 'D');
   expect(await read(cluster)).toEqual({ outcome: 'ok', value: '2' });
 });
 
-it('an uncaught error belongs to the module if it is expected, or was thrown there', () => {
-  const errors = new ModuleErrors('algorithm/0123abcd/mine.js', () => undefined);
-  const thrown = Object.assign(new Error('bug'), { stack: 'at get (algorithm/0123abcd/mine.js?1:3:5)' });
-  const candidates = [new Expected('timeout'), thrown, new Error('a bug in the lab')];
-  expect(candidates.map((error) => errors.isOwn(error))).toEqual([true, true, false]);
+it('an uncaught error belongs to the module unless its stack shows only other code', async () => {
+  const cluster = await clusterWith('return null', 'globalThis.thrown = new Error("bug")');
+  await read(cluster);
+  const candidates = [
+    new Expected('timeout'),
+    Reflect.get(globalThis, 'thrown'),
+    'text',
+    new Error('a bug in the lab'),
+  ];
+  expect(candidates.map((error) => cluster.at('A').errors.isOwn(error))).toEqual([true, true, true, false]);
 });
 
 it('the timers of an ended instance can neither send nor store', async () => {
   const setup = `if (node.members.length === 3) setTimeout(() => {
     node.send(node.id === 'A' ? 'B' : 'A', 'note'); node.storage.set('k', 1);
   }, 100)`;
-  const cluster = clusterWith('return null', setup);
+  const cluster = await clusterWith('return null', setup);
   await vi.advanceTimersByTimeAsync(10);
   cluster.configure('ABCD');
   await read(cluster);
@@ -177,7 +188,7 @@ it('the timers of an ended instance can neither send nor store', async () => {
 });
 
 it('a member ignores another text of the module, and says so once', async () => {
-  const cluster = new ModuleCluster(REGISTER, 'AB');
+  const cluster = await ModuleCluster.of(REGISTER, 'AB');
   cluster.start('A', 'algorithm/ffffffffffffffff/mine.js');
   await read(cluster);
   expect(await read(cluster)).toMatchObject({ outcome: 'unknown', code: 'timed-out' });
@@ -187,7 +198,7 @@ it('a member ignores another text of the module, and says so once', async () => 
 it('a member reports its newest values, shortened', async () => {
   const body = `for (let n = 0; n <= 16; n += 1) node.storage.set('k' + n, n);
     await node.storage.set('k1', 'a'.repeat(117) + '😀😀'); return null`;
-  const cluster = clusterWith(body, "node.on('note', () => {})");
+  const cluster = await clusterWith(body, "node.on('note', () => {})");
   await read(cluster);
   const detail = cluster.at('A').detail();
   expect(detail).toMatchObject({
@@ -205,13 +216,15 @@ it('a member reports its newest values, shortened', async () => {
 });
 
 it('cas fails if the module has none, and its result must be a boolean', async () => {
-  const swap = (cas: string) =>
-    settled(
-      new ModuleCluster(`export default () => ({ get() {}, put() {}, ${cas} })`)
-        .at('A')
-        .cas('k', 'a', 'b', 100),
-    );
-  expect(await swap('')).toEqual({ outcome: 'failed', code: 'invalid', reason: 'mine.js has no cas.' });
+  const swap = async (cas: string) => {
+    const cluster = await ModuleCluster.of(`export default () => ({ get() {}, put() {}, ${cas} })`);
+    return settled(cluster.keysAt('A').cas('k', 'a', 'b'));
+  };
+  expect(await swap('')).toEqual({
+    outcome: 'failed',
+    code: 'invalid',
+    reason: 'The module has no cas, only get, put.',
+  });
   expect(await swap('cas: (k, expected) => expected === "a"')).toMatchObject({ outcome: 'ok' });
   expect(await swap('cas: () => false')).toMatchObject({ outcome: 'failed', code: 'assertion' });
   expect(await swap('cas() {}')).toMatchObject({ outcome: 'unknown', code: 'algorithm' });
