@@ -777,8 +777,11 @@ describe('the test panel', () => {
     await expect.poll(lastCall).toEqual({ name: 'tests.run', args: ['nemesis', options] });
   });
 
-  test('Run all runs each test, and stops at one that does not pass', async () => {
+  test('Run all runs each test, and stops only at one that fails', async () => {
     const run = vi.spyOn(controller.api.tests, 'run').mockResolvedValue(testReport());
+    await button('Run all').click();
+    expect(run).toHaveBeenCalledTimes(20);
+    run.mockClear().mockResolvedValue(testReport({ passed: false, inconclusive: true }));
     await button('Run all').click();
     expect(run).toHaveBeenCalledTimes(20);
     run.mockClear().mockResolvedValue(testReport({ passed: false }));

@@ -10,8 +10,9 @@ import { countOf, endOf } from '../../harness/engine/report.ts';
 import { runTest } from '../../harness/engine/runner.ts';
 import { findTest, SCENARIOS, TESTS } from '../../harness/engine/catalog.ts';
 import { FAULT_KINDS } from '../../harness/engine/tests/faults.ts';
+import { PROGRESS_LIMIT_MS } from '../../harness/workloads/clients.ts';
 import { shellOption } from '../../shared/text/shell.mjs';
-import { DRIVEN_ACTIONS, DrivenCluster } from '../drive/driven-cluster.ts';
+import { DRIVEN_ACTIONS, DrivenCluster, ModuleHangs } from '../drive/driven-cluster.ts';
 import { startServer, type RunningServer } from '../serve/http.ts';
 import { whyNoAlgorithm } from '../serve/algorithm-file.ts';
 import { readConfig } from '../serve/services.ts';
@@ -46,8 +47,8 @@ Each run first removes the previous run's node files.
 
 WebRTC needs a network interface besides loopback (${HOME.doc('testing/consistency-tests.md')}).
 
-Exit status: 0 all tests passed; 1 a test failed or was inconclusive, the cluster did not form, or Playwright
-or the browser is missing; 2 bad usage; 130 interrupted.`;
+Exit status: 0 all tests passed; 1 a test failed, or your algorithm hangs; 2 no verdict (a test was inconclusive,
+the cluster did not form, Playwright or the browser is missing, or bad usage); 130 interrupted.`;
 
 function commandOf(assets: ToolAssets) {
   return toolCommand('client', DESCRIPTION, NOTES)
@@ -64,7 +65,7 @@ function commandOf(assets: ToolAssets) {
     )
     .option(
       '--test <name>',
-      'run only this test; may be repeated (default: all tests that the tabs can run, until one finds a safety violation or your own algorithm does not pass one)',
+      'run only this test; may be repeated (default: all tests that the tabs can run, until one finds a safety violation or fails your own algorithm)',
       repeated(String),
     )
     .option(
@@ -81,6 +82,12 @@ function commandOf(assets: ToolAssets) {
       '--fault <kind>',
       `a kind of fault for the nemesis; may be repeated (default: all): ${FAULTS.join(', ')}`,
       repeated(oneOf(FAULTS)),
+    )
+    .option(
+      '--progress-limit <seconds>',
+      'how long your algorithm may take wherever it must make progress',
+      integer(1, 3600),
+      PROGRESS_LIMIT_MS / 1000,
     )
     .addOption(
       new Option(
@@ -99,6 +106,7 @@ const ENDS = {
   cancelled: 'cancelled',
 } as const;
 
+const NO_VERDICT = 2;
 const RESPONSE_TIMEOUT_MS = 10_000;
 
 const interrupt = new AbortController();
@@ -114,7 +122,7 @@ export async function runClient(assets: ToolAssets): Promise<void> {
     });
   // SIGHUP means that the terminal has closed. Exit explicitly, so that the exit handler kills the browser.
   process.on('SIGHUP', () => process.exit(129));
-  process.exitCode = await exitStatusOf('client', () => main(assets));
+  process.exitCode = await exitStatusOf('client', () => main(assets), NO_VERDICT);
 }
 
 interface Options {
@@ -131,6 +139,7 @@ interface Options {
   readonly durationMs: number;
   /** The kinds of fault to inject. An empty list selects all kinds. */
   readonly faults: readonly string[];
+  readonly progressLimitMs: number;
   readonly config: string | undefined;
   readonly logDir: string;
   readonly json: boolean;
@@ -159,6 +168,7 @@ async function main(assets: ToolAssets): Promise<number> {
     seed: flags.seed ?? Math.floor(Math.random() * 1_000_000),
     durationMs: flags.duration,
     faults: flags.fault ?? [],
+    progressLimitMs: 1000 * flags.progressLimit,
     config,
     logDir: flags.logDir,
   });
@@ -277,7 +287,12 @@ async function run(assets: ToolAssets, options: Options): Promise<number> {
     for (const { name, text } of recordings) log.writeRecording(name, text);
     if (!options.json) summarize(reports);
     if (interrupt.signal.aborted) return 130;
-    return !cluster.hang.aborted && reports.every(({ passed }) => passed) ? 0 : 1;
+    if (cluster.hang.aborted || reports.some((report) => endOf(report) === 'failed')) return 1;
+    return reports.every(({ passed }) => passed) ? 0 : NO_VERDICT;
+  } catch (error) {
+    if (!(error instanceof ModuleHangs)) throw error;
+    printError(error.message);
+    return 1;
   } finally {
     await cluster?.close();
     await server?.close();
@@ -327,7 +342,7 @@ async function runAll(
     }
     const report = await runOne(options, cluster, planned, `test ${at + 1} of ${plan.length}`);
     reports.push(report);
-    if (!isDefault || report.passed || at + 1 === plan.length) continue;
+    if (!isDefault || endOf(report) !== 'failed' || at + 1 === plan.length) continue;
     if (!isBuiltIn(planned.algorithm)) {
       printError('Skipping the remaining tests. Choose others with --test.');
       break;
@@ -357,7 +372,7 @@ async function runOne(
   planned: Planned,
   place: string,
 ): Promise<TestReport> {
-  const { tabs, servers, seed, durationMs, faults, json, logDir } = options;
+  const { tabs, servers, seed, durationMs, faults, progressLimitMs, json, logDir } = options;
   const { test, algorithm } = planned;
   const tell = json ? printError : print;
   const progress = new ProgressLine();
@@ -365,7 +380,7 @@ async function runOne(
   const { report, history } = await runTest(
     // Wait for all configured voters, because a test needs fewer, and would start while the rest are still learners.
     { name: test.name, voters: tabs < servers.length ? test.voters : servers.length },
-    { algorithm, seed, durationMs, faults },
+    { algorithm, seed, durationMs, faults, progressLimitMs },
     {
       port: cluster,
       actions: DRIVEN_ACTIONS,
@@ -396,7 +411,7 @@ async function runOne(
 
 /** The command that repeats a test. */
 function repeating(
-  { url, config, module, tabs, seed, durationMs, faults }: Options,
+  { url, config, module, tabs, seed, durationMs, faults, progressLimitMs }: Options,
   { test, algorithm }: Planned,
 ): string {
   const args = [
@@ -406,6 +421,7 @@ function repeating(
     ...(test.name === 'nemesis'
       ? [`--duration ${durationMs / 1000}s`, ...faults.map((kind) => `--fault ${kind}`)]
       : []),
+    ...(progressLimitMs === PROGRESS_LIMIT_MS ? [] : [`--progress-limit ${progressLimitMs / 1000}`]),
   ];
   return HOME.command('client', args.join(' '));
 }

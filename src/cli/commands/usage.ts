@@ -21,13 +21,17 @@ process.stdout.on('error', (error: NodeJS.ErrnoException) => {
 });
 
 /** Runs a command and returns its exit status. If it fails, prints the reason to standard error. */
-export async function exitStatusOf(command: string, main: () => Promise<number>): Promise<number> {
+export async function exitStatusOf(
+  command: string,
+  main: () => Promise<number>,
+  errorStatus = 1,
+): Promise<number> {
   try {
     return await main();
   } catch (error) {
     if (reportUsageError(error, HOME.command(command, '--help'))) return USAGE_STATUS;
     // Playwright colors its errors.
     printError(stripVTControlCharacters(messageOf(error)));
-    return 1;
+    return errorStatus;
   }
 }

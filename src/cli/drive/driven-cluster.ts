@@ -24,6 +24,8 @@ export const DRIVEN_ACTIONS: readonly MemberAction[] = [
   ...(['reload', 'freeze', 'thaw', 'kill-tab', 'open-tab', 'kill-browser'] as const),
 ];
 
+export class ModuleHangs extends Error {}
+
 export interface DrivenOptions {
   readonly executablePath: string;
   readonly url: string;
@@ -83,7 +85,7 @@ export class DrivenCluster implements ClusterPort {
     const cluster = new DrivenCluster(options, profile, browser);
     try {
       await Promise.race([cluster.#openAll(options.tabs), once(cluster.hang, 'abort')]);
-      if (cluster.hang.aborted) throw new Error('The cluster did not form, because a node hangs.');
+      if (cluster.hang.aborted) throw new ModuleHangs('The cluster did not form, because a node hangs.');
     } catch (error) {
       await cluster.close();
       throw error;

@@ -18,6 +18,11 @@ export interface RetryPolicy {
   readonly totalMs: number;
   /** The initial and maximum delays for exponential backoff. */
   readonly backoffMs: readonly [number, number];
+  /**
+   * For a user's module, whose speed is unknown. An attempt that times out doubles `attemptMs`, and a write with an
+   * unknown outcome is made again, as a new operation of the history.
+   */
+  readonly insists?: true;
 }
 
 export const DEFAULT_RETRY_POLICY: RetryPolicy = { attemptMs: 2000, totalMs: 30_000, backoffMs: [20, 500] };
@@ -48,6 +53,8 @@ const NOBODY: Failure = { outcome: 'failed', code: 'unreachable', reason: 'No me
 interface Attempts {
   readonly tries: Try[];
   digest: (() => number) | null;
+  /** Ends the write as unknown, and records another. */
+  again(): void;
 }
 
 type Attempt<R> = (endpoint: Endpoint, timeoutMs: number) => Promise<R | Failure>;
@@ -60,6 +67,8 @@ export class TestClient {
   /** Counts all finished operations. `completed` counts the successful ones. */
   ended = 0;
   completed = 0;
+  /** Whether a write was made twice, so that the first may still take effect. */
+  hasRepeated = false;
   #retryPolicy: RetryPolicy;
   readonly #recorder: Recorder;
   #session: ClientSession | null = null;
@@ -117,7 +126,7 @@ export class TestClient {
     return this.#write({ f: 'cas', key, value: [expected, value] }, async (attempts) =>
       hasLog(this.parts.algorithm)
         ? this.#transact(instructions, attempts)
-        : this.#try(false, swap, attempts.tries),
+        : this.#try(false, swap, attempts),
     );
   }
 
@@ -140,16 +149,24 @@ export class TestClient {
     run: (attempts: Attempts) => Promise<WriteResult>,
   ): Promise<WriteResult> {
     const recorder = this.#recorder;
-    const call = recorder.record('invoke', asked);
-    const attempts: Attempts = { tries: [], digest: null };
+    let call = recorder.record('invoke', asked);
+    const leaveOpen = (): void => {
+      recorder.fail(asked, 'unknown');
+      const { tries, digest } = attempts;
+      this.parts.openWrites?.push({ call, tries: tries.splice(0), digest: digest?.() ?? null });
+    };
+    const again = (): void => {
+      this.hasRepeated = true;
+      leaveOpen();
+      call = recorder.record('invoke', asked);
+    };
+    const attempts: Attempts = { tries: [], digest: null, again };
     const result = await run(attempts);
     const isOther = result.outcome === 'failed' && result.code === 'assertion';
     if (isOther) recorder.record('ok', asked, { applied: false });
     else if (result.outcome === 'ok') recorder.record('ok', asked);
+    else if (result.outcome === 'unknown') leaveOpen();
     else recorder.fail(asked, result.outcome);
-    const { tries, digest } = attempts;
-    if (result.outcome === 'unknown')
-      this.parts.openWrites?.push({ call, tries, digest: digest?.() ?? null });
     return this.#ended(result);
   }
 
@@ -173,7 +190,7 @@ export class TestClient {
     const result = await this.#try<WriteResult>(
       true,
       ({ raft }, timeoutMs) => raft.transact([...instructions], { timeoutMs, session: place }),
-      attempts?.tries,
+      attempts,
     );
     session.end(place);
     // The session and its deduplication state have expired. The next write opens a new one.
@@ -185,7 +202,7 @@ export class TestClient {
     const result = await this.#try(
       true,
       ({ raft }, timeoutMs) => raft.openSession({ timeoutMs }),
-      [],
+      undefined,
       retryPolicy,
     );
     return result.outcome === 'ok' ? new ClientSession(result.session) : null;
@@ -199,38 +216,39 @@ export class TestClient {
     algorithm: RegisterAlgorithm,
     key: string,
     value: string | null,
-    { tries }: Attempts,
+    attempts: Attempts,
   ): Promise<WriteResult> {
     return this.#try<WriteResult>(
       false,
       (endpoint, timeoutMs) => endpoint[algorithm].put(key, value, { timeoutMs }),
-      tries,
+      attempts,
     );
   }
 
-  /** `isRepeatable` allows a retry after an unknown outcome. Every attempt is appended to `tries`. */
+  /** `isRepeatable` allows a retry after an unknown outcome. Every attempt is appended to `attempts`. */
   async #try<R extends { outcome: string }>(
     isRepeatable: boolean,
     ask: Attempt<R>,
-    tries: Try[] = [],
-    { attemptMs, totalMs, backoffMs } = this.#retryPolicy,
+    attempts?: Attempts,
+    { attemptMs, totalMs, backoffMs, insists } = this.#retryPolicy,
   ): Promise<Exclude<R, Failure> | Failure> {
     const { port, random, signal } = this.parts;
     const [firstPauseMs, longestPauseMs] = backoffMs;
     const deadline = performance.now() + totalMs;
     let pauseMs = firstPauseMs;
+    let timeoutMs = attemptMs;
     let isUncertain = false;
     for (;;) {
       const member = this.#choose();
       const from = performance.now();
-      const result = member === null ? NOBODY : await ask(endpointOf(port, member), attemptMs);
-      if (member !== null) tries.push({ member, from, to: performance.now() });
+      const result = member === null ? NOBODY : await ask(endpointOf(port, member), timeoutMs);
+      if (member !== null) attempts?.tries.push({ member, from, to: performance.now() });
       if (isOk<R>(result)) return result;
       const failure = result as Failure;
       isUncertain ||= failure.outcome === 'unknown';
       const isOver =
         FINAL_CODES.includes(failure.code) ||
-        (isUncertain && !isRepeatable) ||
+        (isUncertain && !isRepeatable && insists !== true) ||
         signal.aborted ||
         performance.now() + pauseMs >= deadline;
       if (isOver) {
@@ -244,6 +262,8 @@ export class TestClient {
           reason: `${failure.reason} (This was the last attempt. The outcome of an earlier attempt is unknown.)`,
         };
       }
+      if (insists === true && failure.code === 'timed-out') timeoutMs *= 2;
+      if (insists === true && failure.outcome === 'unknown') attempts?.again();
       if (member !== null) this.#avoidedUntil.set(member, performance.now() + AVOIDED_MS);
       await sleep(systemClock, pauseMs * (0.5 + nextFraction(random) / 2));
       pauseMs = Math.min(2 * pauseMs, longestPauseMs);

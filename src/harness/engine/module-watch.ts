@@ -1,22 +1,20 @@
 import type { Failure } from '../../shared/base/results.ts';
 import type { CustomStatus } from '../cluster/api.ts';
 import { unreached } from '../cluster/endpoint.ts';
-import { STEP_MS } from '../cluster/script-driver.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import type { ModuleAtStart, TestRun } from './test-run.ts';
+import type { TestRun } from './test-run.ts';
 
 const STATUS_TIMEOUT_MS = 3000;
 const POLL_MS = 100;
 
 /** Waits until every member runs the same instance of the user's module, and returns its status. */
-export async function untilModuleRuns(run: TestRun): Promise<ModuleAtStart> {
-  const epoch = await epochOf(run);
-  const deadline = performance.now() + STEP_MS;
+export async function untilModuleRuns(run: TestRun): Promise<CustomStatus> {
+  const deadline = performance.now() + run.options.progressLimitMs;
   for (;;) {
     const statuses = await statusesOf(run);
     const [first] = statuses.values();
     const instances = new Set([...statuses.values()].map((one) => one.outcome === 'ok' && one.instance));
-    if (first?.outcome === 'ok' && instances.size === 1) return { ...first, epoch };
+    if (first?.outcome === 'ok' && instances.size === 1) return first;
     const isInTime = performance.now() < deadline;
     for (const [member, status] of statuses)
       if (status.outcome !== 'ok')
@@ -37,18 +35,27 @@ export interface ModuleReview {
   readonly errors: readonly string[];
 }
 
-export async function reviewModule(run: TestRun, before: ModuleAtStart): Promise<ModuleReview> {
-  const statuses = [...(await statusesOf(run)).values()].filter((status) => status.outcome === 'ok');
-  // A tab whose node is down has no epoch to compare.
-  const epoch = await epochOf(run).catch(() => 0);
-  return {
-    isReplaced: epoch > before.epoch || statuses.some(({ instance }) => instance !== before.instance),
-    errors: [...new Set(statuses.flatMap(({ error }) => error ?? []))],
+/** Watches the voters until the run ends, because the instance does not show a change that was undone. */
+export function watchModule(run: TestRun, before: CustomStatus): () => Promise<ModuleReview> {
+  const { voters } = run;
+  let haveChanged = false;
+  const watch = async (): Promise<void> => {
+    while (!run.signal.aborted) {
+      // A tab whose node is down or starting knows no members.
+      const { members } = await run.status().catch(() => ({ members: [] }));
+      const now = members.filter(({ kind }) => kind === 'voter').map(({ name }) => name);
+      haveChanged ||= now.length > 0 && now.join() !== voters.join();
+      await run.nap(POLL_MS);
+    }
   };
-}
-
-async function epochOf(run: TestRun): Promise<number> {
-  return (await run.status()).registers.epoch;
+  void watch();
+  return async () => {
+    const statuses = [...(await statusesOf(run)).values()].filter((status) => status.outcome === 'ok');
+    return {
+      isReplaced: haveChanged || statuses.some(({ instance }) => instance !== before.instance),
+      errors: [...new Set(statuses.flatMap(({ error }) => error ?? []))],
+    };
+  };
 }
 
 async function statusesOf(run: TestRun): Promise<Map<string, CustomStatus | Failure>> {

@@ -43,7 +43,7 @@ export interface TestReport {
   obstacles?: TestObstacle[];
   /** The number of operations checked, including library calls. Absent if none were checked. */
   checked?: number;
-  /** The number of trace events checked against Raft's invariants, or 0 if tracing is off. */
+  /** The number of trace events checked against Raft's invariants, or 0 if tracing is off. Absent for your module. */
   traceEvents?: number;
   /** Absent if the test found no violations. */
   violations?: TestViolation[];

@@ -18,7 +18,7 @@ import {
   type TestRunDeps,
 } from './test-run.ts';
 import type { TestName } from './catalog.ts';
-import { reviewModule, untilModuleRuns } from './module-watch.ts';
+import { untilModuleRuns, watchModule, type ModuleReview } from './module-watch.ts';
 import { sleep, systemClock } from '../../shared/base/clock.ts';
 import { WatchedPort } from './watched-port.ts';
 import {
@@ -105,9 +105,14 @@ export async function runTest(
   });
   const eventsBefore = deps.traces?.eventCount ?? 0;
   const watching = failureOf(() => watch(port, deps, ending));
+  const isModule = !isBuiltIn(options.algorithm);
+  let review: (() => Promise<ModuleReview>) | undefined;
   const thrown = await failureOf(async () => {
     await run.settle(voters);
-    if (!isBuiltIn(options.algorithm)) run.module = await untilModuleRuns(run);
+    if (isModule) {
+      run.module = await untilModuleRuns(run);
+      review = watchModule(run, run.module);
+    }
     await run.readTraces();
     // Reading traces would distort the performance test's measurements, so its traces are only checked at the end.
     if (name !== 'performance') void followTraces(run);
@@ -125,19 +130,20 @@ export async function runTest(
   const openWrites = [...run.openWrites];
   run.progress(0, 'healing the faults, and deleting the test’s keys');
   const uncleaned = await failureOf(() => run.cleanUp());
-  const mixed = await whyMixed(run, obstacles);
+  const mixed = whyMixed(run, obstacles, await review?.());
   run.progress(0, 'checking the history');
   const check = isCancelled || mixed !== null || history.length === 0 ? null : judge(run, history);
   const traceEvents = (deps.traces?.eventCount ?? 0) - eventsBefore;
   const violated = (deps.traces?.takeViolations() ?? []).map((violation) => new PropertyViolated(violation));
-  if (deps.traces !== undefined) run.step(describeTraces(traceEvents, violated, unread));
+  if (deps.traces !== undefined && !isModule) run.step(describeTraces(traceEvents, violated, unread));
+  const ofRaft = isModule
+    ? violated.map(({ message }) => new Inconclusive(`The built-in Raft has failed. ${message}`))
+    : violated;
   const judged = errorOf(check, options.algorithm, thrown);
   const errors =
     mixed !== null
       ? [new Inconclusive(mixed)]
-      : [...violated, thrown, judged, run.sideFailure, uncleaned, unwatched].filter(
-          (error) => error !== null,
-        );
+      : [...ofRaft, thrown, judged, run.sideFailure, uncleaned, unwatched].filter((error) => error !== null);
   const report: TestReport = {
     name,
     algorithm: options.algorithm,
@@ -148,7 +154,7 @@ export async function runTest(
     durationMs: performance.now() - start,
     steps,
     seed: options.seed,
-    traceEvents,
+    ...(!isModule && { traceEvents }),
     completed: run.completed,
     verdict: check?.verdict ?? null,
     faults: run.faults,
@@ -163,10 +169,10 @@ export async function runTest(
  * Explains why the history mixes two clusters, or two instances of a user's module, and so cannot be checked. Returns
  * null if it does not. Also reports the module's errors.
  */
-async function whyMixed(run: TestRun, obstacles: readonly TestObstacle[]): Promise<string | null> {
+function whyMixed(run: TestRun, obstacles: readonly TestObstacle[], review?: ModuleReview): string | null {
   if (obstacles.some(({ kind }) => kind === 'replaced')) return describeObstacles(obstacles);
-  if (run.module === null) return null;
-  const { isReplaced, errors } = await reviewModule(run, run.module);
+  if (review === undefined) return null;
+  const { isReplaced, errors } = review;
   for (const error of errors) run.step(`error in ${error}`);
   return isReplaced
     ? 'The module was edited or the voters changed during the run, which emptied its state.'

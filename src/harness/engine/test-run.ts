@@ -20,13 +20,9 @@ import type { Algorithm } from '../cluster/api.ts';
 import type { OpenWrite } from './open-write.ts';
 import { Inconclusive, ScriptDriver, STEP_MS } from '../cluster/script-driver.ts';
 import { sleep, systemClock } from '../../shared/base/clock.ts';
+import { isBuiltIn } from '../cluster/algorithms.ts';
 import { RULE_PREFIX } from './catalog.ts';
 import type { TraceMonitor } from './trace-monitor.ts';
-
-export interface ModuleAtStart extends CustomStatus {
-  /** ABD's epoch, which rises with each set of voters. Unlike the instance, it also shows a change that was undone. */
-  readonly epoch: number;
-}
 
 /** The cluster has broken a guarantee. */
 export class TestFailure extends Error {}
@@ -49,6 +45,8 @@ export interface TestOptions {
   readonly durationMs: number;
   /** The kinds of faults that the nemesis injects. An empty list selects all supported kinds. */
   readonly faults: readonly string[];
+  /** How long a user's module may take wherever it must make progress. */
+  readonly progressLimitMs: number;
 }
 
 export interface TestProgress {
@@ -75,10 +73,10 @@ export interface TestRunDeps {
   onRepaired?(): void;
 }
 
+type Counts = Pick<TestClient, 'ended' | 'completed'> & { readonly hasRepeated?: boolean };
+
 const SETTLE_TIMEOUT_MS = 120_000;
 const POLL_MS = 100;
-/** How long a client of a user's module retries. A new module is more often broken than slow. */
-const MODULE_TIMEOUT_MS = 10_000;
 /** The deadline of one read of the traces. An overloaded machine may record events faster than it can read them. */
 const TRACE_READ_MS = 30_000;
 const TRACE_POLL_MS = 25;
@@ -97,10 +95,10 @@ export class TestRun extends ScriptDriver<void> {
   members: readonly string[] = [];
   voters: readonly string[] = [];
   /** The user's module at the start of the run. Null for a built-in algorithm. */
-  module: ModuleAtStart | null = null;
+  module: CustomStatus | null = null;
   /** The first failure of `checkInBackground`. */
   sideFailure: TestFailure | null = null;
-  readonly #clients: Pick<TestClient, 'ended' | 'completed'>[] = [];
+  readonly #clients: Counts[] = [];
   /**
    * A random string included in every key, so that a run never reads another run's writes. It must start with a digit
    * for `scriptOf` to recognize the keys.
@@ -135,7 +133,7 @@ export class TestRun extends ScriptDriver<void> {
   }
 
   /** Counts operations that a tab has made for this test. */
-  addOperations(counts: Pick<TestClient, 'ended' | 'completed'>): void {
+  addOperations(counts: Counts): void {
     this.#clients.push(counts);
   }
 
@@ -166,9 +164,10 @@ export class TestRun extends ScriptDriver<void> {
   /** Creates a client that sends requests to the members in `options.at`, or by default to any open member. */
   client(
     name: string,
-    options: { at?: readonly string[]; retryPolicy?: Partial<RetryPolicy> } = {},
+    options: { at?: readonly string[]; retryPolicy?: Partial<RetryPolicy> | undefined } = {},
   ): TestClient {
-    const { at, retryPolicy = {} } = options;
+    const ofModule = { totalMs: this.options.progressLimitMs, insists: true } as const;
+    const { at, retryPolicy = this.module === null ? {} : ofModule } = options;
     const client = new TestClient({
       name,
       algorithm: this.options.algorithm,
@@ -178,14 +177,14 @@ export class TestRun extends ScriptDriver<void> {
       history: this.history,
       openWrites: this.openWrites,
       signal: this.signal,
-      retryPolicy: { ...(this.module !== null && { totalMs: MODULE_TIMEOUT_MS }), ...retryPolicy },
+      retryPolicy,
     });
     this.#clients.push(client);
     return client;
   }
 
   /** Creates a client of one member, under a name that no other client has. */
-  newClient(role: string, member: string, retryPolicy: Partial<RetryPolicy> = {}): TestClient {
+  newClient(role: string, member: string, retryPolicy?: Partial<RetryPolicy>): TestClient {
     return this.client(`${role} ${this.#clients.length + 1} at ${member}`, { at: [member], retryPolicy });
   }
 
@@ -195,9 +194,13 @@ export class TestRun extends ScriptDriver<void> {
     return choice;
   }
 
-  /** Asserts that a response is correct. A wrong response fails the test, whatever faults are active. */
-  expect(holds: boolean, claim: string): asserts holds {
-    if (!holds) throw new TestFailure(claim);
+  /**
+   * Asserts that a response is correct. A wrong response fails the test, whatever faults are active. Once a write has
+   * been repeated, its first copy may explain another response, so only the checker judges.
+   */
+  expect(holds: boolean, claim: string): void {
+    if (!holds && !this.#clients.some(({ hasRepeated }) => hasRepeated === true))
+      throw new TestFailure(claim);
     this.checkCancelled();
   }
 
@@ -271,13 +274,17 @@ export class TestRun extends ScriptDriver<void> {
     }
     this.members = status.members.filter(({ reachable }) => reachable).map(({ name }) => name);
     this.voters = status.members.filter(({ kind }) => kind === 'voter').map(({ name }) => name);
-    return unsettled(status, voters);
+    const missing = unsettled(status, voters);
+    return missing === null || isBuiltIn(this.options.algorithm)
+      ? missing
+      : `in the built-in Raft and ABD, ${missing}`;
   }
 
   async status(): Promise<Status> {
     return this.deps.port.status();
   }
 
+  /** The member at which the nemesis aims. */
   async leader(): Promise<string | null> {
     return (await this.deps.port.status()).leader;
   }

@@ -6,6 +6,7 @@ import { runsOf } from './report.ts';
 import type { TestResult } from '../../harness/engine/runner.ts';
 import type { TestOptions, TestProgress } from '../../harness/engine/test-run.ts';
 import { findTest, TESTS, type TestName } from '../../harness/engine/catalog.ts';
+import { PROGRESS_LIMIT_MS } from '../../harness/workloads/clients.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { pageTimeOf } from '../model/page-time.ts';
 import type { TestView } from '../model/view.ts';
@@ -254,7 +255,7 @@ export class Tests {
   }
 }
 
-function startOf(name: string, options: TestOptions): TestView {
+function startOf(name: string, options: Omit<Run, 'name'>): TestView {
   return {
     name,
     ...options,
@@ -275,17 +276,23 @@ function startOf(name: string, options: TestOptions): TestView {
 /** Validates the options and fills in defaults. Throws a `TypeError` for an invalid option. */
 function checkOptions(options: TestRunOptions, algorithm: TestOptions['algorithm']): TestOptions {
   const { seed = Math.floor(Math.random() * 1_000_000), durationMs = DEFAULT_DURATION_MS } = options;
-  const { faults = [] } = options;
+  const { faults = [], progressLimitMs = PROGRESS_LIMIT_MS } = options;
   if (!Number.isSafeInteger(seed) || seed < 0) throw new TypeError('seed: expected a non-negative integer');
-  if (!(durationMs >= 1000 && durationMs <= MAX_DURATION_MS))
-    throw new TypeError(`durationMs: expected a number from 1000 to ${MAX_DURATION_MS}`);
+  for (const [name, ms] of Object.entries({ durationMs, progressLimitMs }))
+    if (!(ms >= 1000 && ms <= MAX_DURATION_MS))
+      throw new TypeError(`${name}: expected a number from 1000 to ${MAX_DURATION_MS}`);
   if (!Array.isArray(faults) || !faults.every((name) => typeof name === 'string'))
     throw new TypeError('faults: expected a list of kinds');
-  return { algorithm, seed, durationMs, faults };
+  return { algorithm, seed, durationMs, faults, progressLimitMs };
 }
 
 /** The report for a test that was interrupted or whose worker failed. */
-function broken(name: string, { algorithm, seed }: TestOptions, steps: string[], error: string): TestReport {
+function broken(
+  name: string,
+  { algorithm, seed }: Omit<Run, 'name'>,
+  steps: string[],
+  error: string,
+): TestReport {
   return {
     name,
     algorithm,

@@ -54,6 +54,8 @@ export interface TestRunOptions {
   durationMs?: number;
   /** The kinds of faults that the nemesis test injects. Defaults to all that a tab can cause. */
   faults?: string[];
+  /** How long your module may take wherever it must make progress. Defaults to 60,000. */
+  progressLimitMs?: number;
 }
 
 /** The result of `check.finish`. */

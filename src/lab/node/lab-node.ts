@@ -360,7 +360,9 @@ class Plug extends InstrumentPlug {
 
   #onEvent(event: DriverEvent): void {
     if (event.kind === 'snapshot') for (const check of this.awaitingSnapshot) check();
-    const notice = describeEvent(event, (id) => (id === this.parts.memberId ? 'This tab' : this.#nameOf(id)));
+    const { memberId, config } = this.parts;
+    const nameOf = (id: MemberId): string | null => (id === memberId ? 'This tab' : this.#nameOf(id));
+    const notice = describeEvent(event, nameOf, config.algorithm !== undefined);
     if (notice !== null) this.parts.onNotice(notice);
   }
 

@@ -7,14 +7,18 @@ import type { NodeNotice } from '../../node/contract/contract.ts';
  * which could be misread as member A.
  */
 const UNNAMED = 'One of the members';
+/** The events that could be mistaken for those of a user's algorithm. */
+const OF_RAFT = new Set<DriverEvent['kind']>(['leader', 'role', 'snapshot', 'quorum-lost', 'transfer']);
 
 /** Describes an event for the user. Returns null for events that appear only in traces. */
 export function describeEvent(
   event: DriverEvent,
   nameOf: (id: MemberId) => string | null,
+  hasModule = false,
 ): NodeNotice | null {
-  const info = (text: string): NodeNotice => ({ level: 'info', text });
-  const warning = (text: string): NodeNotice => ({ level: 'warning', text });
+  const source = hasModule && OF_RAFT.has(event.kind) ? 'Built-in Raft: ' : '';
+  const info = (text: string): NodeNotice => ({ level: 'info', text: source + text });
+  const warning = (text: string): NodeNotice => ({ level: 'warning', text: source + text });
   switch (event.kind) {
     case 'leader':
       return event.leader === null

@@ -175,7 +175,7 @@ export class PageActions implements ReactiveController {
     for (const { name, options } of runs) {
       try {
         const report = await this.#controller?.api.tests.run(name, options);
-        if (report?.passed !== true) return;
+        if (report?.passed !== true && report?.inconclusive !== true) return;
       } catch (error) {
         this.tell({ level: 'error', text: text.noTest(name, messageOf(error)) });
         return;

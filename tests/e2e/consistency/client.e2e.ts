@@ -46,5 +46,5 @@ test('npm run client reports an error if no cluster can be formed', async ({ ser
   const { status, reports, err } = await runClient(['--url', server.url, '--log-dir', profile]);
   expect(reports).toEqual([]);
   expect(err).toMatch(/There is no page at .*ECONNREFUSED.*npm start/);
-  expect(status).toBe(1);
+  expect(status).toBe(2);
 });

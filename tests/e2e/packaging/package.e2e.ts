@@ -175,7 +175,7 @@ test.describe('the tools of the installed tarball', () => {
 
   test('client without Playwright says what to install', async ({ profile }) => {
     const { status, err } = await tabraft(profile, 'client');
-    expect([status, err]).toEqual([1, expect.stringContaining('npm install --save-dev @playwright/test')]);
+    expect([status, err]).toEqual([2, expect.stringContaining('npm install --save-dev @playwright/test')]);
     expect(await readdir(profile)).toEqual([]);
   });
 
@@ -185,7 +185,7 @@ test.describe('the tools of the installed tarball', () => {
     await writeFile(join(folder, 'package.json'), '{"version":"1.59.1"}');
     await writeFile(join(folder, 'index.js'), '');
     const { status, err } = await tabraft(profile, 'client');
-    expect([status, err]).toEqual([1, expect.stringMatching(/1\.60 or newer[^]*playwright-core@latest/)]);
+    expect([status, err]).toEqual([2, expect.stringMatching(/1\.60 or newer[^]*playwright-core@latest/)]);
   });
 
   test('tabraft/playwright with an old Playwright says what to install', async ({ profile }) => {
@@ -210,7 +210,7 @@ test.describe('the tools of the installed tarball', () => {
       await addPlaywright(profile, name);
       const env = { PATH: '', CHROMIUM_PATH: '', PLAYWRIGHT_BROWSERS_PATH: join(profile, 'browsers') };
       const { status, err } = await tabraft(profile, 'client', env);
-      expect([status, err]).toEqual([1, expect.stringContaining(`npx ${name} install chromium`)]);
+      expect([status, err]).toEqual([2, expect.stringContaining(`npx ${name} install chromium`)]);
       expect(await readdir(profile)).toEqual(['node_modules']);
     });
   }

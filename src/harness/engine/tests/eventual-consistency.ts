@@ -34,14 +34,15 @@ async function pollUntilAgreed(
   expected: ReadonlyMap<string, string>,
   healedAt: number,
 ): Promise<void> {
+  const boundMs = run.module === null ? BOUND_MS : run.options.progressLimitMs;
   const client = run.client(`poller at ${member}`, { at: [member] });
   for (const [key, value] of expected) {
     for (;;) {
       const read = await client.get(key, 'local');
       if (read.outcome === 'ok' && read.value === value) break;
       run.expectInTime(
-        performance.now() - healedAt < BOUND_MS,
-        `${member} had not caught up ${BOUND_MS / 1000} s after it was healed`,
+        performance.now() - healedAt < boundMs,
+        `${member} had not caught up ${boundMs / 1000} s after it was healed`,
       );
       await run.pause(20);
     }

@@ -29,6 +29,11 @@ export async function performanceFigures(run: TestRun): Promise<void> {
     { name: 'write', operation: 'put', targets: keys },
     { name: 'read', operation: 'get', targets: keys },
   ];
+  // A user's algorithm may be slow or overloaded, so its failures are only counted. This is all that it must answer.
+  for (const member of run.module === null ? [] : run.members) {
+    const written = await run.newClient('writer', member).put(run.key('first'), member);
+    run.need(written.outcome === 'ok', `${member} could not write: ${reasonOf(written)}`);
+  }
   let done = 0;
   for (const measure of [inSequence, concurrently]) {
     for (const kind of kinds) {
@@ -47,7 +52,10 @@ async function inSequence(run: TestRun, kind: Kind): Promise<void> {
   const results: LoadResult[] = [];
   for (const member of run.members) {
     const result = await loadAt(run, member, kind, { inFlight: 1, count: COUNT.sequential });
-    run.need(result.failed === 0, `${kind.name}: ${result.failed} did not succeed at ${member}`);
+    run.need(
+      result.failed === 0 || run.module !== null,
+      `${kind.name}: ${result.failed} did not succeed at ${member}`,
+    );
     results.push(result);
   }
   const elapsedMs = results.reduce((sum, result) => sum + result.elapsedMs, 0);
@@ -63,9 +71,7 @@ async function concurrently(run: TestRun, kind: Kind): Promise<void> {
   const results = await Promise.all(loads);
   const all = joined(results, Math.max(...results.map(({ elapsedMs }) => elapsedMs)));
   const { length: count } = all.latenciesUs;
-  // Concurrent operations of a user's algorithm may overload it, and need not all succeed.
-  const mayFail = run.module === null ? 0 : count - 1;
-  run.need(all.failed <= mayFail, `${what}: ${all.failed} of ${count} did not succeed`);
+  run.need(all.failed === 0 || run.module !== null, `${what}: ${all.failed} of ${count} did not succeed`);
   report(run, what, all);
 }
 

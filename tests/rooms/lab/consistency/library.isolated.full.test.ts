@@ -49,7 +49,7 @@ async function play(tabs: SimTabs, bug: Bug): Promise<string> {
   const call: ClusterPort['call'] = async (member, _, args) =>
     agents.get(member)?.(...(args as Parameters<Agent>));
   const run = new TestRun(
-    { algorithm: 'raft', seed: 1, durationMs: 0, faults: [] },
+    { algorithm: 'raft', seed: 1, durationMs: 0, faults: [], progressLimitMs: 10_000 },
     {
       port: { call } as ClusterPort,
       actions: [],

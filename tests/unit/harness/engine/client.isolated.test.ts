@@ -149,7 +149,13 @@ async function run(
   const test = findTest(name, 'raft');
   if (typeof test === 'string') throw new Error(test);
   const port = new FakeCluster(bug, haveRulesEffect);
-  const options = { algorithm: 'raft', seed: 1, durationMs: 1000, faults: ['isolate'] } as const;
+  const options = {
+    algorithm: 'raft',
+    seed: 1,
+    durationMs: 1000,
+    faults: ['isolate'],
+    progressLimitMs: 10_000,
+  } as const;
   const result = await runTest(test, options, {
     port,
     actions: [],
@@ -174,7 +180,7 @@ describe('removing a member', () => {
   async function removed(...responses: unknown[]): Promise<unknown> {
     const bug: Bug = (_, method) => (method === 'raft.removeMember' ? responses.shift() : undefined);
     const run = new TestRun(
-      { algorithm: 'raft', seed: 1, durationMs: 1000, faults: [] },
+      { algorithm: 'raft', seed: 1, durationMs: 1000, faults: [], progressLimitMs: 10_000 },
       {
         port: new FakeCluster(bug),
         actions: [],

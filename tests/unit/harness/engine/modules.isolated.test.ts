@@ -11,10 +11,15 @@ import { ModuleCluster } from '../../../support/module-cluster.ts';
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers().restoreAllMocks());
 
-async function run(name: TestName, cluster: ModuleCluster, faults = ['pause', 'crash']): Promise<TestReport> {
+async function run(
+  name: TestName,
+  cluster: ModuleCluster,
+  faults = ['pause', 'crash'],
+  progressLimitMs = 10_000,
+): Promise<TestReport> {
   const running = runTest(
     { name, voters: 1 },
-    { algorithm: 'custom', seed: 1, durationMs: 2000, faults },
+    { algorithm: 'custom', seed: 1, durationMs: 2000, faults, progressLimitMs },
     {
       port: cluster,
       actions: ['pause', 'resume', 'crash', 'restart', 'wipe'],
@@ -23,7 +28,9 @@ async function run(name: TestName, cluster: ModuleCluster, faults = ['pause', 'c
       onProgress: () => undefined,
     },
   );
-  await vi.advanceTimersByTimeAsync(200_000);
+  const state = { isOver: false };
+  void running.finally(() => (state.isOver = true));
+  while (!state.isOver) await vi.advanceTimersByTimeAsync(1000);
   expect(cluster.rules).toEqual([]);
   return (await running).report;
 }
@@ -85,6 +92,40 @@ it.each<TestName>([...COMMON, 'state-machine'])('CASPaxos passes %s', async (nam
   let calls = 0;
   vi.spyOn(Math, 'random').mockImplementation(() => ((calls += 1) * 0.618_033) % 1);
   expect((await run(name, await ModuleCluster.of(CASPAXOS))).error).toBeUndefined();
+});
+
+describe('a module that needs five seconds for a write', () => {
+  const slow = edited(REGISTER, [
+    'async put(key, value) {',
+    'async put(key, value) { await node.sleep(5000);',
+  ]);
+
+  it.each<TestName>(['read-after-write', 'fault-tolerant-linearizability', 'durability', 'performance'])(
+    'passes %s within the progress limit',
+    async (name) => {
+      expect((await run(name, new ModuleCluster(slow), [], 60_000)).error).toBeUndefined();
+    },
+  );
+
+  it('gets no verdict with a lower limit', async () => {
+    expect(endOf(await run('read-after-write', new ModuleCluster(slow), [], 3000))).toBe('inconclusive');
+  });
+});
+
+it('the late first copy of a repeated write is no violation', async () => {
+  const lateFirst = `export default function start(node) {
+    let held = null;
+    const writes = [];
+    node.on('get', () => held);
+    node.on('put', (value) => {
+      if (writes.push(value) === 1) throw new Error('later');
+      held = writes.length === 3 ? writes[0] : value;
+    });
+    return { get: () => node.call('A', 'get', null), put: (key, value) => node.call('A', 'put', value) };
+  }`;
+  expect(await run('read-after-write', new ModuleCluster(lateFirst))).toMatchObject({ passed: true });
+  const invented = edited(lateFirst, ['writes[0]', "'other'"]);
+  expect(endOf(await run('read-after-write', new ModuleCluster(invented)))).toBe('failed');
 });
 
 it('a failure shows only the operations that contradict each other', async () => {

@@ -74,7 +74,13 @@ class UsedCluster {
   async run(name: TestName, faults = ['isolate'], traces?: TraceMonitor): Promise<TestResult> {
     const running = runTest(
       { name, voters: 3 },
-      { algorithm: name === 'nemesis' ? 'abd' : 'raft', seed: 1, durationMs: 3000, faults },
+      {
+        algorithm: name === 'nemesis' ? 'abd' : 'raft',
+        seed: 1,
+        durationMs: 3000,
+        faults,
+        progressLimitMs: 10_000,
+      },
       {
         port: this.port,
         actions: ['pause', 'resume', 'crash', 'restart'],

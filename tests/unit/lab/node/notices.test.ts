@@ -5,6 +5,7 @@ import { describeEvent } from '../../../../src/lab/node/notices.ts';
 test('a leader whose name is not known yet is called "One of the members"', () => {
   const event = { kind: 'leader', leader: 'an-id' as MemberId, term: 2 } as const;
   expect(describeEvent(event, () => 'B')?.text).toBe('B is the leader in term 2.');
+  expect(describeEvent(event, () => 'B', true)?.text).toBe('Built-in Raft: B is the leader in term 2.');
   expect(describeEvent(event, () => null)?.text).toBe('One of the members is the leader in term 2.');
 });
 
