@@ -18,6 +18,7 @@ import { PEER_ALIASES } from './package/peer-aliases.mjs';
 /** The modules for Node. They share common code. */
 const MODULES = {
   command: 'src/cli/commands/tabraft.ts',
+  'sim-worker': 'src/cli/commands/sim-worker.ts',
   signaling: 'signaling/index.ts',
   vite: 'src/rooms/library/bindings/vite.ts',
 };

@@ -1,3 +1,4 @@
+import { shrinkList } from '../shared/base/shrink.ts';
 import { algorithmOfMutant, profileOfMutant, sweptMutants } from './mutants/selection.ts';
 import type { Mutant } from './common/mutant.ts';
 import { drawFaults, isScripted, type SimAlgorithm } from './common/schedule.ts';
@@ -134,33 +135,17 @@ function shortcomings(
 
 // ── Shrinking ───────────────────────────────────────────────────────────────────────────────────
 
-/**
- * Removes faults from a schedule while the same invariant still breaks. It tries halves first, then smaller parts,
- * then single faults (delta debugging, Zeller & Hildebrandt 2002). Returns the numbers of the remaining faults.
- */
-export async function shrink(
+/** Removes faults from a schedule while the same invariant still breaks. Returns the numbers of the remaining faults. */
+export function shrink(
   workloads: Workloads,
   options: Omit<SeedOptions, 'faults' | 'keep' | 'narrate'>,
   invariant: string,
   onTry: (faults: number) => GoOn,
 ): Promise<readonly number[]> {
-  let faults = drawFaults(options.seed, options.algorithm, options.profile).map((_, at) => at + 1);
+  const faults = drawFaults(options.seed, options.algorithm, options.profile).map((_, at) => at + 1);
   const fails = async (keep: readonly number[]): Promise<boolean> =>
     (await workloads.run({ ...options, keep })).violation?.invariant === invariant;
-  for (let part = Math.ceil(faults.length / 2); part >= 1;) {
-    let hasShrunk = false;
-    for (let start = 0; start < faults.length; start += part) {
-      const candidate = [...faults.slice(0, start), ...faults.slice(start + part)];
-      if (await fails(candidate)) {
-        faults = candidate;
-        hasShrunk = true;
-        start -= part;
-      }
-      if (!(await onTry(faults.length))) return faults;
-    }
-    if (!hasShrunk) part = part === 1 ? 0 : Math.ceil(part / 2);
-  }
-  return faults;
+  return shrinkList(faults, fails, onTry);
 }
 
 // ── Mutants ─────────────────────────────────────────────────────────────────────────────────────

@@ -23,15 +23,18 @@ import { SimTraces } from '../../sim/common/traces.ts';
 import type { Workloads } from '../../sim/workloads.ts';
 import { nameOf } from '../../sim/world/world.ts';
 import { plural } from '../../shared/text/plural.ts';
-import { integer, oneOf, parse, parseValue } from '../common/flags.ts';
+import { duration, integer, oneOf, parse, parseValue } from '../common/flags.ts';
 import { print, printError } from '../common/print.mjs';
+import { DEFAULT_SEEDS } from '../../sim/module/sweep.ts';
+import { PROGRESS_LIMIT_MS } from '../../harness/workloads/clients.ts';
+import { simulateModule } from './sim-module.ts';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
 import { exitStatusOf, toolCommand, UsageError } from './usage.ts';
 import type { RunResult, SeedOptions } from '../../sim/invariants/result.ts';
 import { describeFailure, describeInvariants, reportFailure, type FailureReport } from './sim-report.ts';
 
-const DESCRIPTION = `Runs the production code of a cluster with simulated time, network and disks. Each seed is one run with its own faults. Raft's invariants are checked after every step. See ${HOME.doc('testing/simulator.md')}.`;
+const DESCRIPTION = `Runs the production code of a cluster with simulated time, network and disks. Each seed is one run with its own faults. Raft's invariants are checked after every step. See ${HOME.doc('testing/simulator.md')}. With --algorithm FILE, it runs your own module instead. See ${HOME.doc('own-algorithm.md')}.`;
 
 const ABOUT_ROOMS = `
 
@@ -51,24 +54,36 @@ Profiles, for raft, abd, coordination and both:
   room          the options of an app's room; abd seeds use lab, since rooms have no registers${'tabs' in descriptions ? ABOUT_ROOMS : ''}
 
 Exit status: 0 success; 1 an invariant was violated, a mutant survived, or a sweep of ${MIN_SEEDS_FOR_FULL_COVERAGE} seeds or
-more had insufficient coverage; 2 bad usage; 130 interrupted. A failure prints the command that repeats it, and a
-link to its moment in the lab.`;
+more had insufficient coverage; 2 bad usage, or no verdict on a module; 130 interrupted. A failure prints the
+command that repeats it, and a link to its moment in the lab.`;
 
+const MAX_NODES = 25;
 const MUTANT_DEFAULTS = { sweeps: 5, maxSeeds: 3000 };
 
 function commandOf(workloads: Workloads) {
   const hasTabs = 'tabs' in workloads.descriptions;
   return toolCommand('sim', DESCRIPTION, notesOf(workloads))
-    .option('--seeds <n>', 'the number of runs (default: 100)', integer(1))
+    .option('--seeds <n>', `the number of runs (default: 100; for a module, ${DEFAULT_SEEDS})`, integer(1))
     .option('--from <n>', 'the first seed', integer(1), 1)
     .option('--keep <list>', 'run one seed with only these of its faults, such as 2,5, or "none"')
     .option(
-      '--nodes <3|5>',
-      `the number of voters at the start (default: the seed chooses)${hasTabs ? '; for whole tabs, their limit' : ''}`,
-      oneOf(['3', '5']),
+      '--nodes <n>',
+      `the number of voters at the start: 3 or 5, or up to ${MAX_NODES} for a module (default: the seed chooses)${hasTabs ? '; for whole tabs, their limit' : ''}`,
+      integer(1, MAX_NODES),
     )
-    .option('--algorithm <name>', 'one of the workloads below (default: raft)', (text) =>
+    .option('--algorithm <name|file>', 'one of the workloads below (default: raft), or your module', (text) =>
       readAlgorithm(workloads, text),
+    )
+    .option('--no-faults', 'for a module: inject no faults, to compare messages and latencies')
+    .option(
+      '--latency <time>',
+      'for a module: the time that every message takes, such as 100ms',
+      duration(1, 60_000),
+    )
+    .option(
+      '--progress-limit <seconds>',
+      `for a module: the simulated time within which it must answer after the faults (default: ${PROGRESS_LIMIT_MS / 1000})`,
+      integer(1, 86_400),
     )
     .option('--profile <name>', 'the protocol options: one of the profiles below', oneOf(SWEEP_PROFILES))
     .addOption(
@@ -109,13 +124,11 @@ function commandOf(workloads: Workloads) {
     );
 }
 
-let isInterrupted = false;
+const interruption = new AbortController();
 
 /** Runs the command, which reads `process.argv` and sets the exit code. */
 export async function runSim(workloads: Workloads): Promise<void> {
-  process.once('SIGINT', () => {
-    isInterrupted = true;
-  });
+  process.once('SIGINT', () => interruption.abort());
   process.exitCode = await exitStatusOf('sim', () => main(workloads));
 }
 
@@ -133,7 +146,36 @@ interface Settings {
 }
 
 async function main(workloads: Workloads): Promise<number> {
-  const flags = parse(commandOf(workloads)).opts();
+  const command = parse(commandOf(workloads));
+  const flags = command.opts();
+  const given = (names: readonly string[]): string | undefined =>
+    command.options.find(
+      (one) => names.includes(one.name()) && command.getOptionValueSource(one.attributeName()) === 'cli',
+    )?.long;
+  if (typeof flags.algorithm === 'object') {
+    const other = given([
+      'keep',
+      'profile',
+      'rooms',
+      'mutant',
+      'record',
+      'mutants',
+      'sweeps',
+      'max-seeds',
+      'invariants',
+    ]);
+    if (other !== undefined) throw new UsageError(`${other} cannot be used with a module`);
+    if (flags.trace && (flags.seeds ?? 1) > 1)
+      throw new UsageError('--trace prints one seed, and cannot be used with more');
+    // The default action of SIGTERM would leave a hanging worker behind.
+    process.once('SIGTERM', () => interruption.abort());
+    return simulateModule(flags.algorithm.file, flags, interruption.signal);
+  }
+  const ofModules = given(['no-faults', 'latency', 'progress-limit']);
+  if (ofModules !== undefined) throw new UsageError(`${ofModules} needs your own module: --algorithm FILE`);
+  const { nodes = null } = flags;
+  if (nodes !== null && nodes !== 3 && nodes !== 5)
+    throw new UsageError('--nodes: expected 3 or 5, except for a module');
   const { from, rooms, trace = false, record = null, json = false } = flags;
   if (flags.invariants) return printResult(describeInvariants(workloads));
   if (flags.mutant === 'list')
@@ -161,18 +203,20 @@ async function main(workloads: Workloads): Promise<number> {
     throw new UsageError(`--profile lab cannot be used with ${algorithm}: whole tabs always form a room`);
   if (!isOfTabs(algorithm) && rooms !== undefined)
     throw new UsageError('--rooms needs a workload of whole tabs, such as --algorithm tabs');
-  const nodes = flags.nodes === undefined ? null : Number(flags.nodes);
   const profile = flags.profile ?? defaultProfile(mutant);
   const chosen = { workloads, from, seeds, nodes, algorithm, profile, rooms, mutant };
   const settings = { ...chosen, keep: readKeep(flags.keep, seedOptionsOf(from, chosen)) };
   return isWatched ? watchSeed(settings, trace, record) : runSweep({ ...settings, json });
 }
 
-function readAlgorithm({ descriptions }: Workloads, text: string): SimAlgorithm | 'both' {
+function readAlgorithm({ descriptions }: Workloads, text: string): SimAlgorithm | 'both' | { file: string } {
   if (text === 'both') return text;
+  if (/[./\\]/.test(text)) return { file: text };
   const algorithm = ALGORITHMS.find((name) => name === text);
   if (algorithm === undefined)
-    throw new InvalidArgumentError(`Expected ${Object.keys(descriptions).join(', ')} or both.`);
+    throw new InvalidArgumentError(
+      `Expected ${Object.keys(descriptions).join(', ')}, both, or a file such as raft.js.`,
+    );
   if (algorithm in descriptions) return algorithm;
   throw new UsageError(
     `--algorithm ${algorithm} tests tabraft itself, and needs "npm run sim" in a checkout of tabraft`,
@@ -198,7 +242,7 @@ function readKeep(text: string | undefined, { seed, algorithm, profile }: SeedOp
  */
 async function mayGoOn(): Promise<boolean> {
   await new Promise(setImmediate);
-  return !isInterrupted;
+  return !interruption.signal.aborted;
 }
 
 function printResult(text: string): number {
@@ -223,7 +267,7 @@ async function runSweep({ json, ...settings }: Settings): Promise<number> {
   progress.clear();
   if (json) printJson(result, realMs, failure);
   else printSweep(result, realMs, failure);
-  if (isInterrupted) return 130;
+  if (interruption.signal.aborted) return 130;
   return result.failure !== null || coveredTooLittle(result) ? 1 : 0;
 }
 
@@ -333,7 +377,7 @@ async function runMutants(
   progress.clear();
   if (json) print(JSON.stringify(results));
   else for (const result of results) print(row(result, sweeps));
-  if (isInterrupted) return 130;
+  if (interruption.signal.aborted) return 130;
   return results.every(({ median }) => median !== null) ? 0 : 1;
 }
 

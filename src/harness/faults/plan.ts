@@ -1,5 +1,6 @@
 import { drawOne, nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import type { Clock } from '../../shared/base/clock.ts';
+import { CALM, drawMix, type Mix } from './mix.ts';
 
 export type Link = readonly [from: string, to: string];
 
@@ -32,19 +33,20 @@ export interface Stage {
   call(member: string, kind: 'read' | 'write'): Promise<boolean>;
 }
 
-const STRIKES = ['isolate', 'split', 'cut-link', 'crash', 'bounce', 'pause', 'crash-all'] as const;
 const RECENT_SENDERS = 8;
 
 /**
  * Decides when faults strike and clients call. It knows nothing about the algorithm: it compares message types, but
- * never reads them. Each seed draws its own subset of faults and rates, because a bug often needs some faults to be
- * absent (swarm testing, Groce et al. 2012).
+ * never reads them.
  */
 export class FaultPlan {
+  /** How long a simulated run should follow this plan. */
+  readonly durationMs: number;
   #isOver = false;
   readonly #senders: string[] = [];
   readonly #types: string[] = [];
   readonly #requestTypes: string[] = [];
+  readonly #responseTypes: string[] = [];
   readonly #lastSentMs = new Map<string, Map<string, number>>();
   readonly #down = new Map<string, 'restart' | 'resume'>();
   #isolated: string | null = null;
@@ -56,9 +58,10 @@ export class FaultPlan {
     hasFaults = true,
   ) {
     this.#mix = hasFaults ? drawMix(random) : CALM;
-    const { loss, duplication, late, strikes, clients } = this.#mix;
+    const { loss, duplication, late, lateness, strikes, clients, duration } = this.#mix;
+    this.durationMs = duration * stage.paceMs;
     if (loss + duplication + late > 0)
-      stage.inject({ kind: 'noise', loss, duplication, late, lateMs: 3 * stage.paceMs });
+      stage.inject({ kind: 'noise', loss, duplication, late, lateMs: Math.ceil(lateness * stage.paceMs) });
     if (strikes.length > 0) this.#within(2 * stage.paceMs, () => this.#strike());
     for (let client = 0; client < clients; client += 1) this.#think();
   }
@@ -75,11 +78,13 @@ export class FaultPlan {
     const mix = this.#mix;
     if (!this.#types.includes(type)) {
       this.#types.push(type);
-      if (!isResponse) this.#requestTypes.push(type);
+      (isResponse ? this.#responseTypes : this.#requestTypes).push(type);
     }
     // Each seed chooses one type, so that rare types are hit as often as heartbeats.
     const chosen = (types: readonly string[]): boolean => type === types[Math.floor(mix.type * types.length)];
-    if (chosen(this.#types) && this.#chance(mix.bounceAfterType)) this.#bounce(member);
+    // A response is usually a promise to remember something.
+    const promises = this.#responseTypes.length > 0 && mix.hasVolleys ? this.#responseTypes : this.#types;
+    if (chosen(promises) && this.#chance(mix.bounceAfterType)) this.#bounce(member);
     if (isResponse) return;
     if (this.#senders.push(member) > RECENT_SENDERS) this.#senders.shift();
     const lastSentMs = this.#lastSentMs.get(member) ?? new Map<string, number>();
@@ -104,15 +109,20 @@ export class FaultPlan {
       };
       // A client does not wait forever, but its call stays open.
       stage.clock.after(4 * stage.paceMs, goOn);
-      void this.#call(this.#pick(stage.members), this.#chance(this.#mix.reads) ? 'read' : 'write').then(goOn);
+      const members = this.#mix.hasVolleys ? stage.members : [this.#pick(stage.members)];
+      const calls = members.map((member) =>
+        this.#call(member, this.#chance(this.#mix.reads) ? 'read' : 'write'),
+      );
+      void Promise.all(calls).then(goOn);
     });
   }
 
   async #call(member: string, kind: 'read' | 'write'): Promise<void> {
     const isOk = await this.stage.call(member, kind);
-    if (!isOk || this.#isOver || kind === 'read' || !this.#chance(this.#mix.strikeOnAcknowledgement)) return;
-    if (this.#mix.crashesOnAcknowledgement) for (const one of this.stage.members) this.#bounce(one);
-    else this.#isolate(this.#victim());
+    if (!isOk || this.#isOver) return;
+    if (kind === 'write' && this.#chance(this.#mix.isolateOnAnswer)) this.#isolate(this.#victim());
+    if (this.#chance(this.#mix.crashOnAnswer))
+      for (const one of this.#pick([[member], [this.#victim()], this.stage.members])) this.#bounce(one);
   }
 
   #strike(): void {
@@ -126,7 +136,19 @@ export class FaultPlan {
     else if (strike === 'split') this.#split(members.filter(() => this.#chance(0.5)));
     else if (strike === 'bounce') this.#bounce(victim);
     else if (strike === 'crash-all') for (const member of members) this.#bounce(member);
-    this.#within(this.#mix.interval * paceMs, () => this.#strike());
+    if (strike === 'pause-all') this.#pauseAll();
+    else this.#within(this.#mix.interval * paceMs, () => this.#strike());
+  }
+
+  /** The members' timers then expire together. */
+  #pauseAll(): void {
+    const { members, paceMs, clock } = this.stage;
+    for (const member of members) this.#takeDown('pause', member);
+    clock.after(2 * paceMs, () => {
+      if (this.#isOver) return;
+      this.#heal();
+      this.#within(4 * paceMs, () => this.#strike());
+    });
   }
 
   /** Usually a member that has been sending requests, which is how a leader looks from outside. */
@@ -165,13 +187,16 @@ export class FaultPlan {
   }
 
   #takeDown(kind: 'crash' | 'pause', member: string): void {
+    if (this.#down.has(member)) return;
     this.#down.set(member, kind === 'crash' ? 'restart' : 'resume');
     this.stage.inject({ kind, member });
   }
 
   #bounce(member: string): void {
     this.stage.inject({ kind: 'crash', member });
-    this.#within(this.stage.paceMs / 10, () => this.stage.inject({ kind: 'restart', member }));
+    this.#within(this.#mix.downtime * this.stage.paceMs, () =>
+      this.stage.inject({ kind: 'restart', member }),
+    );
   }
 
   #heal(): void {
@@ -192,80 +217,4 @@ export class FaultPlan {
   #pick<T>(choices: readonly T[]): T {
     return drawOne(this.random, choices) as T;
   }
-}
-
-/** One seed's faults and rates. Times are in multiples of the pace. */
-interface Mix {
-  readonly loss: number;
-  readonly duplication: number;
-  readonly late: number;
-  readonly strikes: readonly (typeof STRIKES)[number][];
-  /** The longest time between two strikes. */
-  readonly interval: number;
-  readonly clients: number;
-  /** The longest time between a client's calls. */
-  readonly think: number;
-  readonly reads: number;
-  /** Chooses the message type that the triggers watch, as a fraction of the types seen so far. */
-  readonly type: number;
-  readonly bounceAfterType: number;
-  readonly isolateOnRole: number;
-  /** How many hops after its new role a member may be isolated. */
-  readonly hops: readonly number[];
-  /** How many writes an isolated member may get. */
-  readonly crowds: readonly number[];
-  readonly strikeOnAcknowledgement: number;
-  readonly crashesOnAcknowledgement: boolean;
-}
-
-const CALM: Mix = {
-  loss: 0,
-  duplication: 0,
-  late: 0,
-  strikes: [],
-  interval: 0,
-  clients: 4,
-  think: 0.5,
-  reads: 0.5,
-  type: 0,
-  bounceAfterType: 0,
-  isolateOnRole: 0,
-  hops: [0],
-  crowds: [0],
-  strikeOnAcknowledgement: 0,
-  crashesOnAcknowledgement: false,
-};
-
-function drawMix(random: Random): Mix {
-  const pick = <const T>(...choices: T[]): T => drawOne(random, choices) as T;
-  const type = nextFraction(random);
-  // One seed in four only chases whichever member takes on a role, while the other clients are nearly silent.
-  if (nextFraction(random) < 0.25)
-    return {
-      ...CALM,
-      type,
-      clients: 1,
-      think: pick(4, 20),
-      isolateOnRole: pick(0.7, 0.9),
-      hops: pick([0], [0, 0, 4], [0, 2, 4]),
-      crowds: pick([1], [0, 1], [1, 3]),
-      strikeOnAcknowledgement: pick(0.5, 1),
-    };
-  return {
-    loss: pick(0, 0, 0.05, 0.3),
-    duplication: pick(0, 0, 0.1),
-    late: pick(0, 0.02, 0.2),
-    strikes: STRIKES.filter(() => nextFraction(random) < 0.35),
-    interval: pick(1, 4, 8),
-    clients: 4,
-    think: pick(0.2, 1, 1, 4, 10),
-    reads: pick(0.2, 0.5),
-    type,
-    bounceAfterType: pick(0, 0, 0, 0.2, 1),
-    isolateOnRole: pick(0, 0.6, 0.9),
-    hops: [0, 0, 1, 2, 4],
-    crowds: pick([0], [0, 1], [0, 2, 8]),
-    strikeOnAcknowledgement: pick(0, 0, 0, 0.3),
-    crashesOnAcknowledgement: pick(false, true),
-  };
 }

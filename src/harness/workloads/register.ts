@@ -1,4 +1,4 @@
-import { drawOne, nextFraction, nextInteger } from '../../core/common/random.ts';
+import { drawOne, nextFraction } from '../../core/common/random.ts';
 import type { OperationValue, RegisterCall } from '../../instruments/check/history/history.ts';
 import { checkOperations } from '../../instruments/check/linearizability.ts';
 import { shrink } from '../../instruments/check/wrong-part.ts';
@@ -27,8 +27,8 @@ export const register: Workload = {
   isAvailable: false,
 
   generator({ random, prefix, methods }) {
-    // With a new key for each write, no later write can hide a lost one. With few keys, writes contend.
-    const keys = drawOne(random, [Infinity, Infinity, Infinity, 1, 2]) ?? 1;
+    // Writes move on to new keys, so that no later write hides a lost one. With several for a key, they contend.
+    const writesPerKey = drawOne(random, [1, 1, 3, 3, 3, Infinity]) ?? 1;
     const casShare = methods.includes('cas') ? (drawOne(random, [0, 0.2, 0.6]) ?? 0) : 0;
     let writes = 0;
     return (kind, history) => {
@@ -39,16 +39,19 @@ export const register: Workload = {
       const value = `${prefix}${writes}`;
       // A swap expects a value that was seen recently, so that many succeed.
       if (nextFraction(random) < casShare) return { f: 'cas', args: [recentKey, valueAfter(recent), value] };
-      const key = `${prefix}k${keys === Infinity ? writes : nextInteger(random, 1, keys)}`;
-      return { f: 'put', args: [key, keys < Infinity && nextFraction(random) < 0.03 ? null : value] };
+      const key = `${prefix}k${Math.floor((writes - 1) / writesPerKey)}`;
+      return { f: 'put', args: [key, writesPerKey > 1 && nextFraction(random) < 0.03 ? null : value] };
     };
   },
 
-  /** Reads every key, and at every member. */
+  /** Reads each key at one member in turn. Every member reads the first key, and those that had several writes. */
   async readFinally(history, members, insist) {
-    const keys = [...new Set(history.map(({ args }) => args[0]))];
-    const reads = Array.from({ length: Math.max(keys.length, members.length) }, (_, at) =>
-      insist(members[at % members.length] ?? '', { f: 'get', args: [keys[at % keys.length] ?? 'k0'] }),
+    const writes = new Map<unknown, number>(history.length === 0 ? [['k0', 0]] : []);
+    for (const { f, args } of history) writes.set(args[0], (writes.get(args[0]) ?? 0) + Number(f !== 'get'));
+    const reads = [...writes].flatMap(([key, count], at) =>
+      members
+        .filter((_, place) => at === 0 || count > 1 || place === at % members.length)
+        .map((member) => insist(member, { f: 'get', args: [key] })),
     );
     await Promise.all(reads);
     return null;

@@ -61,6 +61,8 @@ export type Insist = (member: string, call: Call) => Promise<Operation>;
 export interface Workload {
   /** Whether a running node must also answer while it is cut off from the others. */
   readonly isAvailable: boolean;
+  /** Whether members need agree only in the end. A report then says how long that took. */
+  readonly isEventual?: true;
   generator(setting: GeneratorSetting): Generator;
   /**
    * Makes one round of reads after all faults have ended. Returns what the members still lack, and is then called

@@ -5,5 +5,6 @@ export const HOME: Home = {
   command: (tool, args) => (args === undefined ? `npm run ${tool}` : `npm run ${tool} -- ${args}`),
   serverCommand: 'npm start',
   aboutJson: ' (with npm run -s, nothing else)',
+  simWorker: new URL('../sim-worker.ts', import.meta.url),
   doc: (page) => `docs/${page}`,
 };

@@ -9,6 +9,8 @@ export interface Home {
   readonly serverCommand: string;
   /** Help text for `--json` that explains how to suppress other output, such as npm's. May be empty. */
   readonly aboutJson: string;
+  /** The script of the processes that run a user's module for `sim`. */
+  readonly simWorker: URL;
   /** Returns the location of a page in docs/, for use in messages. */
   doc(page: string): string;
 }

@@ -33,6 +33,7 @@ export const HOME: Home = {
   command: (tool, args = '') => typed(`${tool} ${args}`),
   serverCommand: typed(),
   aboutJson: '',
+  simWorker: pathToFileURL(join(ROOT, 'lib/sim-worker.js')),
   doc: (page) => `docs/${page} in the package`,
 };
 

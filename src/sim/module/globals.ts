@@ -1,0 +1,55 @@
+import { nextFraction } from '../../core/common/random.ts';
+import type { Globals } from '../../harness/module/bundle.ts';
+import { Dice } from './dice.ts';
+
+/** The date at which every run begins. */
+const EPOCH_MS = Date.UTC(2027, 0, 1);
+const CONSOLE_METHODS = Object.keys(console);
+
+/** The clock, randomness and console of one start of a simulated node. `name` must differ between starts. */
+export function simulatedGlobals(
+  seed: number,
+  name: string,
+  now: () => number,
+  log: (...values: unknown[]) => void,
+): Globals {
+  const startMs = now();
+  const date = (): number => EPOCH_MS + Math.floor(now());
+  // One generator has only 32 bits of state, so random IDs would collide within a sweep.
+  const high = new Dice(seed, `${name} high`);
+  const low = new Dice(seed, `${name} low`);
+  const random = (): number =>
+    nextFraction(high.at(now())) + Math.floor(nextFraction(low.at(now())) * 2 ** 21) / 2 ** 53;
+  const hex = (digits: number): string =>
+    Math.floor((1 + random()) * 16 ** digits)
+      .toString(16)
+      .slice(-digits);
+  return {
+    Math: Object.create(Math, { random: { value: random } }),
+    Date: new Proxy(Date, {
+      apply: () => new Date(date()).toString(),
+      construct: (real, args, target) =>
+        Reflect.construct(real, args.length > 0 ? args : [date()], target) as Date,
+      get: (real, key) => (key === 'now' ? date : (Reflect.get(real, key) as unknown)),
+    }),
+    performance: { timeOrigin: EPOCH_MS + startMs, now: () => now() - startMs },
+    crypto: {
+      // Node loads it on first use, which is slow.
+      get subtle() {
+        return crypto.subtle;
+      },
+      randomUUID: () => `${hex(8)}-${hex(4)}-4${hex(3)}-a${hex(3)}-${hex(12)}`,
+      getRandomValues(array: ArrayBufferView) {
+        const bytes = new Uint8Array(array.buffer, array.byteOffset, array.byteLength);
+        for (const at of bytes.keys()) bytes[at] = random() * 2 ** 40;
+        return array;
+      },
+    },
+    console: {
+      ...Object.fromEntries(CONSOLE_METHODS.map((method) => [method, log])),
+      assert: (holds: unknown, ...values: unknown[]) => {
+        if (!holds) log('Assertion failed', ...values);
+      },
+    },
+  };
+}
