@@ -5,6 +5,7 @@ import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config
 import type { BrowserInstanceOption } from 'vitest/node';
 import { BROWSER_ARGS, findBrowser } from './scripts/browser.mjs';
 import { INDEXEDDB_TESTS, profileOf, usedBackEnds } from './tests/browser/back-ends.ts';
+import { bundledWorkers } from './tests/browser/bundled-workers.ts';
 import { BACK_ENDS, featureOf, type BackEnd } from './tests/e2e/support/back-ends.ts';
 import { LEAN_LAUNCH } from './tests/e2e/support/lean-launch.ts';
 import { bundledTests } from './tests/sim/support/bundled-tests.ts';
@@ -89,6 +90,7 @@ export default defineConfig({
         plugins: [bundledTests],
       },
       {
+        plugins: [bundledWorkers],
         // Each test file would otherwise revalidate hundreds of modules. Only a watching run sees them change.
         server: { headers: process.argv.includes('run') ? { 'Cache-Control': 'max-age=3600' } : {} },
         // Found while a test runs, a dependency makes Vite reload the page under it: name them all.
