@@ -18,6 +18,7 @@ pinFonts();
 const { executablePath, args } = LEAN_LAUNCH ?? { executablePath: findBrowser(), args: BROWSER_ARGS };
 
 const LEFT_OUT = leftOutTests();
+const IS_GATE = LEFT_OUT.length > 0;
 
 /** The simulators allocate a lot. A heap that starts large needs fewer garbage collections. */
 const LARGE_HEAP = ['--min-semi-space-size=32', '--max-semi-space-size=32', '--initial-old-space-size=512'];
@@ -28,7 +29,7 @@ const PAGE_JS_FLAGS = `--js-flags=${LARGE_HEAP.join(' ')} --no-turbofan`;
  * In CI, a sweep gets about a tenth of a core until all other tests have ended. The full tier's other tests take up to two
  * hours, and some of its sweeps need minutes of CPU time.
  */
-const SWEEP_TIMEOUT_MS = LEFT_OUT.length > 0 ? 1_500_000 : 7_200_000;
+const SWEEP_TIMEOUT_MS = IS_GATE ? 1_500_000 : 7_200_000;
 const ROOM_TIMEOUT_MS = 900_000;
 
 const SHARED_SETUP = ['tests/support/equal-bytes.ts', 'tests/support/seed-properties.ts'];
@@ -80,7 +81,7 @@ export default defineConfig({
   test: {
     // On two processors it would be one, which leaves the other to wait with the tests in the browser.
     maxWorkers: Math.max(2, availableParallelism() - 1),
-    provide: { testSeed: testSeed() },
+    provide: { testSeed: testSeed(), isGate: IS_GATE },
     projects: [
       ...inSharedProcess('unit', ['unit', 'paper', 'scenarios', 'replays', 'contracts']),
       ...inSharedProcess('rooms', ['rooms'], { testTimeout: ROOM_TIMEOUT_MS }),

@@ -27,7 +27,8 @@ and the .spec.ts files in real tabs. CONTRIBUTING.md describes the folders of te
 Arguments go to the test runner, as in npm run test:quick -- tests/paper. The last line is "N passed, N failed",
 followed by ", N skipped" if tests were skipped. The exit status is 0 only if tests ran and none failed.
 CHROMIUM_PATH and FIREFOX_PATH set the browsers. TEST_TIER=gate leaves out the files that have ".full" in their
-names, as .ci/run does. TEST_SEED sets the seed of the property tests, which is 1 by default.`;
+names and some cases of slow tests, as .ci/run does. TEST_SEED sets the seed of the property tests, which is 1
+by default.`;
 
 const projects = (...names) => names.map((name) => `--project=${name}`);
 /** A run that names files finds them in any folder. */

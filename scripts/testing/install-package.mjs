@@ -1,8 +1,8 @@
-// Installs the package as its users do, from a tarball and from a git URL, for tests/e2e/packaging/package.e2e.ts.
+// Installs the package as its users do, from a tarball and from a git URL, for the tests in real tabs.
 //
 //   node scripts/testing/install-package.mjs
 //
-// That test runs this script itself. The script needs the npm registry. If the tests have no network, as in a network
+// Those tests run this script themselves. The script needs the npm registry. If the tests have no network, as in a network
 // namespace, run the script before them.
 
 import { execFile } from 'node:child_process';

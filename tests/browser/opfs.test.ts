@@ -9,6 +9,7 @@ import { deleteOpfsCluster } from '../../src/node/storage/opfs.ts';
 import { creationMark, ROOT } from '../../src/node/storage/opfs-layout.ts';
 import type { OpfsWorker, Outcome } from './opfs-worker.ts';
 import { batch, entries, snapshotAt, storageContract } from '../contracts/storage-suite.ts';
+import { gateSample } from '../support/gate-sample.ts';
 
 const CLUSTER = `cluster-of-tests-${Date.now()}`;
 const workers: Worker[] = [];
@@ -55,7 +56,7 @@ async function open(
   };
 }
 
-for (const maxDeadBytes of [0, 500, 4_194_304]) {
+for (const maxDeadBytes of gateSample(1, [500, 0, 4_194_304])) {
   storageContract(`private files, rewritten above ${maxDeadBytes} dead bytes`, async () => {
     const identity = newIdentity();
     return {

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, vi } from 'vitest';
 import { openIndexedDbStorage } from '../../src/node/storage/indexeddb/indexeddb.ts';
 import { storageFaults, type FaultyDisk } from '../contracts/storage-faults-suite.ts';
+import { gateCount } from '../support/gate-sample.ts';
 
 type Method = (this: unknown, ...args: unknown[]) => unknown;
 
@@ -32,4 +33,4 @@ const disk: FaultyDisk = (step) => {
   return { open, inspect: open };
 };
 
-storageFaults('IndexedDB', disk, 6);
+storageFaults('IndexedDB', disk, gateCount(2, 6));

@@ -6,6 +6,7 @@ import { compile, load } from '../../tools/exercise/solution/file.ts';
 import { TASKS } from '../../tools/exercise/tasks/stages.ts';
 import { filledIn, REFUSALS, TEMPLATE, UNSAFE } from './answers.ts';
 import { fileWith, taskOf } from './support.ts';
+import { gateSample } from '../support/gate-sample.ts';
 
 async function gradeOf(
   name: RuleName,
@@ -23,13 +24,13 @@ test('the template, the tasks and the tested mistakes name the same rules', asyn
     expect(String(blank[name])).toContain(`(${parameters.join(', ')})`);
 });
 
-test.each(UNSAFE)('%s is unsafe when implemented as %s', async (name, body) => {
+test.each(gateSample(2, UNSAFE))('%s is unsafe when implemented as %s', async (name, body) => {
   const { kind, report } = await gradeOf(name, body);
   expect(kind).toBe('unsafe');
   expect(report).toContain(`This violates ${taskOf(name).safety}. See ${taskOf(name).section}.`);
 });
 
-test.each(REFUSALS)('%s fails if it refuses everything', async (name, body) => {
+test.each(gateSample(1, REFUSALS))('%s fails if it refuses everything', async (name, body) => {
   const { kind, report } = await gradeOf(name, body);
   expect(kind).toBe('stalls');
   expect(report).toContain('This violates liveness');

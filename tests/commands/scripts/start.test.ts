@@ -184,7 +184,8 @@ describe('the installed command', () => {
   });
 
   test('exits with code 1 if the configuration file is missing', async () => {
-    const { status, err } = await tabraft('--port=0', '--config', 'missing.json');
+    // Without --serve, a checkout would first build the lab.
+    const { status, err } = await tabraft('--port=0', '--serve=examples/seats', '--config', 'missing.json');
     expect([status, err]).toEqual([1, expect.stringContaining('missing.json: cannot be read: ENOENT')]);
   });
 });

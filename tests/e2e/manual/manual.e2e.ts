@@ -12,7 +12,7 @@ import { PLAIN, STRICT, typeErrorsOf } from '../support/type-errors.ts';
 
 const PLAIN_PAGES = ['README.md', 'docs/own-algorithm.md', 'docs/recipes.md', 'docs/signaling.md'];
 const LAB_PAGE = 'docs/lab-api.md';
-/** tutorial.e2e.ts checks it step by step. */
+/** tutorial.full.e2e.ts checks it step by step. */
 const TUTORIAL = 'docs/tutorial.md';
 
 let installed: InstalledPackage;

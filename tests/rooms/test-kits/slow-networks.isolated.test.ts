@@ -1,5 +1,6 @@
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { createTestNetwork, type TestNetwork } from '../../../src/rooms/test-kits/index.ts';
+import { gateSample } from '../../support/gate-sample.ts';
 
 const APP = { app: 'test' };
 const PATIENT = { timeoutMs: 300_000 };
@@ -19,7 +20,7 @@ async function timeOf(network: TestNetwork, call: Promise<unknown>): Promise<num
 }
 
 describe('when all round trips suddenly rise', () => {
-  test.each([1600, 2400, 4000, 6000])(
+  test.each(gateSample(1, [6000, 1600, 2400, 4000]))(
     'to %i ms, a write takes at most six round trips',
     async (roundTripMs) => {
       for (const seed of [1, 2, 3]) {
@@ -43,7 +44,7 @@ describe.each(['one tab', 'all tabs'])('with a slow link at %s', (where) => {
     return { ...all, heal: () => Promise.all(faults.map((fault) => fault.heal())) };
   }
 
-  test.each([2600, 6000])(
+  test.each(gateSample(1, [2600, 6000]))(
     'and a %i ms round trip, the first presence update and lock take at most three round trips',
     async (roundTripMs) => {
       const { network, other } = await slow(roundTripMs);

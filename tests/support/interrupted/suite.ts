@@ -31,7 +31,6 @@ const SAMPLES: readonly Sweep[] = [
   { operation: 'startAnew()', tabs: 1, fault: 'a deletion of each room' },
   { operation: 'startAnew()', tabs: 1, fault: 'an unreadable value' },
   { operation: 'startAnew()', tabs: 1, fault: 'the return of the majority' },
-  { operation: 'deleteCluster after a fork', tabs: 1, fault: 'a crash' },
   { operation: 'rejoining', tabs: 1, fault: 'an unreadable value' },
   { operation: 'rejoining', tabs: 1, fault: 'the loss of the other browsers', onlyReads: true },
 ];

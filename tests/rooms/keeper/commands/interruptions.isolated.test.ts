@@ -2,6 +2,7 @@ import { expect, onTestFinished, test, vi } from 'vitest';
 import { failOperation } from '../../../support/keeper/failed-command.ts';
 import { interruptCommand } from '../../../support/keeper/interrupted-command.ts';
 import { KEEPER_MUTANTS } from '../../../support/keeper/mutants.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
 vi.mock(
   'node:fs/promises',
@@ -9,12 +10,20 @@ vi.mock(
 );
 
 // The full tier runs each command with each fault.
-test.each([
-  ['older-backup-replaces-newer', 'shutdown', 'alone', 'a reverted profile', 'a backup was lost'],
-  ['release-erases-last-replica', 'release', 'alone', 'the members leaving', 'the room was lost'],
-  ['restore-erases-unsaved-replica', 'restore', 'alone', 'a full backup folder', 'the old replica was lost'],
-  ['local-backup-counts-as-complete', 'backup-now', 'without its majority', 'a crash', 'is incomplete'],
-] as const)(
+test.each(
+  gateSample(1, [
+    ['older-backup-replaces-newer', 'shutdown', 'alone', 'a reverted profile', 'a backup was lost'],
+    ['release-erases-last-replica', 'release', 'alone', 'the members leaving', 'the room was lost'],
+    [
+      'restore-erases-unsaved-replica',
+      'restore',
+      'alone',
+      'a full backup folder',
+      'the old replica was lost',
+    ],
+    ['local-backup-counts-as-complete', 'backup-now', 'without its majority', 'a crash', 'is incomplete'],
+  ]),
+)(
   'the mutant %s makes an interrupted %s lose data, and the real code does not',
   async (name, command, setup, fault, violation) => {
     await interruptCommand(command, setup, [fault]);

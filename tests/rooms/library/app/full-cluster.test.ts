@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
 const LIMITS = { limits: { maxMembers: 9, maxChildren: 8 } };
 
@@ -17,18 +18,20 @@ async function openReady(tabs: SimTabs, count: number): Promise<OpenTab[]> {
   return all;
 }
 
-it.each([1, 3, 4])('absent members are removed to admit tabs that join at the same time (seed %i)', (seed) =>
-  inTabs(
-    async (tabs) => {
-      await tabs.openThree();
-      for (const { tab } of await openReady(tabs, 6)) tab.close();
-      await tabs.sleep(ICE_MS);
-      const newcomers = await openReady(tabs, 6);
-      await tabs.sleep(PROPOSAL_PAUSE_MS + 2000);
-      expect(rolesOf(newcomers)).toEqual(Array(6).fill('learner'));
-    },
-    { ...LIMITS, seed },
-  )(),
+it.each(gateSample(1, [1, 3, 4]))(
+  'absent members are removed to admit tabs that join at the same time (seed %i)',
+  (seed) =>
+    inTabs(
+      async (tabs) => {
+        await tabs.openThree();
+        for (const { tab } of await openReady(tabs, 6)) tab.close();
+        await tabs.sleep(ICE_MS);
+        const newcomers = await openReady(tabs, 6);
+        await tabs.sleep(PROPOSAL_PAUSE_MS + 2000);
+        expect(rolesOf(newcomers)).toEqual(Array(6).fill('learner'));
+      },
+      { ...LIMITS, seed },
+    )(),
 );
 
 it(

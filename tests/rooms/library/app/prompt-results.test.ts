@@ -4,6 +4,7 @@ import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import { APP_DEFAULTS } from '../../../../src/shared/config/node-config.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
 /** Messages and disks are much faster than a heartbeat, so a result that waits for one stands out. */
 const FAST = { networkMs: [2, 2], diskMs: [1, 1], portMs: [0, 0] } as const;
@@ -85,14 +86,16 @@ function pairsOf(all: OpenTab[]): (readonly [Cluster, Cluster])[] {
   );
 }
 
-describe.each([
-  { letters: 'ab', voters: 3 },
-  { letters: 'aa', voters: 3 },
-  { letters: 'abc', voters: 3 },
-  { letters: 'Kab', voters: 3 },
-  { letters: 'abcde', voters: 3 },
-  { letters: 'abcde', voters: 5 },
-] as const)(
+describe.each(
+  gateSample(2, [
+    { letters: 'ab', voters: 3 },
+    { letters: 'abc', voters: 3 },
+    { letters: 'aa', voters: 3 },
+    { letters: 'Kab', voters: 3 },
+    { letters: 'abcde', voters: 3 },
+    { letters: 'abcde', voters: 5 },
+  ]),
+)(
   'in the room $letters with up to $voters voters, without waiting for a heartbeat,',
   ({ letters, voters }) => {
     async function gather(tabs: SimTabs): Promise<OpenTab[]> {

@@ -4,8 +4,12 @@ import type { Cluster } from '../../../../src/rooms/library/index.ts';
 import type { SimBrowser } from '../../../../src/rooms/simulated-browser/device/browser.ts';
 import { openShop, type ShopPage } from '../../../support/shop-recipe.ts';
 import { inTabs, SimTabs } from '../../../support/sim-tabs.ts';
+import { gateCount } from '../../../support/gate-sample.ts';
 
-const SEEDS = Array.from({ length: Number(process.env['SHOP_SEEDS'] ?? 2) }, (_, index) => index + 1);
+const SEEDS = Array.from(
+  { length: Number(process.env['SHOP_SEEDS'] ?? gateCount(1, 2)) },
+  (_, index) => index + 1,
+);
 const DAYS = 4;
 const NIGHT_MS = 14 * 3_600_000;
 const OPTIONS = { app: 'shop', signaling: '/signaling' };

@@ -11,12 +11,13 @@ import type { PredictingView } from '../../../../src/tab/api/types.ts';
 import type { Cluster, ClusterError } from '../../../../src/rooms/library/index.ts';
 import { createTestNetwork, type TestNetwork } from '../../../../src/rooms/test-kits/index.ts';
 import { createScreen, probe } from './support.ts';
+import { gateCount } from '../../../support/gate-sample.ts';
 
 // Tabs of two deploys edit one card with every kind of write. Each edit appends a unique word to one property, so the
 // stored card shows which edits took effect, how often, and where. Each deletion has its own target: a key, a property or
 // an array element. `EDIT_SEEDS=200` runs more seeds.
 
-const SEEDS = Array.from({ length: Number(process.env['EDIT_SEEDS'] ?? 6) }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: Number(process.env['EDIT_SEEDS'] ?? gateCount(1, 6)) }, (_, at) => at + 1);
 const STEPS = 80;
 const APP = { app: 'test', signaling: '/signaling', codec: 'json' } as const;
 

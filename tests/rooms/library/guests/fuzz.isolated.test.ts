@@ -8,11 +8,12 @@ import { createRawGuest, type RawGuest } from '../../../sim/scenarios/guests/raw
 import { Oracle } from '../../../../src/sim/workload/oracle.ts';
 import { SimTabs } from '../../../support/sim-tabs.ts';
 import { GuestFuzz } from './fuzz.ts';
+import { gateCount } from '../../../support/gate-sample.ts';
 
 // One guest sends arbitrary texts to the only member, while an honest guest uses it too.
 
 const FIRST_SEED = Number(process.env['FUZZ_FROM'] ?? 1);
-const SEEDS = Number(process.env['FUZZ_SEEDS'] ?? 3);
+const SEEDS = Number(process.env['FUZZ_SEEDS'] ?? gateCount(1, 3));
 const STEPS = 1200;
 /** The caps of one seed: its events in virtual time, which bound its work, and the growth of the heap. */
 const MAX_EVENTS = 400_000;

@@ -2,9 +2,10 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { configurationInForce } from '../../../../src/core/raft/state.ts';
 import { Roster } from '../../../../src/rooms/library/worker/voters/roster.ts';
 import { inTabs, votersIn, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+import { gateCount, gateSample } from '../../../support/gate-sample.ts';
 
 /** The calls of several tabs are a little further apart with each seed. */
-const SEEDS = Number(process.env['SEEDS'] ?? 8);
+const SEEDS = Number(process.env['SEEDS'] ?? gateCount(2, 8));
 const DYNAMIC = { quorum: 'dynamic' } as const;
 
 async function timeOf(tabs: SimTabs, work: Promise<unknown>): Promise<number> {
@@ -159,16 +160,18 @@ describe('votes', () => {
 });
 
 describe('a goodbye message', () => {
-  it.each([1, 2, 3, 4, 5])('from the leader lets the next write complete within 300 ms (seed %i)', (seed) =>
-    inTabs(
-      async (tabs) => {
-        const [a, b, c] = await tabs.gather('abc');
-        a.tab.closeWithGoodbye();
-        const writes = Promise.all([b, c].map(({ cluster }) => cluster.put('k', 'v')));
-        expect(await timeOf(tabs, writes)).toBeLessThan(300);
-      },
-      { seed, networkMs: [1, 8] },
-    )(),
+  it.each(gateSample(2, [1, 2, 3, 4, 5]))(
+    'from the leader lets the next write complete within 300 ms (seed %i)',
+    (seed) =>
+      inTabs(
+        async (tabs) => {
+          const [a, b, c] = await tabs.gather('abc');
+          a.tab.closeWithGoodbye();
+          const writes = Promise.all([b, c].map(({ cluster }) => cluster.put('k', 'v')));
+          expect(await timeOf(tabs, writes)).toBeLessThan(300);
+        },
+        { seed, networkMs: [1, 8] },
+      )(),
   );
 
   it.each([0, 1])(
@@ -203,18 +206,20 @@ describe('a goodbye message', () => {
 });
 
 describe('a voter without a leader', () => {
-  it.each([1, 2, 3, 4, 5])('can write within 300 ms of connecting to a returning voter (seed %i)', (seed) =>
-    inTabs(
-      async (tabs) => {
-        const [a, b, c] = await tabs.gather('abc');
-        for (const { tab } of [a, b]) tab.crash();
-        await tabs.sleep(10_000);
-        await tabs.open(b.tab);
-        await tabs.until(() => c.cluster.status.outage?.needed !== 1);
-        expect(await timeOf(tabs, c.cluster.put('k', 'v'))).toBeLessThan(300);
-      },
-      { seed, networkMs: [1, 8] },
-    )(),
+  it.each(gateSample(2, [1, 2, 3, 4, 5]))(
+    'can write within 300 ms of connecting to a returning voter (seed %i)',
+    (seed) =>
+      inTabs(
+        async (tabs) => {
+          const [a, b, c] = await tabs.gather('abc');
+          for (const { tab } of [a, b]) tab.crash();
+          await tabs.sleep(10_000);
+          await tabs.open(b.tab);
+          await tabs.until(() => c.cluster.status.outage?.needed !== 1);
+          expect(await timeOf(tabs, c.cluster.put('k', 'v'))).toBeLessThan(300);
+        },
+        { seed, networkMs: [1, 8] },
+      )(),
   );
 
   it(

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { inTabs, votersIn, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
 const LOCAL = { consistency: 'local' } as const;
 const newTab = (tabs: SimTabs, { tab }: OpenTab) => tabs.open(tabs.openTab(tab.browser));
@@ -205,7 +206,7 @@ describe('a tab without a quorum', () => {
   );
 });
 
-it.each([1, 2, 3, 4, 5])(
+it.each(gateSample(1, [1, 2, 3, 4, 5]))(
   'other tabs keep their ephemeral keys when the leader’s tab closes on a slow network (seed %i)',
   (seed) =>
     inTabs(

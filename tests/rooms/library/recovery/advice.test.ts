@@ -1,6 +1,7 @@
 import { assert, describe, expect, it } from 'vitest';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
 const LOCAL = { consistency: 'local' } as const;
 const QUIET = { phase: 'ready', message: null, advice: null, fork: null, isForked: false };
@@ -236,7 +237,7 @@ describe('the recovery advice without a majority', () => {
   );
 });
 
-describe.each([600, 1500, 3000])('at a delay of %i ms in each direction', (delayMs) => {
+describe.each(gateSample(1, [1500, 600, 3000]))('at a delay of %i ms in each direction', (delayMs) => {
   const slow = { networkMs: [delayMs, delayMs] } as const;
 
   it(

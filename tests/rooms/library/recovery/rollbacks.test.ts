@@ -7,6 +7,7 @@ import { newerVersion } from '../../../../src/node/storage/errors.ts';
 import { UNREADABLE_MUTANT } from '../../../support/interrupted/mutants.ts';
 import { visit } from '../../../support/sim-guests.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
 const APP = { app: 'test', signaling: '/signaling' };
 const DROP = { dropWrites: true };
@@ -384,28 +385,30 @@ it(
 );
 
 // The rooms' secrets break ties, so the test needs several seeds.
-it.each([1, 2, 3, 4])('a tab without a quorum joins the successor that has its writes (seed %i)', (seed) =>
-  inTabs(
-    async (tabs) => {
-      const [a, b, c] = await tabs.openThree();
-      c.tab.close();
-      await a.cluster.put('late', '1');
-      for (const { tab } of [a, b]) tab.close();
-      const outdated = await reopen(tabs, c);
-      await startAnew(tabs, outdated);
-      await outdated.cluster.ready();
-      outdated.tab.closeWithGoodbye();
-      const current = await reopen(tabs, a);
-      await startAnew(tabs, current);
-      await reopen(tabs, outdated);
-      const { cluster } = await reopen(tabs, b);
-      await tabs.sleep(30_000);
-      expect(cluster.status.advice).toBe('join-other-side');
-      await cluster.joinOtherSide();
-      expect([cluster.invitation, await keysOf(cluster)]).toEqual([current.cluster.invitation, ['late']]);
-    },
-    { seed },
-  )(),
+it.each(gateSample(1, [1, 2, 3, 4]))(
+  'a tab without a quorum joins the successor that has its writes (seed %i)',
+  (seed) =>
+    inTabs(
+      async (tabs) => {
+        const [a, b, c] = await tabs.openThree();
+        c.tab.close();
+        await a.cluster.put('late', '1');
+        for (const { tab } of [a, b]) tab.close();
+        const outdated = await reopen(tabs, c);
+        await startAnew(tabs, outdated);
+        await outdated.cluster.ready();
+        outdated.tab.closeWithGoodbye();
+        const current = await reopen(tabs, a);
+        await startAnew(tabs, current);
+        await reopen(tabs, outdated);
+        const { cluster } = await reopen(tabs, b);
+        await tabs.sleep(30_000);
+        expect(cluster.status.advice).toBe('join-other-side');
+        await cluster.joinOtherSide();
+        expect([cluster.invitation, await keysOf(cluster)]).toEqual([current.cluster.invitation, ['late']]);
+      },
+      { seed },
+    )(),
 );
 
 it(

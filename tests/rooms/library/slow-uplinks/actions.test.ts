@@ -11,6 +11,7 @@ import {
   SLOW_LINES,
   type SlowRoom,
 } from '../../../support/slow-room.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
 const MB = 1_000_000;
 
@@ -59,7 +60,7 @@ function importRows({ run }: Caller, bytes: number): Promise<unknown> {
   return Promise.all(keysOf(bytes).map((key) => run('store', key, noise(key, ROW_BYTES))));
 }
 
-describe.each(SLOW_LINES)('at $mbps Mbit/s, $path', (line) => {
+describe.each(gateSample(1, SLOW_LINES))('at $mbps Mbit/s, $path', (line) => {
   it.each(['follower', 'guest', 'leader'] as const)(
     'a %s imports 1 MB through actions, while others call small ones',
     (name) =>

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { fillRows, inSlowRoom, MOBILE, ROW_BYTES, SLOW_LINES } from '../../../support/slow-room.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
-describe.each(SLOW_LINES)('at $mbps Mbit/s, $path', (line) => {
+describe.each(gateSample(1, SLOW_LINES))('at $mbps Mbit/s, $path', (line) => {
   it(
     'a browser that was restored from a backup replaces its copy without disturbing the room',
     inSlowRoom(line, async (room) => {

@@ -4,6 +4,7 @@ import { hold, replicaOf } from '../../../support/resting-room.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 import { DSL } from '../../../support/slow-room.ts';
 import { keepSaving, repeat, timed } from '../../../support/sustained-writes.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
 const ROWS = 16;
 
@@ -63,20 +64,22 @@ describe.each([
     })(),
   );
 
-  it.each([1, 2, 3, 4, 5, 6, 7, 8])('waits for a member that was added a moment ago (seed %i)', (seed) =>
-    inTabs(
-      async (tabs) => {
-        tabs.policy = { quorum };
-        const [creator] = await tabs.gather('a');
-        await creator.cluster.transact(transactionOf(ROWS));
-        creator.tab.browser.uplink.limit = DSL;
-        const opening = tabs.open();
-        await tabs.until(() => replicaOf(creator).raft.leadership?.progress.size === 1);
-        await creator.cluster[call]();
-        await expectToTakeOver(await opening);
-      },
-      { seed },
-    )(),
+  it.each(gateSample(2, [1, 2, 3, 4, 5, 6, 7, 8]))(
+    'waits for a member that was added a moment ago (seed %i)',
+    (seed) =>
+      inTabs(
+        async (tabs) => {
+          tabs.policy = { quorum };
+          const [creator] = await tabs.gather('a');
+          await creator.cluster.transact(transactionOf(ROWS));
+          creator.tab.browser.uplink.limit = DSL;
+          const opening = tabs.open();
+          await tabs.until(() => replicaOf(creator).raft.leadership?.progress.size === 1);
+          await creator.cluster[call]();
+          await expectToTakeOver(await opening);
+        },
+        { seed },
+      )(),
   );
 
   it(

@@ -4,6 +4,7 @@ import { hold } from '../../../support/resting-room.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 import { fillRows, noise } from '../../../support/slow-room.ts';
 import { repeat, timed } from '../../../support/sustained-writes.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
 const FIBRE = { mbps: 100, queueMs: 100 };
 /** How much longer a call may take than in a room without the trouble. It is less than one distant round trip. */
@@ -75,7 +76,12 @@ describe.each(Object.keys(LOADS) as Load[])('during %s', (load) => {
     { who: 'each of three learners', letters: 'Kabcd', fastCount: 2, trouble, disturb, writerAt: at % 2 },
   ]);
 
-  it.each(cases.map((each, seed) => ({ ...each, seed })))(
+  it.each(
+    gateSample(
+      3,
+      cases.map((each, seed) => ({ ...each, seed })),
+    ),
+  )(
     'the others do not wait if $who $trouble, and it catches up',
     ({ letters, fastCount, trouble, disturb, writerAt, seed }) =>
       inTabs(

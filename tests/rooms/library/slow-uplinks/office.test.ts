@@ -5,6 +5,7 @@ import { hold } from '../../../support/resting-room.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
 import { DSL } from '../../../support/slow-room.ts';
 import { keepSaving, repeat, timed } from '../../../support/sustained-writes.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
 const NEARBY = { networkMs: [15, 25] } as const;
 
@@ -25,7 +26,7 @@ async function openOffice(
   return [leader, neighbour, remote];
 }
 
-describe.each(['abc', 'Kab'] as const)('in an office of %s', (letters) => {
+describe.each(gateSample(1, ['abc', 'Kab']))('in an office of %s', (letters) => {
   it.each([
     ['the leader', 60_000, 0],
     ['its neighbour', 60_000, 1],

@@ -6,19 +6,22 @@ import { hold } from '../../../support/resting-room.ts';
 import { inTabs, type OpenTab } from '../../../support/sim-tabs.ts';
 import { DSL, fillRows, noise } from '../../../support/slow-room.ts';
 import { expectPaced, keepSaving, repeat, timed } from '../../../support/sustained-writes.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
 const UNEVEN = { networkMs: [5, 100], hasUnevenLinks: true } as const;
 const NEARBY = { networkMs: [15, 25] } as const;
 
 describe('sustained writes on a slow uplink', () => {
-  it.each([
-    ['ab', 60_000, 30_000, 1],
-    ['ab', 900, 6000, 1],
-    ['aaab', 60_000, 15_000, 1],
-    ['Kabcd', 5000, 20_000, 1],
-    ['ab', 3500, 6000, 8],
-    ['abc', 5000, 50_000, 8],
-  ] as const)(
+  it.each(
+    gateSample(2, [
+      ['ab', 60_000, 30_000, 1],
+      ['ab', 900, 6000, 1],
+      ['aaab', 60_000, 15_000, 1],
+      ['Kabcd', 5000, 20_000, 1],
+      ['ab', 3500, 6000, 8],
+      ['abc', 5000, 50_000, 8],
+    ]),
+  )(
     'leave bandwidth for the other members (browsers %s, values of %i bytes)',
     (letters, bytes, forMs, loops) =>
       inTabs(async (tabs) => {
@@ -27,14 +30,16 @@ describe('sustained writes on a slow uplink', () => {
       }, UNEVEN)(),
   );
 
-  it.each([2, 3, 4, 6])('do not mistake the links of idle learners for fast ones (seed %i)', (seed) =>
-    inTabs(
-      async (tabs) => {
-        const [writer, ...others] = await tabs.gather('Kabcd');
-        await expectPaced(tabs, writer, others, 5000, 6000);
-      },
-      { ...UNEVEN, seed },
-    )(),
+  it.each(gateSample(1, [2, 3, 4, 6]))(
+    'do not mistake the links of idle learners for fast ones (seed %i)',
+    (seed) =>
+      inTabs(
+        async (tabs) => {
+          const [writer, ...others] = await tabs.gather('Kabcd');
+          await expectPaced(tabs, writer, others, 5000, 6000);
+        },
+        { ...UNEVEN, seed },
+      )(),
   );
 
   it(
@@ -133,7 +138,7 @@ describe('a sole voter', () => {
   );
 });
 
-it.each(['ab', 'abc', 'Kab'] as const)(
+it.each(gateSample(1, ['ab', 'abc', 'Kab']))(
   'a write and other tabs’ locks survive a drop from 50 to 1 Mbit/s (browsers %s)',
   (letters) =>
     inTabs(async (tabs) => {
@@ -150,11 +155,13 @@ it.each(['ab', 'abc', 'Kab'] as const)(
     }, NEARBY)(),
 );
 
-describe.each([
-  ['the only voter', 'ab', 0, 1],
-  ['the leader', 'abc', 0, 1],
-  ['a follower', 'abc', 1, 2],
-] as const)('if the executor is %s', (_, letters, executorAt, callerAt) => {
+describe.each(
+  gateSample(2, [
+    ['the only voter', 'ab', 0, 1],
+    ['the leader', 'abc', 0, 1],
+    ['a follower', 'abc', 1, 2],
+  ]),
+)('if the executor is %s', (_, letters, executorAt, callerAt) => {
   const options = {
     version: 1,
     actions: { note: (tx: ActionScope<string>) => tx.put('note', noise('note', 1500)) },

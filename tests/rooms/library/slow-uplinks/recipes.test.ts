@@ -8,12 +8,13 @@ import { openList } from '../../../support/list-recipe.ts';
 import { play } from '../../../support/play-block.ts';
 import { openShop } from '../../../support/shop-recipe.ts';
 import { fillRows, inSlowRoom, MOBILE, noise } from '../../../support/slow-room.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
 const blocks = await codeBlocksOf('docs/recipes.md');
 const [bothShapes, migration] = blocks.filter(({ heading }) => heading === 'Migrate data');
 const [saving, restoring] = blocks.filter(({ heading }) => heading === 'Move to another domain');
 
-describe.each(['direct', 'relayed'] as const)('with the leader on a mobile connection, %s', (path) => {
+describe.each(gateSample(1, ['relayed', 'direct']))('with the leader on a mobile connection, %s', (path) => {
   const line = { ...MOBILE, path };
 
   it(

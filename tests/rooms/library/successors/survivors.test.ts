@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
 /** Three voters are gone for good. Of the two learners, only the second has the last writes. */
 async function survivorsOf(tabs: SimTabs): Promise<[OpenTab, OpenTab]> {
@@ -62,7 +63,7 @@ describe('startAnew()', () => {
     }),
   );
 
-  it.each([0, 3, 10, 30, 100, 300, 600])(
+  it.each(gateSample(2, [0, 30, 3, 10, 100, 300, 600]))(
     'creates a single successor if two tabs call it %i ms apart',
     (gapMs) =>
       inTabs(async (tabs) => {

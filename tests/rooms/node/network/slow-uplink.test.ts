@@ -3,6 +3,7 @@ import { transactionOf } from '../../../support/large-transaction.ts';
 import { Holder } from '../../../support/lock-holder.ts';
 import { hold, replicaOf, untilResting } from '../../../support/resting-room.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../support/sim-tabs.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
 async function slowRoom(tabs: SimTabs, mbps = 1) {
   const all = await tabs.openThree();
@@ -132,7 +133,7 @@ it(
   }),
 );
 
-it.each([0, 1] as const)('a lock that tab %i regains after a gap is not lost again', (at) =>
+it.each(gateSample(1, [0, 1]))('a lock that tab %i regains after a gap is not lost again', (at) =>
   inTabs(
     async (tabs) => {
       const { tab, cluster } = (await tabs.openThree())[at];

@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { add, openWith } from '../../../support/sim-actions.ts';
 import { visitWith } from '../../../support/sim-guests.ts';
 import { inTabs, type SimTabs } from '../../../support/sim-tabs.ts';
+import { gateSample } from '../../../support/gate-sample.ts';
 
 const APP = { version: 1, actions: { add } };
 const CUT_MS = 30_000;
@@ -24,11 +25,13 @@ async function relayedRoom(tabs: SimTabs, count: number) {
   return [...members, { ...visitor, cluster: visitor.guest }];
 }
 
-it.each([
-  { members: 2, apartMs: 3000 },
-  { members: 3, apartMs: 3000 },
-  { members: 3, apartMs: 0 },
-])(
+it.each(
+  gateSample(1, [
+    { members: 2, apartMs: 3000 },
+    { members: 3, apartMs: 3000 },
+    { members: 3, apartMs: 0 },
+  ]),
+)(
   'no tab is disrupted if a proxy drops the sockets of $members members and a guest, $apartMs ms apart',
   (given) =>
     inTabs(

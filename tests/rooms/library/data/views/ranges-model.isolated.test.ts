@@ -12,8 +12,12 @@ import { openWith, type Tx } from '../../../../support/sim-actions.ts';
 import { visit } from '../../../../support/sim-guests.ts';
 import { inTabs, SimTabs } from '../../../../support/sim-tabs.ts';
 import { framesIn, VIEW_KINDS } from '../../../../support/view-frames.ts';
+import { gateCount } from '../../../../support/gate-sample.ts';
 
-const SEEDS = Array.from({ length: Number(process.env['RANGE_SEEDS'] ?? 2) }, (_, index) => index + 1);
+const SEEDS = Array.from(
+  { length: Number(process.env['RANGE_SEEDS'] ?? gateCount(1, 2)) },
+  (_, index) => index + 1,
+);
 const KEYS = 120;
 const SPARE_KEYS = 32;
 const PATIENT = { timeoutMs: 60_000 };

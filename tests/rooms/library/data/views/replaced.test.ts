@@ -10,8 +10,12 @@ import { visit } from '../../../../support/sim-guests.ts';
 import { inTabs, SimTabs } from '../../../../support/sim-tabs.ts';
 import { frameOf, framesIn } from '../../../../support/view-frames.ts';
 import { recipeScript } from '../../../../support/recipes.ts';
+import { gateCount } from '../../../../support/gate-sample.ts';
 
-const SEEDS = Array.from({ length: Number(process.env['RANGE_SEEDS'] ?? 2) }, (_, index) => index + 1);
+const SEEDS = Array.from(
+  { length: Number(process.env['RANGE_SEEDS'] ?? gateCount(1, 2)) },
+  (_, index) => index + 1,
+);
 const PATIENT = { timeoutMs: 60_000 };
 const ACTIONS = { version: 1, actions: { set: (tx: Tx, key: string, value: number) => tx.put(key, value) } };
 const MEMBER_KINDS = ['a member', 'a member with predictions', 'a member’s actions'] as const;

@@ -3,8 +3,12 @@ import { openWith, type Tx } from '../../../../support/sim-actions.ts';
 import { visit, visitWith } from '../../../../support/sim-guests.ts';
 import { SimTabs } from '../../../../support/sim-tabs.ts';
 import { timed } from '../../../../support/sustained-writes.ts';
+import { gateCount } from '../../../../support/gate-sample.ts';
 
-const SEEDS = Array.from({ length: Number(process.env['FAILOVER_SEEDS'] ?? 2) }, (_, index) => index + 1);
+const SEEDS = Array.from(
+  { length: Number(process.env['FAILOVER_SEEDS'] ?? gateCount(1, 2)) },
+  (_, index) => index + 1,
+);
 const ACTIONS = {
   version: 1,
   actions: {

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { inTabs } from '../../../../support/sim-tabs.ts';
+import { gateCount } from '../../../../support/gate-sample.ts';
 
-const SEEDS = Array.from({ length: 30 }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: gateCount(6, 30) }, (_, at) => at + 1);
 
 describe.each([{}, { ifAvailable: true }])('a later lock request with options %j', (options) => {
   it.each(SEEDS)('stays behind if the leader crashes while it removes the member (seed %i)', (seed) =>

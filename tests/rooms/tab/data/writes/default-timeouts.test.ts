@@ -2,6 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { withActions, type ActionScope } from '../../../../../src/rooms/library/actions/index.ts';
 import type { Cluster, ClusterError } from '../../../../../src/rooms/library/index.ts';
 import { createTestNetwork, type TestNetwork } from '../../../../../src/rooms/test-kits/index.ts';
+import { gateSample } from '../../../../support/gate-sample.ts';
 
 const APP = { app: 'test', signaling: '/signaling' };
 const RULES = {
@@ -49,7 +50,7 @@ async function secondsToFail(network: TestNetwork, call: Promise<unknown>): Prom
 }
 
 describe('with the default timeouts', () => {
-  it.each([500, 2000, 6000])(
+  it.each(gateSample(1, [2000, 500, 6000]))(
     '`update` and an action succeed during continuous writes, with a round trip of %i ms',
     async (roundTripMs) => {
       const { network, leader, follower, user } = await three();

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Cluster, ClusterError } from '../../../../../src/rooms/library/index.ts';
 import { createRandom, nextInteger } from '../../../../../src/core/common/random.ts';
 import { inTabs, type OpenTab, type SimTabs } from '../../../../support/sim-tabs.ts';
+import { gateSample } from '../../../../support/gate-sample.ts';
 
 const QUOTA_BYTES = 24e6;
 const TOO_LARGE = { code: 'too-large', outcome: 'failed' };
@@ -93,11 +94,13 @@ describe('a full disk', () => {
     }),
   );
 
-  it.each([
-    ['the leader', 0],
-    ['that follower', 1],
-    ['another follower', 2],
-  ] as const)('on a follower rejects writes from %s, and no node stops', (_, writer) =>
+  it.each(
+    gateSample(1, [
+      ['the leader', 0],
+      ['that follower', 1],
+      ['another follower', 2],
+    ]),
+  )('on a follower rejects writes from %s, and no node stops', (_, writer) =>
     inTabs(async (tabs) => {
       const all = await tabs.openThree();
       all[1].tab.browser.storage.quotaBytes = QUOTA_BYTES;
