@@ -32,6 +32,8 @@ export interface Mix {
   /** Chooses the message type that the triggers watch, as a fraction of the types seen so far. */
   readonly type: number;
   readonly bounceAfterType: number;
+  /** Whether that happens only to the last member, so that the others' work goes on. */
+  readonly bouncesOne: boolean;
   readonly isolateOnRole: number;
   /** How many hops after its new role a member may be isolated. */
   readonly hops: readonly number[];
@@ -56,6 +58,7 @@ export const CALM: Mix = {
   hasVolleys: false,
   type: 0,
   bounceAfterType: 0,
+  bouncesOne: false,
   isolateOnRole: 0,
   hops: [0],
   crowds: [0],
@@ -88,14 +91,16 @@ export function drawMix(random: Random): Mix {
         ...base,
         loss: pick(0, 0.1, 0.3),
         late: pick(0.3, 0.6, 1),
-        lateness: pick(0.2, 0.5, 1, 1.5),
+        lateness: pick(0.2, 0.2, 0.5, 1.2),
         strikes: pick([], ['pause-all']),
         interval: 1,
         clients: 1,
-        think: pick(0.2, 2),
+        think: pick(0.5, 2),
         reads: pick(0, 0.3),
         hasVolleys: true,
-        bounceAfterType: pick(0, 0.15, 0.4, 1),
+        bounceAfterType: pick(0, 0.5, 1),
+        bouncesOne: pick(true, true, false),
+        isolateOnRole: pick(0, 0, 0, 0.3),
       };
     // Members crash just after they have told someone something.
     case 'amnesia':

@@ -84,7 +84,8 @@ export class FaultPlan {
     const chosen = (types: readonly string[]): boolean => type === types[Math.floor(mix.type * types.length)];
     // A response is usually a promise to remember something.
     const promises = this.#responseTypes.length > 0 && mix.hasVolleys ? this.#responseTypes : this.#types;
-    if (chosen(promises) && this.#chance(mix.bounceAfterType)) this.#bounce(member);
+    const isFragile = !mix.bouncesOne || member === stage.members.at(-1);
+    if (isFragile && chosen(promises) && this.#chance(mix.bounceAfterType)) this.#bounce(member);
     if (isResponse) return;
     if (this.#senders.push(member) > RECENT_SENDERS) this.#senders.shift();
     const lastSentMs = this.#lastSentMs.get(member) ?? new Map<string, number>();
