@@ -2,6 +2,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { Mesh } from '../../../../src/tab/mesh/mesh.ts';
 import { ReplicaTransfer } from '../../../../src/rooms/library/member/replica-transfer.ts';
 import { Adoption } from '../../../../src/rooms/library/worker/copies/adoption.ts';
+import { CopyGuard } from '../../../../src/rooms/library/worker/copies/copy-guard.ts';
 import type { SimProfile } from '../../../../src/rooms/simulated-browser/device/browser.ts';
 import { add, openWith } from '../../../support/sim-actions.ts';
 import { visit } from '../../../support/sim-guests.ts';
@@ -52,6 +53,41 @@ const isRenewing = ({ cluster }: OpenTab) =>
   cluster.status.message?.includes('is replacing its data') === true;
 
 afterEach(() => vi.restoreAllMocks());
+
+/** Loses every message that carries log entries, until the returned spy is restored. */
+function loseEntries() {
+  // oxlint-disable-next-line typescript/unbound-method -- it is called with its object
+  const { receive } = CopyGuard.prototype;
+  return vi.spyOn(CopyGuard.prototype, 'receive').mockImplementation(function (this: CopyGuard, ...given) {
+    if (given[1].type !== 'appendRequest') receive.apply(this, given);
+  });
+}
+
+it.each([
+  ['another tab’s', true],
+  ['unknown', false],
+])('a tab can write although its session’s ID is %s in the history that it receives', (_, isTaken) =>
+  inTabs(async (tabs) => {
+    const [keeper, bob, cleo] = await tabs.gather('Kbc');
+    await close(tabs, keeper, bob, cleo);
+    const backup = keeper.tab.browser.backUp();
+    const loss = loseEntries();
+    await tabs.open(keeper.tab, true);
+    await tabs.sleep(1000);
+    const { cluster } = await tabs.open(bob.tab);
+    await close(tabs, keeper);
+    loss.mockRestore();
+    bob.tab.browser.isOffline = true;
+    const copy = await tabs.open(laptopWith(tabs, backup), true);
+    await tabs.sleep(1000);
+    if (isTaken) await (await tabs.open(cleo.tab)).cluster.put('cleo', 'x');
+    bob.tab.browser.isOffline = false;
+    await tabs.sleep(20_000);
+    await cluster.put('bob', 'x');
+    expect(await copy.cluster.get('bob')).toMatchObject({ value: 'x' });
+    expect(cluster.status).toMatchObject(QUIET);
+  })(),
+);
 
 describe('a browser whose disk was reverted', () => {
   it(

@@ -3,6 +3,7 @@ import type { MemberId } from '../../../../core/common/ids.ts';
 import type { Message } from '../../../../core/message.ts';
 import type { CopiesStatus } from '../../contract/room-contract.ts';
 import type { Replica } from '../../../../node/replica/replica.ts';
+import { AnsweredHistory } from './answered-history.ts';
 import { ComparedLink } from './compared-link.ts';
 import { compareEnds, hasWrittenSince, haveDiverged, judgeCopy, type CopySummary } from './comparison.ts';
 import { OwnHistory } from './own-history.ts';
@@ -17,7 +18,8 @@ const MAX_EARLY = 1000;
  * The reason why a node abandons its copy.
  *
  * - `parted`: its history has diverged from a peer's, and has no writes since then.
- * - `behind`: it has lost a vote or an entry, or another node runs the same member.
+ * - `behind`: it has lost a vote or an entry, another node runs the same member, or a peer's history contradicts the
+ *   result of one of its commands.
  * - `rejected`: the user chose the other side of a fork.
  */
 type AbandonReason = 'parted' | 'behind' | 'rejected';
@@ -47,6 +49,7 @@ export class CopyGuard {
   /** The status reported to the page. Null if all peers share this node's history and its copy is not abandoned. */
   status: CopiesStatus | null = null;
   readonly #links = new Map<string, ComparedLink>();
+  readonly #answered = new AnsweredHistory();
   #reason: AbandonReason | null = null;
   /**
    * True once the node has seen a diverged copy with writes that its own lacks. If the page then fails to fetch a
@@ -136,7 +139,7 @@ export class CopyGuard {
   /**
    * Call it for each incoming Raft message. It calls `deliver` only if the sender shares this node's history. `deliver`
    * is a callback because a message that precedes the link's first summary must wait for it. If the message shows that
-   * this node has lost entries, the node withdraws from Raft instead.
+   * this node has lost entries, or the sender contradicts an earlier result, the node withdraws from Raft instead.
    */
   receive(id: string, message: Message, deliver: () => void): void {
     const link = this.#links.get(id);
@@ -146,9 +149,11 @@ export class CopyGuard {
       return;
     }
     this.#judge(link);
-    if (this.isApart(id)) return;
-    if (this.hasForgotten(link, message)) this.abandon('behind');
-    else deliver();
+    const { summary } = link;
+    if (summary === null || this.isApart(id)) return;
+    if (this.hasForgotten(link, message) || this.#answered.isContradictedBy(summary, this.own.commitIndex))
+      this.abandon('behind');
+    else if (this.#answered.admits(message, summary)) deliver();
   }
 
   /**

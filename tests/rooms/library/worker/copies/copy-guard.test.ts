@@ -1,11 +1,12 @@
 import { describe, expect, it, vi } from 'vitest';
+import type { Message } from '../../../../../src/core/message.ts';
 import { id } from '../../../../support/core-cluster.ts';
-import { GuardedNode, markedLog } from '../../../../support/marked-log.ts';
+import { GuardedNode, markedLog, type Step } from '../../../../support/marked-log.ts';
 
 const heartbeat = (term: number, commitIndex: number) =>
   ({ type: 'heartbeat', from: id('B'), to: id('A'), term, commitIndex, readRound: 0 }) as const;
 
-function isDelivered({ guard }: GuardedNode, link: string, message = heartbeat(2, 0)): boolean {
+function isDelivered({ guard }: GuardedNode, link: string, message: Message = heartbeat(2, 0)): boolean {
   const deliver = vi.fn();
   guard.receive(link, message, deliver);
   return deliver.mock.calls.length > 0;
@@ -88,4 +89,74 @@ it('a node re-evaluates a peer’s summary after becoming leader in the same ter
   node.guard.maySend('link');
   node.clock.advance(0);
   expect(node.hasWithdrawn).toBe(true);
+});
+
+describe('a node with a result whose entry it lacks', () => {
+  const result = (index: number, term = 3, value = Uint8Array.of(1), sendersTerm = term): Message => ({
+    type: 'forwardResponse',
+    from: id('B'),
+    to: id('A'),
+    term: sendersTerm,
+    request: 1,
+    attempt: 1,
+    result: { outcome: 'ok', index, term, value },
+  });
+
+  /** The sender's log has the mark of term 3 at index 4, and writes at 5 and 6. */
+  function answered(...results: Message[]): GuardedNode {
+    const node = new GuardedNode('A', []);
+    node.meet('b', 'B', [[3, 7], 'write', 'write']);
+    for (const each of results) expect(isDelivered(node, 'b', each)).toBe(true);
+    return node;
+  }
+
+  it.each<[string, Step[], number, boolean]>([
+    ['lags', [], 3, true],
+    ['continues after the entry', [[3, 7], 'write', [4, 8]], 6, true],
+    ['has an uncommitted entry of an earlier term', ['write'], 3, true],
+    ['has another leader in that term', [[3, 8]], 3, false],
+    [
+      'has a later leader before the entry',
+      [
+        [3, 7],
+        [4, 8],
+      ],
+      4,
+      false,
+    ],
+  ])('compares a peer that %s', (_, steps, commitIndex, isHeard) => {
+    const node = answered(result(5));
+    node.meet('c', 'C', steps, commitIndex);
+    expect([isDelivered(node, 'c'), node.hasWithdrawn]).toEqual([isHeard, !isHeard]);
+    expect(node.guard.status?.sources).toEqual(isHeard ? undefined : expect.arrayContaining(['c']));
+  });
+
+  it.each([
+    [5, 6],
+    [6, 5],
+  ])('compares up to the latest of the results %i and %i', (first, second) => {
+    const node = answered(result(first), result(second));
+    node.meet('c', 'C', [[3, 7], 'write', [4, 8]]);
+    expect(isDelivered(node, 'c')).toBe(false);
+  });
+
+  it('hears a leader that was deposed before the entry was committed', () => {
+    const node = answered(result(5, 3, Uint8Array.of(1), 5));
+    node.meet('c', 'C', [[4, 8]], 3);
+    expect(isDelivered(node, 'c')).toBe(true);
+  });
+
+  it('ignores the result of a leadership transfer', () => {
+    const node = answered(result(5, 3, new Uint8Array()));
+    node.meet('c', 'C', [[4, 8]]);
+    expect(isDelivered(node, 'c')).toBe(true);
+  });
+
+  it('learns nothing from a parent that lacks the mark of the result’s term', () => {
+    const node = new GuardedNode('A', []);
+    node.meet('parent', 'B', [[4, 7]], 3);
+    node.meet('c', 'C', [[3, 8], 'write', [5, 9]]);
+    expect([5, 3].map((term) => isDelivered(node, 'parent', result(6, term)))).toEqual([false, true]);
+    expect(isDelivered(node, 'c')).toBe(true);
+  });
 });
