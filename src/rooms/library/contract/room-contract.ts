@@ -174,6 +174,7 @@ export interface CopyCalls {
   digestAt(revision: number): Promise<string | null>;
   /** Builds a successor's initial state from `state`, a replica of this room. `secret` is this room's secret. */
   successorState(state: BootstrapState, secret: string): Promise<SuccessorState>;
+  ancestorsIn(state: BootstrapState): Promise<Ancestor[]>;
   /** Lists a room's members that are stored in this browser. `clusterId` defaults to this room. */
   storedMembers(clusterId?: string): Promise<string[]>;
   /**

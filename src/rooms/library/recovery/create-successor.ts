@@ -2,6 +2,7 @@ import { messageOf } from '../../../core/common/error-text.ts';
 import { Rollbacks } from '../rollbacks/rollbacks.ts';
 import type { BootstrapState } from '../../../node/replica/bootstrap-state.ts';
 import { invalid } from '../../../tab/api/cluster-error.ts';
+import { REVISION_GAP } from '../contract/fingerprint.ts';
 import type { AppHandle } from '../member/app-handle.ts';
 import { NO_BASE, type Successor } from '../successors/lineage.ts';
 import { RoomVisit } from '../successors/room-visit.ts';
@@ -41,10 +42,18 @@ export async function createSuccessor<V>(
 ): Promise<Successor | 'other-copy' | null> {
   const { run, standIns } = deps;
   requireOutage(run);
-  if (mayJoin) await findRelative(deps);
+  const ancestors = run.lineage.ancestors();
+  if (mayJoin) await findRelative(deps, ancestors, run.lineage.earlierRooms);
+  const agree = (): Promise<Successor | BootstrapState | null> =>
+    run.survivors?.election.agree(() => standIns.isSearching, mayJoin) ?? run.bootstrapState();
   try {
-    const agreed = await (run.survivors?.election.agree(() => standIns.isSearching, mayJoin) ??
-      run.bootstrapState());
+    let agreed = await agree();
+    // A tab without a replica, such as a new keeper, learns the room's ancestors only from another tab's state.
+    if (mayJoin && ancestors.length === 0 && isStateOfSuccessor(agreed)) {
+      const learned = await run.node.ancestorsIn(agreed);
+      await findRelative(deps, learned, learned.toReversed());
+      agreed = await agree();
+    }
     if (agreed !== null && 'secret' in agreed) return agreed;
     const kind = mayJoin ? run.survivors?.forks.otherSide?.kind : undefined;
     if (kind === 'copied-browser') return 'other-copy';
@@ -56,23 +65,28 @@ export async function createSuccessor<V>(
   }
 }
 
+function isStateOfSuccessor(agreed: Successor | BootstrapState | null): agreed is BootstrapState {
+  return agreed !== null && 'index' in agreed && agreed.index >= REVISION_GAP;
+}
+
 /**
  * Looks for a related cluster with a quorum, and records it as this cluster's successor. The search covers the
  * signaling rooms of this cluster's predecessors and of the other side of its fork. Those clusters cannot find this
- * one, because a cluster without a quorum does not announce itself.
+ * one, because a cluster without a quorum does not announce itself. `ancestors` starts with the oldest room, and
+ * `earlierRooms` with the latest.
  */
-async function findRelative<V>({ tab, run, visits }: RecoveryDeps<V>): Promise<void> {
+async function findRelative<V>(
+  { tab, run, visits }: RecoveryDeps<V>,
+  ancestors: readonly Successor[],
+  earlierRooms: readonly Successor[],
+): Promise<void> {
   const { lineage } = run;
   const { clock } = visits.platform;
   const onFound = (secret: string): void => {
     if (lineage.successor === null && secret !== tab.supervisor.keys.secret)
       lineage.setSuccessor({ secret, base: lineage.baseOf(secret) ?? NO_BASE });
   };
-  const related = [
-    lineage.ancestors().slice(0, 1),
-    lineage.earlierRooms.slice(0, PROBED_ROOMS),
-    lineage.fork ?? [],
-  ];
+  const related = [ancestors.slice(0, 1), earlierRooms.slice(0, PROBED_ROOMS), lineage.fork ?? []];
   const rooms = [...new Set(related.flat().map(({ secret }) => secret))].map(
     (secret) =>
       new RoomVisit(visits, secret, {

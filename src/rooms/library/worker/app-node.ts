@@ -56,6 +56,7 @@ export function createRoomWorker(platform: RoomWorkerPlatform, kind: AppKind = A
     logCopy: () => host.node.copyCalls.logCopy(),
     fingerprint: () => host.node.copyCalls.fingerprint(),
     successorState: (...given) => host.node.copyCalls.successorState(...given),
+    ancestorsIn: (state) => host.node.copyCalls.ancestorsIn(state),
     digestAt: (revision) => host.node.copyCalls.digestAt(revision),
     storedMembers: (clusterId) => host.node.copyCalls.storedMembers(clusterId),
     discardOwn: (terms) => host.node.copyCalls.discardOwn(terms),

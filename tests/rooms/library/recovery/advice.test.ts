@@ -97,6 +97,33 @@ describe('a room without its majority', () => {
   );
 
   it(
+    'lets a new keeper join an open relative that only the data of another tab reveals',
+    inTabs(async (tabs) => {
+      const [first, bob] = await tabs.gather('Kb');
+      const root = tabs.invitation;
+      await bob.cluster.put('before', '1');
+      close(first);
+      const second = await open(tabs, root, undefined, true);
+      await startAnew(tabs, second);
+      await tabs.until(() => bob.cluster.status.advice === 'join-other-side');
+      await bob.cluster.joinOtherSide();
+      await tabs.sleep(1000);
+      close(second, bob);
+      // Otherwise Bob would tell the new keeper of his move.
+      bob.tab.browser.localStorage.clear();
+      const original = await open(tabs, root, first, true);
+      const stranded = await open(tabs, second.cluster.invitation, bob);
+      const third = await open(tabs, second.cluster.invitation, undefined, true);
+      await startAnew(tabs, third);
+      expect(third.cluster.invitation).toBe(root);
+      await tabs.until(() => stranded.cluster.status.advice === 'join-other-side');
+      await stranded.cluster.joinOtherSide();
+      await tabs.sleep(3000);
+      expectQuiet(original, stranded, third);
+    }),
+  );
+
+  it(
     'advises a new tab that finds no peers to ask the owner',
     inTabs(async (tabs) => {
       close(...(await tabs.gather('a')));

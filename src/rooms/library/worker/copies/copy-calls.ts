@@ -1,7 +1,9 @@
 import { assert } from '../../../../core/common/assert.ts';
 import type { MemberId } from '../../../../core/common/ids.ts';
+import { parseAncestors } from '../../contract/ancestors.ts';
 import type { DiscardResult } from '../../contract/discard-terms.ts';
 import type { CopyCalls } from '../../contract/room-contract.ts';
+import { ANCESTORS_KEY } from '../../contract/room-keys.ts';
 import type { RoomWorkerPlatform } from '../platform/platform.ts';
 import { takeBootstrapState } from '../../../../node/replica/bootstrap-state.ts';
 import type { Replica } from '../../../../node/replica/replica.ts';
@@ -39,6 +41,8 @@ export function createCopyCalls(
     fingerprint: () => fingerprinter.take(applied()),
     successorState: (state, secret) =>
       successorStateOf(state, { secret, id: platform.createId() }, fingerprinter),
+    ancestorsIn: (state) =>
+      Promise.resolve(parseAncestors(stateOfBootstrap(state).values.get(ANCESTORS_KEY))),
     digestAt: (revision) => fingerprinter.digestAt(core.values, revision),
     storedMembers: (clusterId) => stored.of(clusterId).list(),
     discardOwn: async (terms) => {
