@@ -1,5 +1,5 @@
 import type { MemberId } from '../../core/common/ids.ts';
-import { voters } from '../../core/raft/configuration.ts';
+import { electorates } from '../../core/raft/configuration.ts';
 import { configurationInForce, type Raft } from '../../core/raft/state.ts';
 import type { Pinger } from './pinger.ts';
 
@@ -9,11 +9,11 @@ type Measured = Pick<Pinger, 'typicalMs' | 'provenMs' | 'cautiousMs' | 'isReacha
 
 /**
  * The round trip on which election timeouts are based. It is that of the slowest voter, which the quorum may need if
- * another voter fails.
+ * another voter fails. In a joint configuration, the outgoing voters count too.
  */
 export function slowestRoundTripMs(raft: Raft, pinger: Measured): number {
   const peers = [
-    ...voters(configurationInForce(raft).configuration),
+    ...electorates(configurationInForce(raft).configuration).flat(),
     ...(raft.leader === null ? [] : [raft.leader]),
   ];
   return Math.max(0, ...peers.map((id) => pinger.cautiousMs(id)));
@@ -30,8 +30,9 @@ export function writeRoundTripMs(
   measure: 'typicalMs' | 'provenMs' = 'typicalMs',
 ): number {
   const msTo = (id: MemberId | null): number => (id === null ? 0 : pinger[measure](id));
-  const all = voters(configurationInForce(raft).configuration);
-  const toPresent = all.filter((id) => id === raft.id || pinger.isReachable(id)).map(msTo);
-  const toMajority = toPresent.sort((one, other) => one - other).slice(0, Math.floor(all.length / 2) + 1);
-  return Math.max(...toMajority, msTo(raft.leader));
+  const toMajorities = electorates(configurationInForce(raft).configuration).flatMap((all) => {
+    const toPresent = all.filter((id) => id === raft.id || pinger.isReachable(id)).map(msTo);
+    return toPresent.sort((one, other) => one - other).slice(0, Math.floor(all.length / 2) + 1);
+  });
+  return Math.max(...toMajorities, msTo(raft.leader));
 }
