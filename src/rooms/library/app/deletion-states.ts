@@ -1,3 +1,4 @@
+import { databaseError } from '../../../node/storage/errors.ts';
 import { STORAGE_KEYS } from '../../../shared/base/storage-keys.ts';
 import type { CatalogEntry, DeletionState } from '../../../tab/supervisor/platform.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
@@ -6,6 +7,17 @@ import type { Room } from './rooms.ts';
 
 export function mayErase(state: DeletionState | null): boolean {
   return state === 'forced' || state === 'spare';
+}
+
+/** Resolves with false if the disk is too full for the write. Any other failure rejects. */
+export async function fitsOnDisk(write: Promise<void>): Promise<boolean> {
+  try {
+    await write;
+    return true;
+  } catch (error) {
+    if (databaseError(error).kind === 'quota') return false;
+    throw error;
+  }
 }
 
 /**
@@ -59,11 +71,7 @@ export class DeletionStates {
       const state = entry === undefined ? null : this.#in(entry, room);
       return entry && state !== null ? { ...entry, deletion: next(state) } : undefined;
     };
-    if ('secret' in room)
-      await this.platform
-        .openCatalog(this.app)
-        .update(room.secret, change)
-        .catch(() => undefined);
+    if ('secret' in room) await fitsOnDisk(this.platform.openCatalog(this.app).update(room.secret, change));
   }
 
   /** Records the result of a handover. */

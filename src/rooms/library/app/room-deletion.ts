@@ -14,7 +14,7 @@ import type { CatalogEntry } from '../../../tab/supervisor/platform.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
 import { announceAndWait, noticeOf } from './deletion-notices.ts';
 import { DeletionRequests, type DeletionRequest, type RecordedDeletion } from './deletion-requests.ts';
-import { DeletionStates, mayErase } from './deletion-states.ts';
+import { DeletionStates, fitsOnDisk, mayErase } from './deletion-states.ts';
 import { idsOf, RoomFamilies, type Family } from './room-families.ts';
 import { RoomEraser } from './room-eraser.ts';
 import { catalogOf, currentRooms, type Room } from './rooms.ts';
@@ -299,12 +299,7 @@ export class RoomDeletion {
       const { secret } = head;
       const hidden = { secret, openedAt, successor: secret, isWhole: true, examined: [], ...marks };
       // On a full disk, the room stays listed until it is erased. Its request stays pending, which keeps it from opening.
-      isHidden = await catalog
-        .update(secret, (entry) => ({ ...entry, ...hidden }))
-        .then(
-          () => true,
-          () => false,
-        );
+      isHidden = await fitsOnDisk(catalog.update(secret, (entry) => ({ ...entry, ...hidden })));
     }
     // If the page was cached during that call, it may have hidden the next user's room.
     const isInUse = platform.browserStorage.getItem(STORAGE_KEYS.roomCopyFlag.key(head.clusterId)) !== null;

@@ -238,19 +238,51 @@ it(
   }),
 );
 
+function failCatalogUpdates({ browser }: SimTab, nextError: () => DOMException | null): void {
+  const openCatalog = browser.openCatalog.bind(browser);
+  browser.openCatalog = (page, app) => {
+    const catalog = openCatalog(page, app);
+    return {
+      ...catalog,
+      update: (...given) => {
+        const error = nextError();
+        return error === null ? catalog.update(...given) : Promise.reject(error);
+      },
+    };
+  };
+}
+
+it.each([
+  ['hides a room', 0, 'Internal error', 'Internal error'],
+  ['records a handover', 1, 'Internal error', 'Internal error'],
+  ['hides a room', 0, 'database or disk is full', 'too full to hide it'],
+  ['records a handover', 1, 'database or disk is full', 'The copy is hidden'],
+])(
+  'a sign-out whose catalog fails when it %s (after %i updates) reports the cause: %s',
+  (_, successes, cause, message) =>
+    inTabs(async (tabs) => {
+      const tab = tabs.openTab();
+      let left = Infinity;
+      failCatalogUpdates(tab, () => (left-- > 0 ? null : new DOMException(cause, 'UnknownError')));
+      const { cluster } = await tabs.open(tab);
+      const bob = await tabs.open();
+      await bob.cluster.ready();
+      await bob.cluster.close();
+      await cluster.close();
+      left = successes;
+      await expect(tab.deleteAllClusters(APP)).rejects.toThrow(message);
+      left = Infinity;
+      await tab.deleteAllClusters({ ...APP, force: true });
+      expect(tab.browser.storage.members).toEqual([]);
+    })(),
+);
+
 it(
   'a room that a full disk cannot hide stays closed and unlisted, and a later sign-out still finds it',
   inTabs(async (tabs) => {
     const tab = tabs.openTab();
-    const openCatalog = tab.browser.openCatalog.bind(tab.browser);
     let isFull = false;
-    tab.browser.openCatalog = (page, app) => {
-      const catalog = openCatalog(page, app);
-      return {
-        ...catalog,
-        update: (...given) => (isFull ? Promise.reject(new Error('full')) : catalog.update(...given)),
-      };
-    };
+    failCatalogUpdates(tab, () => (isFull ? new DOMException('', 'QuotaExceededError') : null));
     await tabs.open(tab);
     const bob = await tabs.open();
     await bob.cluster.ready();
