@@ -105,3 +105,19 @@ it(
     expect(socketsOf()).toEqual([]);
   }),
 );
+
+it(
+  'a page stops waiting for a kept room that another tab erases without announcing a member',
+  inTabs(async (tabs) => {
+    const [tab] = await afterRefusal(tabs);
+    await tab.openCluster({ ...APP, create: false }).catch(() => undefined);
+    await tabs.sleep(1000);
+    expect(tab.listeners).toBeGreaterThan(0);
+    // Without a replica, no node starts for a handover.
+    tab.browser.restore({ ...tab.browser.backUp(), disks: new Map() });
+    await tabs.openTab(tab.browser).deleteAllClusters({ ...APP, force: true });
+    await tabs.sleep(10_000);
+    const sockets = [...tabs.links.sockets].filter(({ page, hasEnded }) => page === tab.page && !hasEnded);
+    expect([tab.listeners, sockets.length]).toEqual([0, 0]);
+  }),
+);

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { DEPARTURE_INTENTS } from '../../../../src/core/session/voting.ts';
+import { REVISION_GAP } from '../../../../src/rooms/library/contract/fingerprint.ts';
 import { createSuccessor } from '../../../../src/rooms/library/recovery/create-successor.ts';
 import { NO_LINK } from '../../../../src/rooms/library/recovery/join-other-side.ts';
 import { Lineage, NO_BASE } from '../../../../src/rooms/library/successors/lineage.ts';
@@ -162,6 +163,30 @@ describe('the search for a related cluster', () => {
     await create();
     expect(meshes.map(({ options }) => options.keys.secret).join('')).toBe('aihgfedz');
     expect(visitedRooms()).toEqual([]);
+  });
+
+  test('covers the ancestors in another tab’s state, if this tab knows none', async () => {
+    const { run, election, meshes, create } = inOutage();
+    run.signaling.state = 'failed';
+    run.node.ancestorsIn.mockResolvedValue(Array.from('abcdefghi', (secret) => ({ secret, base: null })));
+    election.agree
+      .mockResolvedValue({ secret: NEXT, base: BASE })
+      .mockResolvedValueOnce(stateOf(2, REVISION_GAP));
+    expect(await create()).toEqual({ secret: NEXT, base: BASE });
+    expect(meshes.map(({ options }) => options.keys.secret).join('')).toBe('aihgfed');
+  });
+
+  test.each([
+    ['the room has no ancestors', 9, [], true],
+    ['this tab knows the ancestors', REVISION_GAP, [{ secret: OLD, base: null }], true],
+    ['the caller wants a separate cluster', REVISION_GAP, [], false],
+  ])('does not fetch the state twice if %s', async (_, index, known, mayJoin) => {
+    const { run, ancestors, election, create } = inOutage();
+    run.signaling.state = 'failed';
+    ancestors.push(...known);
+    election.agree.mockResolvedValue(stateOf(2, index));
+    await create(mayJoin);
+    expect(election.agree).toHaveBeenCalledOnce();
   });
 
   test('is skipped if the caller wants a separate cluster', async () => {

@@ -77,6 +77,7 @@ function fakeHandle(browser: ReturnType<typeof fakeBrowser>, secret: string, ste
       leaveFork: () => act('abandon'),
       digestAt: vi.fn(() => Promise.resolve<string | null>('digest')),
       closedState: vi.fn(() => Promise.resolve<BootstrapState | null>(null)),
+      ancestorsIn: vi.fn(() => Promise.resolve<Successor[]>([])),
       successorState: vi.fn((state: BootstrapState) =>
         Promise.resolve({ state, base: BASE, fingerprint: fingerprintOf(CREATED, 5) }),
       ),

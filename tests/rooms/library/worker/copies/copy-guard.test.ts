@@ -140,6 +140,31 @@ describe('a node with a result whose entry it lacks', () => {
     expect(isDelivered(node, 'c')).toBe(false);
   });
 
+  it('compares until it has committed that entry', () => {
+    const node = new GuardedNode('A', [[3, 7]]);
+    node.meet('b', 'B', [[3, 7], 'write']);
+    isDelivered(node, 'b', result(5));
+    node.meet(
+      'c',
+      'C',
+      [
+        [3, 7],
+        [4, 8],
+      ],
+      4,
+    );
+    expect(isDelivered(node, 'c')).toBe(false);
+  });
+
+  it('takes the result as proof that its entry is committed, even if the sender has a later mark', () => {
+    const node = new GuardedNode('A', []);
+    node.meet('b', 'B', [[3, 7], 'write', [4, 7]], 3);
+    isDelivered(node, 'b', result(5, 3, Uint8Array.of(1), 4));
+    node.meet('later', 'C', [[3, 7], 'write', [5, 8]]);
+    node.meet('other', 'D', [[5, 8]], 3);
+    expect(['later', 'other'].map((link) => isDelivered(node, link))).toEqual([true, false]);
+  });
+
   it('hears a leader that was deposed before the entry was committed', () => {
     const node = answered(result(5, 3, Uint8Array.of(1), 5));
     node.meet('c', 'C', [[4, 8]], 3);
