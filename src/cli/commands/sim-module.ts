@@ -1,15 +1,14 @@
-import { fork } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import { messageOf } from '../../core/common/error-text.ts';
 import { PROGRESS_LIMIT_MS } from '../../harness/workloads/clients.ts';
 import { shellOption } from '../../shared/text/shell.mjs';
 import { describeSweep } from '../../sim/module/report.ts';
-import type { Assignment, News } from '../../sim/module/service.ts';
 import { DEFAULT_SEEDS, sweepModule } from '../../sim/module/sweep.ts';
 import { bundleModule } from '../common/bundle-module.ts';
 import { print, printError } from '../common/print.mjs';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';
+import { SimProcesses } from './sim-processes.ts';
 
 export interface ModuleFlags {
   readonly from: number;
@@ -22,7 +21,6 @@ export interface ModuleFlags {
   readonly json?: boolean;
 }
 
-const HEAP_MB = 512;
 const STATUSES = { passed: 0, failed: 1, none: 2 };
 /** Runs without faults differ little, so a few are enough for a comparison. */
 const CALM_SEEDS = 10;
@@ -37,6 +35,7 @@ export async function simulateModule(file: string, flags: ModuleFlags, signal: A
     return STATUSES.none;
   }
   const progress = new ProgressLine();
+  const processes = new SimProcesses();
   const report = await sweepModule({
     path: bundled.path,
     url: `data:text/javascript,${encodeURIComponent(bundled.text)}`,
@@ -50,7 +49,8 @@ export async function simulateModule(file: string, flags: ModuleFlags, signal: A
     from,
     seeds: flags.seeds ?? (trace ? 1 : faults ? DEFAULT_SEEDS : CALM_SEEDS),
     workers: availableParallelism(),
-    startWorker,
+    startWorker: (assignment, onNews) => processes.start(assignment, onNews),
+    locateHang: (assignment) => processes.locateHang(assignment),
     onProgress: (text) => progress.show(text),
     signal,
   });
@@ -76,35 +76,4 @@ function commandFor(
   if (latency !== undefined) options.push(`--latency ${latency}ms`);
   if (progressLimit !== undefined) options.push(`--progress-limit ${progressLimit}`);
   return HOME.command('sim', options.join(' '));
-}
-
-function startWorker(assignment: Assignment, onNews: (news: News) => void): () => void {
-  const child = fork(HOME.simWorker, {
-    execArgv: [
-      ...process.execArgv,
-      `--max-old-space-size=${HEAP_MB}`,
-      '--max-semi-space-size=32',
-      '--min-semi-space-size=32',
-    ],
-    serialization: 'advanced',
-    stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
-  });
-  let complaints = '';
-  child.stderr?.on('data', (chunk: Buffer) => (complaints = (complaints + chunk.toString()).slice(0, 4000)));
-  child.on('message', onNews);
-  child.on('error', (error) => onNews({ kind: 'unusable', reason: messageOf(error) }));
-  child.on('close', (code, signal) => {
-    const reason = /out of memory|invalid size|invalid array length/i.test(complaints)
-      ? `The module has used more than ${HEAP_MB} MB of memory. Something in it grows without end.`
-      : `The simulator’s process has ended (${signal ?? `exit code ${code}`}). ${complaints}`.trim();
-    onNews({ kind: 'unusable', reason });
-  });
-  child.send(assignment);
-  // A process that is in an endless loop handles no other signal.
-  const stop = (): void => {
-    process.off('exit', stop);
-    child.kill('SIGKILL');
-  };
-  process.on('exit', stop);
-  return stop;
 }

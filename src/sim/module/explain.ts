@@ -34,9 +34,10 @@ export async function explain(
   finding: Finding,
   isTraced: boolean,
 ): Promise<ModuleFailure> {
-  const isRepeatable = fingerprintOf(await replay(subject, failed.script)) === fingerprintOf(failed);
-  const smallest =
-    isRepeatable && finding.isUndecided !== true ? await shrink(subject, failed, finding) : failed;
+  const isUndecided = finding.isUndecided === true;
+  const isRepeatable =
+    isUndecided || fingerprintOf(await replay(subject, failed.script)) === fingerprintOf(failed);
+  const smallest = isRepeatable && !isUndecided ? await shrink(subject, failed, finding) : failed;
   const { world, script } = smallest;
   const shown = smallest.finding ?? finding;
   const last = lastReturnOf(shown);

@@ -5,6 +5,8 @@ import { Dice } from './dice.ts';
 import { simulatedGlobals } from './globals.ts';
 import type { ModuleWorld } from './world.ts';
 
+/** No run lasts this long. */
+export const NEVER_MS = 2 ** 30;
 const CALLS_PER_START = 2 ** 32;
 /** Longer than any real wait between two steps of an algorithm, which a chain of timers without a delay never ends. */
 const MAX_TIMER_CHAIN = 10_000;
@@ -96,6 +98,8 @@ export class ModuleNode {
 
   #after(ms: number, step: () => void): () => void {
     const { world } = this;
+    // A call without a timeout would leave its timer in the queue for the rest of the run.
+    if (ms >= NEVER_MS) return () => undefined;
     if (ms >= 1) return world.after(ms, this, step);
     const chain = world.timerChain + 1;
     if (chain > MAX_TIMER_CHAIN) {

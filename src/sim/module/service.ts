@@ -1,5 +1,6 @@
 import { messageOf } from '../../core/common/error-text.ts';
 import type { Bundle } from '../../harness/module/bundle.ts';
+import type { Finding } from '../../harness/workloads/workload.ts';
 import { Diagram } from './diagram.ts';
 import { explain, type ModuleFailure } from './explain.ts';
 import { replay, runSeed, traitsOf, type Run, type Subject, type Traits } from './run.ts';
@@ -24,12 +25,8 @@ export type News =
   | { readonly kind: 'alive' }
   | { readonly kind: 'loaded'; readonly traits: Traits }
   | { readonly kind: 'unusable'; readonly reason: string }
-  | {
-      readonly kind: 'passed' | 'failed';
-      readonly seed: number;
-      readonly tally: Tally;
-      readonly trace?: readonly string[];
-    }
+  | { readonly kind: 'passed'; readonly tally: Tally; readonly trace: readonly string[] }
+  | { readonly kind: 'failed'; readonly tally: Tally; readonly finding: Finding }
   | { readonly kind: 'explained'; readonly failure: ModuleFailure };
 
 const ALIVE_EVERY_MS = 250;
@@ -54,11 +51,11 @@ export async function work(
       const run = await runSeed(subject, { ...setup, seed });
       const tally = tallyOf(run);
       if (run.finding !== null) {
-        tell({ kind: 'failed', seed, tally });
+        tell({ kind: 'failed', tally, finding: run.finding });
         tell({ kind: 'explained', failure: await explain(subject, run, run.finding, isTraced) });
         return;
       }
-      tell({ kind: 'passed', seed, tally, ...(isTraced && { trace: await traceOf(subject, run) }) });
+      tell({ kind: 'passed', tally, trace: isTraced ? await traceOf(subject, run) : [] });
     }
   } catch (error) {
     tell({ kind: 'unusable', reason: messageOf(error) });

@@ -1,3 +1,4 @@
+import type { Finding } from '../../harness/workloads/workload.ts';
 import type { ModuleFailure } from './explain.ts';
 import type { Traits } from './run.ts';
 import type { Assignment, News } from './service.ts';
@@ -13,6 +14,8 @@ export interface SweepOptions extends Omit<Assignment, 'first' | 'stride' | 'end
   readonly workers: number;
   /** Starts a worker that calls `work` (service.ts). Returns a function that ends it. */
   startWorker(assignment: Assignment, onNews: (news: News) => void): () => void;
+  /** Returns the place in the module at which a worker hangs, if the platform can tell. */
+  locateHang?(assignment: Assignment): Promise<string | null>;
   onProgress(text: string): void;
   readonly signal: AbortSignal;
 }
@@ -47,6 +50,7 @@ export function sweepModule(options: SweepOptions): Promise<SweepReport> {
   let traits: Traits | null = null;
   let trace: readonly string[] = [];
   let seed = from;
+  let finding: Finding | null = null;
   let isOver = false;
   return new Promise((resolve) => {
     const finish = (verdict: SweepReport['verdict'], more: Partial<SweepReport> = {}): void => {
@@ -65,18 +69,21 @@ export function sweepModule(options: SweepOptions): Promise<SweepReport> {
     };
     const take = (news: News): void => {
       if (news.kind === 'loaded') traits = news.traits;
+      else if (news.kind === 'unusable' && finding !== null && finding.isUndecided !== true)
+        finish('failed', { seed, reason: `${finding.text} It could not be shrunk. ${news.reason}` });
       else if (news.kind === 'unusable')
         finish('none', { reason: news.reason, seed: traits === null ? null : seed });
       else if (news.kind === 'explained')
         finish(news.failure.isUndecided === true ? 'none' : 'failed', { seed, failure: news.failure });
       else if (news.kind !== 'alive') {
         addTally(tally, news.tally);
-        trace = news.trace ?? trace;
         if (news.kind === 'failed') {
+          finding = news.finding;
           for (const worker of workers) if (worker !== current()) worker.stop();
           options.onProgress(`seed ${seed} fails; shrinking it`);
           return;
         }
+        trace = news.trace;
         seed += 1;
         if (seed === end) pass();
         else options.onProgress(`${seed - from} of ${seeds} seeds`);
@@ -86,7 +93,7 @@ export function sweepModule(options: SweepOptions): Promise<SweepReport> {
     const workers = Array.from({ length: stride }, (_, at) => {
       const assignment = { path, url, setup, isTraced, first: from + at, stride, end };
       // A worker's silence counts only once it has started, which can take long on a busy machine.
-      const worker = { inbox: [] as News[], silentS: -Infinity, stop: (): void => undefined };
+      const worker = { assignment, inbox: [] as News[], silentS: -Infinity, stop: (): void => undefined };
       worker.stop = options.startWorker(assignment, (news) => {
         worker.silentS = 0;
         worker.inbox.push(news);
@@ -97,9 +104,11 @@ export function sweepModule(options: SweepOptions): Promise<SweepReport> {
     // It counts ticks instead of reading a clock, so that a computer's sleep is not taken for a hang.
     const watchdog = setInterval(() => {
       const worker = current();
-      if (worker === undefined || (worker.silentS += 1) <= HANG_S) return;
+      if (worker === undefined || (worker.silentS += 1) !== HANG_S + 1) return;
       const reason = `The module has not returned for ${HANG_S} s. It is in an endless loop, or an endless chain of promises.`;
-      take({ kind: 'unusable', reason });
+      void Promise.resolve(options.locateHang?.(worker.assignment)).then((place) =>
+        take({ kind: 'unusable', reason: typeof place === 'string' ? `${place}: ${reason}` : reason }),
+      );
     }, 1000);
     if (signal.aborted) cancel();
     else signal.addEventListener('abort', cancel);

@@ -9,7 +9,7 @@ import { Scheduler } from '../common/scheduler.ts';
 import { Dice } from './dice.ts';
 import { simulatedGlobals } from './globals.ts';
 import { ModuleNetwork, type Flight } from './network.ts';
-import { ModuleNode } from './node.ts';
+import { ModuleNode, NEVER_MS } from './node.ts';
 
 export interface LoadedModule {
   /** `algorithm/HASH/FILE`. */
@@ -51,8 +51,7 @@ export interface Platform {
 const BUGS = [TypeError, ReferenceError, RangeError, SyntaxError];
 const NAMES = 'ABCDEFGHIJKLMNOPQRSTUVWXY';
 const MAX_ERRORS = 20;
-const MAX_EVENTS_PER_NODE_AND_SECOND = 50_000;
-const NO_TIMEOUT_MS = 2 ** 31;
+const MAX_EVENTS_PER_NODE_AND_SECOND = 20_000;
 const CRASHED: InvokeResult = { outcome: 'failed', code: 'not-running', reason: 'This node has crashed.' };
 
 /** A cluster that runs a user's module in virtual time. Each event is one task, followed by all its microtasks. */
@@ -106,7 +105,7 @@ export class ModuleWorld {
       members: this.members,
       progressLimitMs,
       invoke: (member, call) =>
-        this.#wake(member).instance?.invoke(call, NO_TIMEOUT_MS) ?? Promise.resolve(CRASHED),
+        this.#wake(member).instance?.invoke(call, NEVER_MS) ?? Promise.resolve(CRASHED),
       onOperation: (operation) =>
         this.tell?.({ kind: operation.returnMs === null ? 'call' : 'return', operation }),
     });
