@@ -7,6 +7,8 @@ import type { MemberId } from '../../src/core/common/ids.ts';
 import { createRandom, nextInteger } from '../../src/core/common/random.ts';
 import type { CustomMessage } from '../../src/core/message.ts';
 import { judge } from '../../src/instruments/proxy/rules.ts';
+import type { TraceDetail } from '../../src/instruments/trace/events/event.ts';
+import { OperationTrace } from '../../src/instruments/trace/events/operations.ts';
 import type { FaultRule, LinkCounters, Status } from '../../src/lab/model/api.ts';
 import type { ClusterPort, MemberAction } from '../../src/harness/cluster/cluster-port.ts';
 import { timeoutOf, unreached, type Method } from '../../src/harness/cluster/endpoint.ts';
@@ -45,6 +47,8 @@ export class ModuleCluster implements ClusterPort {
   readonly hosts = new Map<string, CustomHost>();
   readonly warnings: string[] = [];
   readonly sent: CustomMessage[] = [];
+  /** What all members have recorded. */
+  readonly events: TraceDetail[] = [];
   rules: readonly FaultRule[] = [];
   /** The rows of each member's instances. */
   readonly #disks = new Map<string, Map<string, string>>();
@@ -105,7 +109,10 @@ export class ModuleCluster implements ClusterPort {
       globals: { Math, Date, performance, crypto, console },
       maxPending: 4096,
       onError: onWarning,
-      tracer: null,
+      tracer: {
+        record: (detail) => void this.events.push(detail),
+        operations: new OperationTrace(Date.now, () => undefined),
+      },
       load: () => Promise.resolve(this.module.bundle),
       openDisk: (instance) => Promise.resolve(this.#diskOf(`${name} ${instance}`)),
       send: (message) => this.#send(message),

@@ -44,6 +44,8 @@ export const DETAILS: readonly Record<string, unknown>[] = [
   { kind: 'link', peer: B, state: 'open' },
   { kind: 'refused', what: 'frame', from: null, reason: 'nonsense' },
   { kind: 'error', message: 'several\nlines' },
+  { kind: 'state', fields: { role: 'leader', term: '3' } },
+  { kind: 'log', line: 'several\nlines' },
 ];
 
 export const eventOf = (detail: Record<string, unknown>, seq = 5): TraceEvent =>

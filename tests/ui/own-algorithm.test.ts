@@ -24,6 +24,7 @@ openPageForEachTest();
 
 const MODULE: CustomDetail = {
   file: 'register.js',
+  state: {},
   instance: 'first',
   workload: 'register',
   methods: ['get', 'put'],

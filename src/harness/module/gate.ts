@@ -3,6 +3,9 @@ export class Gate {
   #waiting: (() => void)[] | null = null;
   #isClosed = false;
 
+  /** `onStep` is called before each step runs. */
+  constructor(private readonly onStep?: () => void) {}
+
   get isHeld(): boolean {
     return this.#waiting !== null;
   }
@@ -13,8 +16,12 @@ export class Gate {
 
   run(step: () => void): void {
     if (this.#isClosed) return;
-    if (this.#waiting === null) step();
-    else this.#waiting.push(step);
+    if (this.#waiting !== null) {
+      this.#waiting.push(step);
+      return;
+    }
+    this.onStep?.();
+    step();
   }
 
   /** Resolves when a step would run. */

@@ -3,6 +3,7 @@ import { mixSeed } from '../../core/common/random.ts';
 import type { CustomMessage } from '../../core/message.ts';
 import { allMembers, electorates } from '../../core/raft/configuration.ts';
 import type { Configuration } from '../../core/raft/log-entry.ts';
+import type { ModuleState } from '../../instruments/trace/events/event.ts';
 import type { Tracer } from '../../instruments/trace/log/tracer.ts';
 import type { Clock } from '../../shared/base/clock.ts';
 import type { Failure } from '../../shared/base/results.ts';
@@ -13,6 +14,7 @@ import type { Disk } from './disk.ts';
 import { ModuleErrors, shortened, textOf } from './errors.ts';
 import { Instance } from './instance.ts';
 import { toKeyResult } from './key-calls.ts';
+import { ModuleTrace } from './module-trace.ts';
 import { partsOf } from './path.ts';
 
 const MAX_SHOWN = 16;
@@ -24,6 +26,7 @@ const NOT_RUNNING: Failure = { outcome: 'failed', code: 'not-running', reason: '
 
 export interface CustomDetail extends Omit<CustomStatus, 'outcome'> {
   readonly file: string;
+  readonly state: ModuleState;
   /** The most recently stored values as shortened JSON, oldest first. */
   readonly held: readonly { readonly key: string; readonly value: string }[];
   readonly hasMore: boolean;
@@ -34,11 +37,11 @@ export interface CustomDetail extends Omit<CustomStatus, 'outcome'> {
 export interface HostDeps {
   readonly path: string;
   readonly memberId: MemberId;
-  readonly clock: Pick<Clock, 'after'>;
+  readonly clock: Pick<Clock, 'now' | 'after'>;
   readonly globals: Globals;
   /** How many clients' operations may be in progress. */
   readonly maxPending: number;
-  readonly tracer: Pick<Tracer, 'operations'> | null;
+  readonly tracer: Pick<Tracer, 'operations' | 'record'> | null;
   load(): Promise<Bundle>;
   openDisk(instance: string): Promise<Disk>;
   send(message: CustomMessage): void;
@@ -54,6 +57,7 @@ export interface HostDeps {
  */
 export class CustomHost {
   readonly errors: ModuleErrors;
+  readonly #trace: ModuleTrace;
   readonly #reported = new Set<string>();
   #current: { readonly key: string; readonly instance: Instance } | null = null;
   #configuration: Configuration | null = null;
@@ -65,6 +69,11 @@ export class CustomHost {
   #cancelStall: (() => void) | null = null;
 
   constructor(private readonly deps: HostDeps) {
+    this.#trace = new ModuleTrace(deps.clock, (detail) => {
+      if (this.#isClosed) return;
+      deps.tracer?.record(detail);
+      deps.onChange();
+    });
     this.errors = new ModuleErrors(deps.path, (text, error) => {
       if (this.#reported.has(text) || this.#reported.size >= MAX_REPORTED) return;
       this.#reported.add(text);
@@ -82,6 +91,7 @@ export class CustomHost {
     const name = this.#names.get(this.deps.memberId);
     if (key === this.#current?.key && name !== undefined) return;
     this.#current?.instance.close('The voters have changed.');
+    this.#trace.note(undefined);
     this.#current = name === undefined ? null : { key, instance: this.#start(key, name, voters) };
   }
 
@@ -91,7 +101,7 @@ export class CustomHost {
     this.errors.newest = null;
     const instance = new Instance({
       clock: deps.clock,
-      globals: deps.globals,
+      globals: { ...deps.globals, console: this.#trace.consoleOf(deps.globals.console as Console) },
       errors: this.errors,
       firstCall: Math.floor(Math.random() * 2 ** 48),
       id,
@@ -105,6 +115,7 @@ export class CustomHost {
           deps.send({ type: 'custom', from: deps.memberId, to, instance: key, ...letter });
       },
       onChange: () => deps.onChange(),
+      onWake: () => this.#trace.noteSoon(() => this.#current?.instance.state()),
     });
     instance.awake.setHeld(this.#isPaused);
     return instance;
@@ -149,6 +160,7 @@ export class CustomHost {
     const cause = replaces?.startsWith(hash) === true ? 'voters' : 'edit';
     return {
       file,
+      state: this.#trace.state,
       instance: this.#current.key,
       workload: started?.workload ?? null,
       methods: started?.methods ?? [],

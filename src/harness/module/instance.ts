@@ -44,6 +44,8 @@ export interface InstanceDeps {
   isMember(name: string): boolean;
   send(to: string, letter: Letter): void;
   onChange(): void;
+  /** The module is about to run, so its state may change. */
+  onWake?(): void;
 }
 
 /** A module that has started. */
@@ -65,7 +67,7 @@ export class Instance {
   readonly starting: Promise<Started | string>;
   disk: Disk | null = null;
   /** Everything that wakes the module passes through this gate, so that a pause holds it and `close` ends it. */
-  readonly awake = new Gate();
+  readonly awake = new Gate(() => this.deps.onWake?.());
   /** Holds writes before they reach the disk. */
   readonly writes = new Gate();
   /** Holds messages for which a module that is still starting has no handler yet. */
@@ -118,6 +120,7 @@ export class Instance {
       );
     }
     this.started = { workload, methods, operations };
+    this.deps.onWake?.();
     this.#early.setHeld(false);
     return this.started;
   }
@@ -184,6 +187,7 @@ export class Instance {
         code: 'invalid',
         reason: `Expected ${f}(${method.parameters.join(', ')}).`,
       };
+    this.deps.onWake?.();
     try {
       const result = await operations[f]?.(...args.map((arg) => copyOf(arg, f)));
       if (method.result === undefined) return { outcome: 'ok', result: null };

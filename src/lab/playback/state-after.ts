@@ -1,4 +1,4 @@
-import type { TraceEvent } from '../../instruments/trace/events/event.ts';
+import type { ModuleState, TraceEvent } from '../../instruments/trace/events/event.ts';
 import type { Campaign, LogSummary, LiveRole } from '../node/contract.ts';
 import { stopped, type LiveNode } from '../model/view.ts';
 
@@ -16,7 +16,9 @@ export function stateAfter(node: LiveNode, event: TraceEvent, nameOf: NameOf): L
   const named = (memberId: string): string => nameOf(memberId) ?? memberId;
   switch (event.kind) {
     case 'start':
-      return { ...afterStart(stopped(node), event), role: roleOf(node, 'follower') };
+      return { ...withState(afterStart(stopped(node), event), {}), role: roleOf(node, 'follower') };
+    case 'state':
+      return withState(node, event.fields);
     case 'role': {
       const asks = event.role === 'candidate' || event.role === 'preCandidate';
       const campaign = { isPreVote: event.role === 'preCandidate', granted: [named(event.node)] };
@@ -40,6 +42,11 @@ export function stateAfter(node: LiveNode, event: TraceEvent, nameOf: NameOf): L
     default:
       return afterLog(node, event);
   }
+}
+
+function withState(node: LiveNode, state: ModuleState): LiveNode {
+  const { custom } = node.detail;
+  return custom === undefined ? node : { ...node, detail: { ...node.detail, custom: { ...custom, state } } };
 }
 
 /** Trace events report a learner as a follower, so this preserves the learner role. */

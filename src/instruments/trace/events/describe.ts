@@ -1,7 +1,8 @@
 import type { MemberId } from '../../../core/common/ids.ts';
 import type { MessageType } from '../../../core/message.ts';
 import { oneLine } from '../../../shared/text/printable.mjs';
-import type { MessageFacts, TraceEvent } from './event.ts';
+import type { MessageFacts, ModuleState, TraceEvent } from './event.ts';
+import { startOf } from './facts.ts';
 
 /** A node's name, or its id if it has no name. */
 export type NameOf = (id: MemberId) => string;
@@ -16,6 +17,8 @@ export class Names {
 
   readonly of: NameOf = (id) => this.#names.get(id) ?? id;
 }
+
+const SHOWN_BODY_LENGTH = 120;
 
 const ROLE_SENTENCES = {
   follower: 'follows',
@@ -34,6 +37,15 @@ export function userTypeOf(message: MessageType, facts: MessageFacts | undefined
 export function messageName(message: MessageType, facts: MessageFacts | undefined): string {
   const type = userTypeOf(message, facts);
   return type === null ? message : `${message}:${type}`;
+}
+
+/** Lists a state's fields, as in "role: leader, term: 3". */
+export function stateText(state: ModuleState): string {
+  return oneLine(
+    Object.entries(state)
+      .map(([name, value]) => `${name}: ${String(value)}`)
+      .join(', '),
+  );
 }
 
 /** Describes an event as a phrase to display after the node's name, such as "leads in term 3". */
@@ -99,6 +111,10 @@ export function describeTraceEvent(event: TraceEvent, nameOf: NameOf): string {
       return `refuses ${event.what}${event.from === null ? '' : ` of ${nameOf(event.from as MemberId)}`}: ${event.reason}`;
     case 'error':
       return `error: ${event.message}`;
+    case 'state':
+      return `has the state ${stateText(event.fields) || '(none)'}`;
+    case 'log':
+      return `logs: ${oneLine(event.line)}`;
   }
 }
 
@@ -108,7 +124,10 @@ function periodText({ mergedMs = 0 }: TraceEvent): string {
 }
 
 function factsText({ message, facts }: TraceEvent & { kind: 'send' | 'receive' }, nameOf: NameOf): string {
-  if (message === 'custom') return `: ${oneLine(String(facts['body'] ?? ''))}`;
+  if (message === 'custom') {
+    const body = String(facts['body'] ?? '');
+    return `: ${oneLine(startOf(body, SHOWN_BODY_LENGTH))}${body.length > SHOWN_BODY_LENGTH ? '…' : ''}`;
+  }
   const said = Object.entries(facts).map(
     ([what, value]) => `${what} ${what === 'joiner' ? nameOf(value as MemberId) : String(value)}`,
   );

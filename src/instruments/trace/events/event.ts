@@ -42,6 +42,9 @@ export function countOf(seq: number): number {
 /** The scalar message fields that a trace records, such as indexes, terms and whether a vote was granted. */
 export type MessageFacts = Readonly<Record<string, number | string | boolean | null>>;
 
+/** The fields of a module's `state()` in their own order, each as shortened text. Empty if it has no state. */
+export type ModuleState = Readonly<Record<string, string>>;
+
 /** The actions that the fault proxy can take on an outgoing message. */
 export const PROXY_ACTS = ['dropped', 'delayed', 'held', 'duplicated', 'reordered', 'lost'] as const;
 export type ProxyAct = (typeof PROXY_ACTS)[number];
@@ -178,7 +181,11 @@ export type TraceDetail =
   | { readonly kind: 'link'; readonly peer: MemberId; readonly state: 'open' | 'closed' }
   /** The node rejected an invalid message, or dropped something because a buffer was full. */
   | { readonly kind: 'refused'; readonly what: string; readonly from: string | null; readonly reason: string }
-  | { readonly kind: 'error'; readonly message: string };
+  | { readonly kind: 'error'; readonly message: string }
+  /** The `state()` of a user's module has changed. */
+  | { readonly kind: 'state'; readonly fields: ModuleState }
+  /** A user's module has written a line to its `console`. */
+  | { readonly kind: 'log'; readonly line: string };
 
 export type TraceEvent = EventHeader & TraceDetail;
 export type EventKind = TraceDetail['kind'];
@@ -212,6 +219,8 @@ export const EVENT_KINDS = [
   'link',
   'refused',
   'error',
+  'state',
+  'log',
 ] as const satisfies readonly EventKind[];
 
 /** Formats an event as a line that `parseEvent` can read. */

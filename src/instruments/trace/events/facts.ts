@@ -1,7 +1,13 @@
 import type { Message } from '../../../core/message.ts';
 import type { MessageFacts } from './event.ts';
 
-const MAX_BODY_LENGTH = 80;
+/** How much of a module's message a trace records. A longer one also has the fact `length`. */
+const MAX_BODY_LENGTH = 4096;
+
+/** Truncates a text without splitting a surrogate pair. */
+export function startOf(text: string, length: number): string {
+  return text.length <= length ? text : text.slice(0, length).replace(/[\ud800-\udbff]$/, '');
+}
 
 /**
  * Extracts the message fields that a trace records. Large fields, such as entries and values, are omitted or only
@@ -67,7 +73,8 @@ export function messageFacts(message: Message): MessageFacts {
     case 'custom':
       return {
         type: message.name,
-        body: message.body.slice(0, MAX_BODY_LENGTH).replace(/[\ud800-\udbff]$/, ''),
+        body: startOf(message.body, MAX_BODY_LENGTH),
+        ...(message.body.length > MAX_BODY_LENGTH && { length: message.body.length }),
       };
     case 'ping':
     case 'pong':

@@ -70,6 +70,8 @@ export const FIELDS: Readonly<Record<EventKind, Readonly<Record<string, FieldTyp
   link: { peer: 'text', state: { oneOf: ['open', 'closed'] } },
   refused: { what: 'text', from: { orNull: 'text' }, reason: 'text' },
   error: { message: 'text' },
+  state: { fields: 'facts' },
+  log: { line: 'text' },
 };
 
 /**

@@ -12,7 +12,9 @@ import { isEvidence } from '../events/evidence.ts';
 import { FIELDS, type FieldType } from '../events/fields.ts';
 
 /** The format version, which is stored in the first byte of each block. */
-const BLOCK_VERSION = 4;
+const BLOCK_VERSION = 5;
+/** Version 4 differs only in lacking the kinds `state` and `log`. */
+const READ_VERSIONS: readonly unknown[] = [4, BLOCK_VERSION];
 const MAX_TEXT_BYTES = 64 * 1024;
 const MAX_ITEMS = 100_000;
 const FACT_KINDS = { null: 0, false: 1, true: 2, count: 3, text: 4 } as const;
@@ -204,14 +206,14 @@ export class BlockWriter {
 
 /** Whether this release can read the block. Another release may have written it. */
 export function isReadable(bytes: Uint8Array): boolean {
-  return bytes[0] === BLOCK_VERSION;
+  return READ_VERSIONS.includes(bytes[0]);
 }
 
 /** Decodes a block's events. Throws a `DecodeError` if the block is malformed or has another format version. */
 export function readBlock(bytes: Uint8Array): TraceEvent[] {
   const reader = new Reader(bytes);
   const version = reader.byte();
-  if (version !== BLOCK_VERSION) throw new DecodeError(`block version ${version}, not ${BLOCK_VERSION}`);
+  if (!isReadable(bytes)) throw new DecodeError(`block version ${version}, not ${BLOCK_VERSION}`);
   const node = reader.text(MAX_TEXT_BYTES) as MemberId;
   const name = reader.textOrNull(MAX_TEXT_BYTES);
   let seq = reader.integer();

@@ -48,6 +48,8 @@ const OF_KIND: Readonly<Record<Exclude<EventKind, 'send' | 'receive' | 'proxy' |
     removed: 'status',
     refused: 'errors',
     error: 'errors',
+    state: 'status',
+    log: 'status',
   };
 
 export function groupOf(event: TraceEvent): Group {

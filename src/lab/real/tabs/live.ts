@@ -202,12 +202,14 @@ export class LiveFeed {
   /** Responds to a poll from another page, which already has this node's events up to `after`. */
   async onWatch(
     page: string,
-    { after, askedAt, known, rounds, wantsMembers }: Omit<Watch, 'type'>,
+    { after, askedAt, known, rounds, wantsMembers, wantsModule }: Omit<Watch, 'type'>,
   ): Promise<void> {
     const watched = await this.deps.watch(after, rounds * this.#limit, known);
     const own = this.deps.snapshot();
     if (watched === null || own === null) return;
-    const { lines, untold, isCut } = linesOf(watched.events);
+    const { lines, untold, isCut } = linesOf(
+      watched.events.filter(({ kind }) => wantsModule === true || (kind !== 'state' && kind !== 'log')),
+    );
     const { role, term, leader, detail } = watched.state;
     this.deps.send(page, {
       type: 'live',
@@ -314,6 +316,7 @@ export class LiveFeed {
       askedAt: pageTime(),
       known,
       rounds,
+      wantsModule: true,
       ...(wantsMembers && { wantsMembers }),
     });
   }

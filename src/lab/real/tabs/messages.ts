@@ -211,6 +211,8 @@ const RegistersSchema = v.object({
 const CustomSchema = v.object({
   ...CUSTOM_STATUS,
   file: v.pipe(v.string(), v.maxLength(255)),
+  // Tabs of 2.0.0 do not send it.
+  state: v.optional(v.pipe(v.record(Short, v.pipe(v.string(), v.maxLength(256))), v.maxEntries(16)), {}),
   held: v.pipe(
     v.array(v.object({ key: Short, value: v.pipe(v.string(), v.maxLength(120)) })),
     v.maxLength(MAX_REGISTERS),
@@ -321,6 +323,8 @@ const LabMessageSchema = v.variant('type', [
     known: KnownContentSchema,
     /** Requests the member list, which the sender's own node may not know. */
     wantsMembers: v.optional(v.boolean()),
+    /** Requests the kinds `state` and `log`, which tabs of 2.0.0 reject. */
+    wantsModule: v.optional(v.boolean()),
     /** How many fast polling rounds this request covers. It scales the event limit. */
     rounds: v.pipe(Version, v.minValue(1), v.maxValue(IDLE_ROUNDS)),
   }),
