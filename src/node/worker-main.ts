@@ -3,7 +3,7 @@ import { assert } from '../core/common/assert.ts';
 import type { MemberId } from '../core/common/ids.ts';
 import type { Payload } from '../core/raft/log-entry.ts';
 import { stopCodeOf } from './driver/stop-code.ts';
-import { StorageError, type Storage } from './storage/storage.ts';
+import { StorageError, type FreeSpace, type Storage } from './storage/storage.ts';
 import { claimMember, memberLock, type MemberClaim, type OtherMember } from './platform/claim.ts';
 import type {
   Backup,
@@ -62,6 +62,8 @@ export interface HostedParts<
   readonly seenWrites?: StartOptions['seenWrites'];
   readonly otherMembers?: readonly OtherMember[];
   readonly links: MessagePort;
+  /** Call this if a write outside `storage` finds the disk full. */
+  readonly freeSpace?: FreeSpace;
   readonly onChange: () => void;
   readonly onNotice: (notice: NodeNotice) => void;
 }
@@ -216,16 +218,17 @@ export class WorkerMain<
       throw new Error('Call connect, claim and start in this order, each once.');
     const space = config.storage.kind === 'memory' ? null : this.#watchSpace();
     let storageKind = config.storage.kind;
+    const freeSpace = async (): Promise<void> => space?.freeSpace();
     const open = (): Promise<Storage> =>
       this.platform.openMember(identity, claim.isNew, config.storage.kind, {
         onLost: (error) => this.#node?.fail(error),
         onKind: (kind) => (storageKind = kind),
         onNotice: (level, text) => this.#notify({ level, text }),
-        freeSpace: async () => space?.freeSpace(),
+        freeSpace,
       });
     const storage = await open().catch(async (error: unknown) => {
       if (!(error instanceof StorageError && error.kind === 'quota')) throw error;
-      await space?.freeSpace();
+      await freeSpace();
       return open();
     });
     this.#storage = storage;
@@ -247,6 +250,7 @@ export class WorkerMain<
       seenWrites,
       otherMembers: claim.others,
       links: ports.links,
+      freeSpace,
       onChange: () => {
         space?.onState();
         this.#scheduleReport();

@@ -22,6 +22,8 @@ import { answerLoad } from './map-cluster.ts';
 /** Longer than an operation, so that a test that does not wait for a rule runs without it. */
 const RULE_DELAY_MS = 50;
 
+export const MAX_PENDING = 4096;
+
 interface Loaded {
   readonly path: string;
   readonly bundle: Bundle;
@@ -50,6 +52,7 @@ export class ModuleCluster implements ClusterPort {
   /** What all members have recorded. */
   readonly events: TraceDetail[] = [];
   rules: readonly FaultRule[] = [];
+  isDiskShort = false;
   /** The rows of each member's instances. */
   readonly #disks = new Map<string, Map<string, string>>();
   readonly #random;
@@ -107,7 +110,8 @@ export class ModuleCluster implements ClusterPort {
       memberId: name as MemberId,
       clock: systemClock,
       globals: { Math, Date, performance, crypto, console },
-      maxPending: 4096,
+      maxPending: MAX_PENDING,
+      isDiskShort: () => this.isDiskShort,
       onError: onWarning,
       tracer: {
         record: (detail) => void this.events.push(detail),

@@ -60,7 +60,7 @@ function commandOf(assets: ToolAssets) {
     )
     .option(
       '--algorithm <name>',
-      `raft, abd, both, a .js file with your own algorithm, or custom for the one that the server at --url runs (${HOME.doc('own-algorithm.md')})`,
+      `raft, abd, both, a .js or .ts file with your own algorithm, or custom for the one that the server at --url runs (${HOME.doc('own-algorithm.md')})`,
       'both',
     )
     .option(
@@ -220,7 +220,7 @@ async function algorithmsOf(
   if (isAlgorithm(text) && (isBuiltIn(text) || url !== undefined))
     return { algorithms: [text], module: null };
   if (extname(text) === '')
-    throw new UsageError(`--algorithm: expected raft, abd, both or a .js file, received "${text}"`);
+    throw new UsageError(`--algorithm: expected raft, abd, both or a .js or .ts file, received "${text}"`);
   if (url !== undefined)
     throw new UsageError(
       '--algorithm: with --url, give the file to that server, and use --algorithm custom here',

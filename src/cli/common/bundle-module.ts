@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { basename, dirname, extname, relative, resolve } from 'node:path';
-import { build, type BuildFailure, type BuildOptions, type Loader, type Message } from 'esbuild';
+import { basename, dirname, relative, resolve } from 'node:path';
+import { build, type BuildFailure, type BuildOptions, type Message } from 'esbuild';
 import { messageOf } from '../../core/common/error-text.ts';
 import { GLOBALS, TIMERS } from '../../harness/module/bundle.ts';
 import { decodeText } from '../../shared/text/decode.ts';
@@ -19,23 +19,18 @@ export interface BundledModule {
 }
 
 const SHADOWED = [...TIMERS, ...GLOBALS];
-const LOADERS: Readonly<Record<string, Loader>> = {
-  '.js': 'js',
-  '.mjs': 'js',
-  '.cjs': 'js',
-  '.ts': 'ts',
-  '.mts': 'ts',
-  '.cts': 'ts',
-  '.json': 'json',
-};
 
 /** Wraps the code in a function. The inner one lets a module use top-level `await`, and declare a shadowed name. */
 const AS_FACTORY = {
   format: 'esm',
-  banner: { js: `export default ({ ${SHADOWED.join(', ')} }) => (async (__exported) => {` },
+  banner: {
+    js: `export default (__scope, { ${SHADOWED.join(', ')} } = __scope) => (async (__exported) => {`,
+  },
   footer: { js: 'return __exported; })();' },
   define: Object.fromEntries(
-    SHADOWED.flatMap((name) => ['globalThis', 'self'].map((global) => [`${global}.${name}`, name])),
+    SHADOWED.flatMap((name) =>
+      ['globalThis', 'self'].map((global) => [`${global}.${name}`, `__scope.${name}`]),
+    ),
   ),
 } satisfies BuildOptions;
 
@@ -67,10 +62,10 @@ export async function bundleModule(file: string): Promise<BundledModule> {
           bundler.onResolve({ filter: /^(https?:)?\/\// }, () => ({
             errors: [{ text: 'A URL cannot be imported. Save the file, or install its package.' }],
           }));
-          bundler.onLoad({ filter: /\.([cm]?[jt]s|json)$/, namespace: 'file' }, ({ path }) => {
+          bundler.onLoad({ filter: /./, namespace: 'file' }, ({ path }) => {
             const { bytes, text } = readModule(path, relative(folder, path));
             sources.set(relative(folder, path).replaceAll('\\', '/'), bytes);
-            return { contents: text, loader: LOADERS[extname(path)] ?? 'js' };
+            return { contents: text, loader: 'default' };
           });
         },
       },

@@ -44,6 +44,7 @@ export interface HostDeps {
   readonly tracer: Pick<Tracer, 'operations' | 'record'> | null;
   load(): Promise<Bundle>;
   openDisk(instance: string): Promise<Disk>;
+  isDiskShort(): boolean;
   send(message: CustomMessage): void;
   onWarning(text: string): void;
   /** Gets each distinct error of the module once. */
@@ -108,6 +109,7 @@ export class CustomHost {
       members: voters.map((voter) => this.#names.get(voter) ?? voter).sort(),
       load: () => deps.load(),
       openDisk: () => deps.openDisk(key),
+      isDiskShort: () => deps.isDiskShort(),
       isMember: (name) => idOf(name) !== undefined,
       send: (name, letter) => {
         const to = idOf(name);

@@ -20,6 +20,8 @@ const MAX_TYPES = 64;
 const TYPE = /^\w{1,32}$/;
 const RESPONSE = 'Response';
 const SHOWN_RESULT_LENGTH = 80;
+const DISK_SHORT =
+  'A browser of this cluster has hardly any space left for this site. Until it has, no stored value can grow.';
 
 /** A message's content. Members are identified by name. */
 export type Letter = Pick<CustomMessage, 'name' | 'call' | 'isResponse' | 'body'>;
@@ -41,6 +43,8 @@ export interface InstanceDeps {
   readonly firstCall: number;
   load(): Promise<Bundle>;
   openDisk(): Promise<Disk>;
+  /** Whether a member's disk is nearly full. The space that is left belongs to the node's own Raft. */
+  isDiskShort?(): boolean;
   isMember(name: string): boolean;
   send(to: string, letter: Letter): void;
   onChange(): void;
@@ -187,6 +191,8 @@ export class Instance {
         code: 'invalid',
         reason: `Expected ${f}(${method.parameters.join(', ')}).`,
       };
+    if (this.deps.isDiskShort?.() === true && method.addsNothing?.(args) !== true)
+      return { outcome: 'failed', code: 'too-large', reason: DISK_SHORT };
     this.deps.onWake?.();
     try {
       const result = await operations[f]?.(...args.map((arg) => copyOf(arg, f)));
@@ -307,13 +313,21 @@ export class Instance {
   }
 
   async #set(disk: Disk, key: string, value: unknown): Promise<void> {
-    const json = this.#loudly(() => toJson(value, 'the value of', checkedKey(key)));
+    const json = this.#loudly(() => {
+      const text = toJson(value, 'the value of', checkedKey(key));
+      if (this.deps.isDiskShort?.() === true && text.length > (this.values.get(key)?.length ?? 0))
+        throw new RangeError(DISK_SHORT);
+      return text;
+    });
     this.values.delete(key);
     this.values.set(key, json);
     this.deps.onChange();
     await this.writes.pass();
     try {
       await disk.write(key, json);
+    } catch (error) {
+      this.deps.errors.report(error);
+      throw error;
     } finally {
       await this.awake.pass();
     }

@@ -7,9 +7,10 @@ import type { Methods, Operation, Workload } from './workload.ts';
 export const REGISTER_METHODS: Methods = {
   get: {
     parameters: ['key'],
+    addsNothing: () => true,
     result: { shape: 'a string or null', accepts: (value) => value === null || typeof value === 'string' },
   },
-  put: { parameters: ['key', 'value'] },
+  put: { parameters: ['key', 'value'], addsNothing: ([, value]) => value === null },
   cas: {
     parameters: ['key', 'expected', 'value'],
     result: { shape: 'true or false', accepts: (value) => typeof value === 'boolean' },

@@ -7,6 +7,8 @@ export interface Method {
   /** Absent if the result is ignored. `shape` completes "must return …". */
   readonly result?: { readonly shape: string; accepts(result: unknown, args: readonly unknown[]): boolean };
   readonly isOptional?: true;
+  /** Whether the call adds no data, so that it may run on a full disk. */
+  addsNothing?(args: readonly unknown[]): boolean;
 }
 
 export type Methods = Readonly<Record<string, Method>>;

@@ -311,7 +311,10 @@ class Plug extends InstrumentPlug {
       rules: registerRules,
       proposeMs: config.timing.requestTimeoutMs,
     });
-    this.custom = createHost(parts, (message) => this.send(message));
+    this.custom = createHost(parts, {
+      send: (message) => this.send(message),
+      isDiskShort: () => this.#raft?.disk.isShort === true,
+    });
   }
 
   reviewVoters(): void {

@@ -10,6 +10,8 @@ import { IceServers } from '../../tab/index.ts';
 /** The delays before the retries of a first visit, which has no cached configuration to use instead. */
 const RETRY_DELAYS_MS = [200, 800];
 
+let remembering = Promise.resolve();
+
 /** Returns the server's configuration, or the cached one if the server is slow or unreachable. */
 async function freshOrLast(): Promise<Config> {
   const fresh = fetchAndRemember();
@@ -28,7 +30,7 @@ async function freshOrLast(): Promise<Config> {
 /** Caches even a late response, for the next reload. */
 async function fetchAndRemember(): Promise<Config> {
   const config = await fetchConfig();
-  void remember(config);
+  remembering = remember(config);
   return config;
 }
 
@@ -61,12 +63,23 @@ async function remember(config: Config): Promise<void> {
   try {
     const cache = await caches.open(pageCache(folder()));
     const address = `${folder()}config.json`;
+    // The user's algorithm comes first, so that a cached configuration never names one that is missing.
+    const algorithm = config.algorithm === undefined ? null : new Request(config.algorithm).url;
+    if (algorithm !== null && (await cache.match(algorithm)) === undefined) await cache.add(algorithm);
     // Write only if the configuration changed, because a browser killed during the write may lose the entry entirely.
     const isKept = (await (await cache.match(address))?.text()) === JSON.stringify(config);
     if (!isKept) await cache.put(address, Response.json(config));
+    for (const { url } of await cache.keys())
+      if (url !== algorithm && url.startsWith(`${folder()}algorithm/`)) await cache.delete(url);
   } catch {
     // Without storage, the page cannot open offline anyway.
   }
+}
+
+/** Whether the page would have a user's algorithm if it opened offline. */
+export async function isAlgorithmCached(): Promise<boolean> {
+  await remembering;
+  return (await remembered())?.algorithm !== undefined;
 }
 
 async function remembered(): Promise<Config | null> {

@@ -1,6 +1,6 @@
 import type { PageConfig } from '../../shared/config/schema.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import { loadConfig } from './load-config.ts';
+import { isAlgorithmCached, loadConfig } from './load-config.ts';
 import type { OfflineView } from '../model/view.ts';
 import { buildCache, pageCache, type KeepResponse, type KeepRequest } from './offline-contract.ts';
 import { newestBuild } from './server.ts';
@@ -60,7 +60,10 @@ export class OfflineCopy {
       isReady: false,
       problem: reasonOf(error),
     }));
-    this.#change(isReady ? { state: 'ready', detail: null } : { state: 'impossible', detail: problem });
+    if (!isReady) this.#change({ state: 'impossible', detail: problem });
+    else if (running.algorithm === undefined || (await isAlgorithmCached()))
+      this.#change({ state: 'ready', detail: null });
+    else this.#change({ state: 'impossible', detail: 'Your algorithm could not be cached' });
     const newest = await newestBuild();
     // If the server does not respond, the previous update status still applies.
     if (newest === null) return;

@@ -129,8 +129,8 @@ const folder = scope.registration.scope;
 const timeoutMs = serverTimeoutMs(new URL(folder).hostname);
 const builds = new Builds(folder);
 
-/** Matches file names with a content hash, such as `assets/main-B2x.js` and `theme.js?0123abcd`. */
-const HASHED = /^(?:assets\/[^?]+|[\w.-]+\?[\da-f]{8})$/;
+/** Matches file names with a content hash, such as `assets/main-B2x.js`, `theme.js?0123abcd` and a user's algorithm. */
+const HASHED = /^(?:assets\/[^?]+|(?:[\w.-]+|algorithm\/[^?]+)\?[\da-f]{8})$/;
 const PAGE = /^(?:index\.html)?(?:\?.*)?$/;
 /** How long a tab waits for a new build before it opens the cached one. */
 const NEW_BUILD_MS = 3000;

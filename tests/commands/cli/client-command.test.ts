@@ -45,7 +45,10 @@ describe('npm run client', () => {
     [['--url', 'localhost:5173'], /--url .*Expected http:/],
     [['--url', 'http://localhost/#c=x'], /without a fragment/],
     [['--url', 'http://localhost/', '--config', 'config.json'], /--config .*cannot be used with .*--url/],
-    [['--algorithm', 'paxos'], /--algorithm: expected raft, abd, both or a .js file, received "paxos"/],
+    [
+      ['--algorithm', 'paxos'],
+      /--algorithm: expected raft, abd, both or a .js or .ts file, received "paxos"/,
+    ],
     [['--algorithm', 'missing.js'], /--algorithm: missing.js: there is no such file/],
     [['--algorithm', 'mine.js', '--url', 'http://localhost/'], /use --algorithm custom here/],
     [['--tabs', '0'], /--tabs .*'0'.*Expected a number from 1 to 9/],

@@ -1,18 +1,19 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, openCluster, ROOT, test as base, TestServer, type Tab } from '../support/fixtures.ts';
+import { kept } from '../support/offline.ts';
 
 // What only a browser shows of a user's algorithm: its import into the worker, IndexedDB, and the places of errors.
 
 const REGISTER = await readFile(join(ROOT, 'examples/algorithms/register.js'), 'utf8');
 
-const test = base.extend<{ lab: { url: string; file: string } }>({
+const test = base.extend<{ lab: { url: string; file: string; stop: () => Promise<void> } }>({
   lab: async ({ profile }, use) => {
     const file = join(profile, 'my (own) register.js');
     await writeFile(file, REGISTER);
     const server = new TestServer(undefined, undefined, file);
     await server.start();
-    await use({ url: server.url, file });
+    await use({ url: server.url, file, stop: () => server.stop() });
     await server.stop();
   },
 });
@@ -117,6 +118,29 @@ test('each mistake in a module is reported with its place, and Raft keeps runnin
     reason: expect.stringMatching(/\.js:6:\d+: RangeError: the message "large" has 1048578 bytes/),
   });
 
+  await writeFile(
+    join(lab.file, '../bugs.ts'),
+    `export const BUGS: Record<string, (node: any) => Promise<unknown>> = {
+      any: (node) => Promise.any([node.sleep(1).then((nothing: any) => nothing.oops)]),
+      text: () => Promise.reject('no quorum'),
+      async loop(node) { for (;;) await node.call(node.id, 'late', null, 1); },
+    };`,
+  );
+  await load(`import { BUGS } from './bugs.ts';
+    export default function start(node) {
+      node.on('late', () => node.sleep(60_000));
+      return { get: () => null, put(key) { BUGS[key](node); } };
+    }`);
+  for (const [bug, error] of Object.entries({
+    any: /^bugs\.ts:2:\d+: TypeError: .*oops/,
+    text: /register\.js: threw no quorum$/,
+    loop: /^bugs\.ts:4:\d+: uncaught CallError: A did not answer "late" within 1 ms/,
+  })) {
+    const result = await tab.page.evaluate((key) => window.tabraft.custom.invoke('put', [key, '']), bug);
+    expect(result).toEqual({ outcome: 'ok', result: null });
+    await expect.poll(() => status(tab)).toMatchObject({ error: expect.stringMatching(error) });
+  }
+
   await load('export default function start(node) {\n  return { get() { ) } };\n}');
   expect(await get(tab, 'color')).toEqual(refusal(':2:20: Unexpected ")"'));
   await load("import 'no-such-package';\nexport default () => {};");
@@ -124,4 +148,22 @@ test('each mistake in a module is reported with its place, and Raft keeps runnin
   await load(null);
   expect(await get(tab, 'color')).toEqual(refusal(': there is no such file'));
   expect(await tab.put('raft', 'runs')).toMatchObject({ outcome: 'ok' });
+});
+
+test.describe('with a service worker', () => {
+  test.use({ serviceWorkers: 'allow' });
+
+  test('the newest module that loaded runs offline, with its data', async ({ context, lab }) => {
+    const [tab] = (await openCluster(context, lab.url, 1)) as [Tab];
+    await writeFile(lab.file, `${REGISTER}// edited`);
+    await tab.reload();
+    await tab.ready();
+    expect(await put(tab, 'color', 'red')).toMatchObject({ outcome: 'ok' });
+    await kept(tab);
+    await lab.stop();
+    await (await context.newCDPSession(tab.page)).send('Network.clearBrowserCache');
+    await tab.reload();
+    await tab.ready();
+    expect(await get(tab, 'color')).toEqual({ outcome: 'ok', value: 'red' });
+  });
 });

@@ -1,8 +1,10 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { chromium } from '@playwright/test';
 import { CASPAXOS, edited, MISTAKES, REGISTER } from '../../support/algorithms.ts';
 import { runClient, type ClientResult } from '../support/client-command.ts';
-import { expect, test } from '../support/fixtures.ts';
+import { expect, ROOT, Tab, test, TestServer } from '../support/fixtures.ts';
+import { LAUNCH } from '../support/launch.ts';
 
 // The default run of `tabraft client` on a user's algorithm, in real tabs.
 
@@ -45,3 +47,43 @@ for (const start of ['function start(node) {', 'async put(key, value) {'])
     expect(err).toContain('mine.js may be in an endless loop');
     expect(status).toBe(1);
   });
+
+test('a module that fills the disk has its writes refused, and does not stop Raft', async ({ profile }) => {
+  const server = new TestServer(undefined, undefined, join(ROOT, 'examples/algorithms/register.js'));
+  await server.start();
+  const device = await chromium.launchPersistentContext(profile, { ...LAUNCH, serviceWorkers: 'block' });
+  try {
+    const tab = await Tab.open(device, `${server.url}?trace=off`, async (page) => {
+      const quota = { origin: new URL(server.url).origin, quotaSize: 20e6 };
+      await (await device.newCDPSession(page)).send('Storage.overrideQuotaForOrigin', quota);
+    });
+    await tab.ready();
+    expect(await tab.put('raft', 'a long value')).toMatchObject({ outcome: 'ok' });
+    await expect
+      .poll(() => tab.page.evaluate(async () => (await navigator.storage.estimate()).usage), {
+        message: 'the reserve',
+        timeout: 30_000,
+      })
+      .toBeGreaterThan(4e6);
+    const refusal = await tab.page.evaluate(async () => {
+      for (let number = 0; number < 1000; number += 1) {
+        const noise = btoa(String.fromCharCode(...crypto.getRandomValues(new Uint8Array(45_000))));
+        const result = await window.tabraft.custom.put(`key ${number}`, noise);
+        if (result.outcome !== 'ok') return result;
+      }
+      return null;
+    });
+    expect(refusal).toMatchObject({ outcome: 'failed', code: 'too-large' });
+    expect(await tab.put('raft', 'short')).toMatchObject({ outcome: 'ok' });
+    await tab.reload();
+    await tab.ready();
+    expect(await tab.page.evaluate(() => window.tabraft.custom.get('key 0'))).toMatchObject({
+      outcome: 'ok',
+      value: expect.any(String),
+    });
+    expect(await tab.get('raft')).toEqual({ outcome: 'ok', value: 'short' });
+  } finally {
+    await device.close();
+    await server.stop();
+  }
+});

@@ -1,6 +1,8 @@
 import { deleteDB, openDB, type DBSchema } from 'idb';
 import type { Disk } from '../../../harness/module/disk.ts';
 import type { StoredIdentity } from '../../../node/platform/stores.ts';
+import { databaseError } from '../../../node/storage/errors.ts';
+import type { FreeSpace } from '../../../node/storage/storage.ts';
 
 interface Schema extends DBSchema {
   values: { key: [instance: string, key: string]; value: [key: string, json: string] };
@@ -14,7 +16,11 @@ const rangeOf = (instance: string): IDBKeyRange => IDBKeyRange.bound([instance],
  * The values of earlier instances stay until the member is wiped. An instance returns if an edit or a membership change
  * is undone, and members that never left it would otherwise see the others lose acknowledged writes.
  */
-export async function openDisk(identity: StoredIdentity, instance: string): Promise<Disk> {
+export async function openDisk(
+  identity: StoredIdentity,
+  instance: string,
+  freeSpace?: FreeSpace,
+): Promise<Disk> {
   const db = await openDB<Schema>(nameOf(identity), 1, {
     upgrade(created) {
       created.createObjectStore('values');
@@ -22,15 +28,28 @@ export async function openDisk(identity: StoredIdentity, instance: string): Prom
     },
     blocking: () => db.close(),
   });
-  const last = (await db.get('instance', 'last')) ?? instance;
-  await db.put('instance', instance, 'last');
-  const batches = new Batches(async (rows) => {
+  const last = await db.get('instance', 'last');
+  /** Like the node's own storage, this releases the reserve on a full disk, which also stops further growth. */
+  const withSpace = async (write: () => Promise<unknown>): Promise<void> => {
+    try {
+      await write();
+    } catch (error) {
+      if (databaseError(error).kind !== 'quota') throw error;
+      await freeSpace?.();
+      await write();
+    }
+  };
+  // An unchanged module must open without a write, because the disk may be full.
+  if (last !== instance) await withSpace(() => db.put('instance', instance, 'last'));
+  const commit = async (rows: ReadonlyMap<string, string>): Promise<void> => {
     const { store, done } = db.transaction('values', 'readwrite', { durability: 'strict' });
     await Promise.all([...Array.from(rows, (row) => store.put(row, [instance, row[0]])), done]);
-  });
+  };
+  const batches = new Batches((rows) => withSpace(() => commit(rows)));
   return {
     rows: await db.getAll('values', rangeOf(instance)),
-    replaces: last !== instance && (await db.count('values', rangeOf(last))) > 0 ? last : null,
+    replaces:
+      last !== undefined && last !== instance && (await db.count('values', rangeOf(last))) > 0 ? last : null,
     write: (key, json) => batches.add(key, json),
     close() {
       batches.close();

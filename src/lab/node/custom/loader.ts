@@ -1,7 +1,6 @@
-import type { CustomMessage } from '../../../core/message.ts';
 import type { Bundle } from '../../../harness/module/bundle.ts';
 import { LoadError } from '../../../harness/module/errors.ts';
-import { CustomHost } from '../../../harness/module/host.ts';
+import { CustomHost, type HostDeps } from '../../../harness/module/host.ts';
 import { partsOf } from '../../../harness/module/path.ts';
 import type { Tracer } from '../../../instruments/trace/log/tracer.ts';
 import type { HostedParts } from '../../../node/worker-main.ts';
@@ -12,7 +11,7 @@ import { NO_DISK, openDisk } from './disk.ts';
 /** Connects a user's algorithm to the worker's module loader, console and IndexedDB. Null if there is none. */
 export function createHost(
   parts: HostedParts<PageConfig> & { readonly tracer: Tracer | null },
-  send: (message: CustomMessage) => void,
+  node: Pick<HostDeps, 'send' | 'isDiskShort'>,
 ): CustomHost | null {
   const { config, memberId, tracer, onChange } = parts;
   const path = config.algorithm;
@@ -22,14 +21,15 @@ export function createHost(
     path,
     memberId,
     tracer,
-    send,
+    ...node,
     onWarning,
     onChange,
     clock: systemClock,
     globals: { Math, Date, performance, crypto, console },
     maxPending: config.limits.pendingRequests,
     load: () => load(path),
-    openDisk: async (instance) => (config.storage.kind === 'memory' ? NO_DISK : openDisk(parts, instance)),
+    openDisk: async (instance) =>
+      config.storage.kind === 'memory' ? NO_DISK : openDisk(parts, instance, parts.freeSpace),
     onError(message, error) {
       // oxlint-disable-next-line no-console -- the console links the stack to the user's source
       console.error(error);

@@ -25,11 +25,11 @@ const NO_MODULE = 'There is no algorithm of yours. Start the server with --algor
 type KeyArguments = readonly [key: string, first: string | null, second: string | null];
 
 /** The register's methods as `tabraft.check` records them. */
-const KEY_CALLS = {
-  get: (key) => ({ f: 'get', algorithm: 'custom', key }),
-  put: (key, val) => writeOf({ op: 'SET', key, val }),
-  cas: (key, expected, val) => writeOf({ op: 'ASSERT', key, val: expected }, { op: 'SET', key, val }),
-} satisfies Record<string, (...args: KeyArguments) => Call>;
+const KEY_CALLS = new Map<string, (...args: KeyArguments) => Call>([
+  ['get', (key) => ({ f: 'get', algorithm: 'custom', key })],
+  ['put', (key, val) => writeOf({ op: 'SET', key, val })],
+  ['cas', (key, expected, val) => writeOf({ op: 'ASSERT', key, val: expected }, { op: 'SET', key, val })],
+]);
 
 /** Implements `tabraft.custom`, which calls the module that the server was given with `--algorithm`. */
 export function createCustom(
@@ -50,38 +50,26 @@ export function createCustom(
     return result === SILENT ? { ...SILENT, reason: aboutHang(algorithm) } : result;
   }
 
-  function problemOf(f: string, args: readonly unknown[]): string | null {
-    if (typeof f !== 'string' || !Array.isArray(args))
-      return 'expected a method’s name and an array of arguments';
-    if (Object.hasOwn(KEY_CALLS, f))
-      return args
-        .slice(1)
-        .reduce<string | null>(
-          (problem, value) => problem ?? checkValue(value, limits.valueBytes),
-          checkKey(args[0], limits.keyBytes),
-        );
-    try {
-      toJson(args, 'an argument of', f);
-      return null;
-    } catch (error) {
-      return messageOf(error);
-    }
+  async function invoke(
+    f: string,
+    given: readonly unknown[],
+    options?: { timeoutMs?: number },
+  ): Promise<InvokeResult> {
+    if (typeof f !== 'string' || !Array.isArray(given))
+      throw new TypeError('expected a method’s name and an array of its arguments');
+    const args: readonly unknown[] = given.slice();
+    const call = (node: RemoteNode, ms: number): Promise<InvokeResult> => node.customInvoke(f, args, ms);
+    const callOf = KEY_CALLS.get(f);
+    if (callOf?.length !== args.length) return ask(options, whyNoJson(f, args), call);
+    const problem = args
+      .map((arg, at) => (at === 0 ? checkKey(arg, limits.keyBytes) : checkValue(arg, limits.valueBytes)))
+      .find((one) => one !== null);
+    return ask<InvokeResult>(options, problem ?? null, call, async (run) => {
+      let result: InvokeResult = SILENT;
+      await record(callOf(...(args as KeyArguments)), async () => toKeyResult(f, (result = await run())));
+      return result;
+    });
   }
-
-  const invoke: Tabraft['custom']['invoke'] = (f, args, options) =>
-    ask<InvokeResult>(
-      options,
-      problemOf(f, args),
-      (node, ms) => node.customInvoke(f, args, ms),
-      async (run) => {
-        if (!Object.hasOwn(KEY_CALLS, f)) return run();
-        let result: InvokeResult = SILENT;
-        await record(KEY_CALLS[f as keyof typeof KEY_CALLS](...(args as KeyArguments)), async () =>
-          toKeyResult(f, (result = await run())),
-        );
-        return result;
-      },
-    );
 
   return {
     invoke,
@@ -93,6 +81,15 @@ export function createCustom(
       return ask(undefined, problem, (node) => node.stallDisk(ms));
     },
   };
+}
+
+function whyNoJson(f: string, args: readonly unknown[]): string | null {
+  try {
+    toJson(args, 'an argument of', f);
+    return null;
+  } catch (error) {
+    return messageOf(error);
+  }
 }
 
 function writeOf(...instructions: LabInstruction[]): Call {

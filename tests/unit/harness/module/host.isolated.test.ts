@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { Expected } from '../../../../src/harness/module/errors.ts';
 import { REGISTER } from '../../../support/algorithms.ts';
-import { ModuleCluster } from '../../../support/module-cluster.ts';
+import { MAX_PENDING, ModuleCluster } from '../../../support/module-cluster.ts';
 
 beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers());
@@ -69,6 +69,72 @@ it('a misused call is reported even if the module ignores its rejection', async 
   const cluster = await clusterWith('await node.call("B", "x", new Map()).catch(() => {}); return null');
   expect(await read(cluster)).toEqual({ outcome: 'ok', value: null });
   expect(cluster.at('A').detail()?.error).toMatch(/^mine\.js:3:\d+: TypeError: the message "x" is not JSON/);
+});
+
+it('the rejection of a call has a code', async () => {
+  const handlers = `node.on('refuse', () => node.fail('no')); node.on('throw', (body) => body.a); node.on('slow', () => node.sleep(600))`;
+  const body = `const calls = ['refuse', 'throw', 'slow'].map((type) => node.call('B', type).catch(({ code }) => code));
+    return String(await Promise.all(calls))`;
+  expect(await read(await clusterWith(body, handlers))).toEqual({
+    outcome: 'ok',
+    value: 'refused,threw,timed-out',
+  });
+});
+
+it('a message that has no handler is reported with the line that sent it', async () => {
+  const cluster = await clusterWith('node.send("B", "ntoe"); return null', "node.on('note', () => {})");
+  await read(cluster);
+  expect(cluster.warnings).toEqual([
+    expect.stringMatching(/^mine\.js:3:\d+: TypeError: there is no handler for "ntoe"/),
+  ]);
+});
+
+it('an error whose text differs each time is reported only 20 times by a member', async () => {
+  const cluster = await ModuleCluster.of(
+    `export default () => {
+    let count = 0;
+    setInterval(() => { throw { count: (count += 1) }; }, 10);
+    return { get() {}, put() {} };
+  }`,
+    'A',
+  );
+  await vi.advanceTimersByTimeAsync(505);
+  expect([cluster.warnings.length, cluster.at('A').detail()?.error]).toEqual([
+    20,
+    'mine.js:3:17: threw {"count":50}',
+  ]);
+});
+
+it('a module can await at its top level, and declare the globals that it gets from its node', async () => {
+  const cluster = await ModuleCluster.of(`const setTimeout = globalThis.setTimeout;
+    const value = await new Promise((resolve) => setTimeout(resolve, 100, 'late'));
+    export default () => ({ get: () => value, put() {} });`);
+  expect(await read(cluster)).toEqual({ outcome: 'ok', value: 'late' });
+});
+
+it('operations beyond the limit fail at once, until earlier ones have ended', async () => {
+  const cluster = await clusterWith('await slow; return null', 'const slow = node.sleep(100)');
+  const reads = Array.from({ length: MAX_PENDING }, () => cluster.keysAt('A').get('key'));
+  expect(await cluster.keysAt('A').get('key')).toMatchObject({ outcome: 'failed', code: 'overloaded' });
+  expect((await settled(Promise.all(reads))).filter(({ outcome }) => outcome !== 'ok')).toEqual([]);
+  expect(await read(cluster)).toMatchObject({ outcome: 'ok' });
+});
+
+it('on a full disk, a write fails at once and no value grows, but reads and deletes work', async () => {
+  const cluster = await ModuleCluster.of(REGISTER);
+  const keys = cluster.keysAt('A');
+  await settled(keys.put('key', 'a long value'));
+  cluster.isDiskShort = true;
+  expect(await keys.put('other', 'value')).toMatchObject({ outcome: 'failed', code: 'too-large' });
+  expect(await read(cluster)).toEqual({ outcome: 'ok', value: 'a long value' });
+  expect(await settled(keys.put('key', null))).toMatchObject({ outcome: 'ok' });
+  expect(cluster.warnings).toEqual([]);
+  // This read stores the missing key.
+  await settled(keys.get('other'));
+  expect(cluster.at('A').detail()).toMatchObject({
+    held: [{ key: 'key' }],
+    error: expect.stringContaining('no stored value can grow') as unknown,
+  });
 });
 
 it('a timeout or a sleep of Infinity does not end at once', async () => {
