@@ -7,6 +7,8 @@ import { PEER_ALIASES } from './scripts/package/peer-aliases.mjs';
 import { translation } from './scripts/texts/translation.ts';
 import { startServices } from './src/cli/serve/services.ts';
 
+const CHECKERS = /\/(?:src\/instruments\/check|src\/harness\/workloads|node_modules\/edn-data)\//;
+
 /** In `npm run dev`, what `npm start` serves beside the page: signaling, configuration, health. */
 function signalingPlugin(): Plugin {
   return {
@@ -100,7 +102,11 @@ export default defineConfig({
       output: { codeSplitting: { groups: [{ name: 'page', tags: ['$initial'] }] } },
     },
   },
-  worker: { format: 'es' },
+  worker: {
+    format: 'es',
+    // A node's worker needs the methods of the workloads, but not the checkers that the same files import.
+    rolldownOptions: { treeshake: { moduleSideEffects: (id) => !CHECKERS.test(normalizePath(id)) } },
+  },
   server: {
     port: Number(process.env['PORT'] ?? 5173),
     strictPort: true,
