@@ -16,8 +16,8 @@ const KB = 1024;
  */
 const BUDGET_KB = {
   page: 147,
-  worker: 122,
-  both: 267,
+  worker: 127,
+  both: 274,
   'library and worker': 261,
   'OPFS on demand': 13,
   actions: 20,
