@@ -1,11 +1,11 @@
 import type { CustomMessage } from '../../core/message.ts';
 import type { Clock } from '../../shared/base/clock.ts';
 import type { Failure } from '../../shared/base/results.ts';
-import { METHODS, workloadNamed, type WorkloadName } from '../workloads/all.ts';
+import { checkArguments, METHODS, shown, workloadNamed, type WorkloadName } from '../workloads/all.ts';
 import type { Call, InvokeResult, Method } from '../workloads/workload.ts';
 import type { Bundle, Globals } from './bundle.ts';
 import type { Disk } from './disk.ts';
-import { CallError, Failed, shortened, textOf, type ModuleErrors } from './errors.ts';
+import { CallError, Failed, type ModuleErrors } from './errors.ts';
 import { Gate } from './gate.ts';
 import { toJson } from './json.ts';
 import type { AlgorithmNode, CallErrorCode } from './module.ts';
@@ -19,7 +19,6 @@ const MAX_WAITING = 10_000;
 const MAX_TYPES = 64;
 const TYPE = /^\w{1,32}$/;
 const RESPONSE = 'Response';
-const SHOWN_RESULT_LENGTH = 80;
 const DISK_SHORT =
   'A browser of this cluster has hardly any space left for this site. Until it has, no stored value can grow.';
 
@@ -185,12 +184,8 @@ export class Instance {
         code: 'invalid',
         reason: `The module has no ${f}, only ${methods.join(', ')}.`,
       };
-    if (args.length !== method.parameters.length)
-      return {
-        outcome: 'failed',
-        code: 'invalid',
-        reason: `Expected ${f}(${method.parameters.join(', ')}).`,
-      };
+    const reason = checkArguments(method, { f, args });
+    if (reason !== null) return { outcome: 'failed', code: 'invalid', reason };
     if (this.deps.isDiskShort?.() === true && method.addsNothing?.(args) !== true)
       return { outcome: 'failed', code: 'too-large', reason: DISK_SHORT };
     this.deps.onWake?.();
@@ -198,11 +193,7 @@ export class Instance {
       const result = await operations[f]?.(...args.map((arg) => copyOf(arg, f)));
       if (method.result === undefined) return { outcome: 'ok', result: null };
       if (method.result.accepts(result, args)) return { outcome: 'ok', result: copyOf(result, f) };
-      const shown = shortened(
-        typeof result === 'string' ? JSON.stringify(result) : textOf(result),
-        SHOWN_RESULT_LENGTH,
-      );
-      throw new TypeError(`${f} must return ${method.result.shape}, not ${shown}`);
+      throw new TypeError(`${f} must return ${method.result.shape}, not ${shown(result)}`);
     } catch (error) {
       const outcome = error instanceof Failed ? 'failed' : 'unknown';
       return { outcome, code: 'algorithm', reason: this.deps.errors.report(error, operations[f]) };

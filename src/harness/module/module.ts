@@ -34,16 +34,46 @@ export interface AlgorithmNode {
   fail(reason: string): never;
 }
 
-export interface AlgorithmOperations {
-  /** Returns null if the key is missing. */
-  get(key: string): Promise<string | null> | string | null;
-  /** Null deletes the key. */
-  put(key: string, value: string | null): unknown;
-  /** Sets the key and returns true if its value is `expected`. Otherwise returns false. */
-  cas?(key: string, expected: string | null, value: string | null): Promise<boolean> | boolean;
-  /** Describes the node as JSON, for its card and for the module's `invariant`. */
-  state?(): unknown;
+type Answer<T> = T | Promise<T>;
+
+export type TransactionStep =
+  | readonly ['read', key: string]
+  | readonly ['append', key: string, value: string];
+
+/** The methods of each workload (docs/workloads.md). */
+interface WorkloadMethods {
+  register: {
+    /** Returns null if the key is missing. */
+    get(key: string): Answer<string | null>;
+    /** Null deletes the key. */
+    put(key: string, value: string | null): unknown;
+    /** Sets the key and returns true if its value is `expected`. Otherwise returns false. */
+    cas?(key: string, expected: string | null, value: string | null): Answer<boolean>;
+  };
+  ids: { generate(): Answer<string | number> };
+  set: { add(element: string): unknown; read(): Answer<readonly string[]> };
+  counter: { add(delta: number): unknown; read(): Answer<number> };
+  log: {
+    /** Returns the value's offset. */
+    append(key: string, value: string): Answer<number>;
+    /** Returns the key's next entries in order, starting at the offset `from`. */
+    poll(key: string, from: number): Answer<readonly (readonly [offset: number, value: string])[]>;
+  };
+  transactions: {
+    /** Returns the key's list for each read, and null for each append. */
+    transact(steps: readonly TransactionStep[]): Answer<readonly (readonly string[] | null)[]>;
+  };
 }
 
+/** The values of a module's export `workload`. */
+export type WorkloadName = keyof WorkloadMethods;
+
+export type AlgorithmOperations<W extends WorkloadName = 'register'> = WorkloadMethods[W] & {
+  /** Describes the node as JSON, for its card and for the module's `invariant`. */
+  state?(): unknown;
+};
+
 /** The module's default export. It runs in each tab, and again after each crash. */
-export type AlgorithmModule = (node: AlgorithmNode) => AlgorithmOperations | Promise<AlgorithmOperations>;
+export type AlgorithmModule<W extends WorkloadName = 'register'> = (
+  node: AlgorithmNode,
+) => Answer<AlgorithmOperations<W>>;

@@ -79,6 +79,27 @@ export class Clients {
     });
   }
 
+  /** Call this first if the module's storage may hold earlier calls. A finding means that the run cannot be judged. */
+  async begin({ initialRead }: Workload): Promise<Finding | null> {
+    if (initialRead === undefined) return null;
+    let reads: Operation[] = [];
+    const situation = 'before the run began';
+    const lack = await this.#expectProgress(situation, () =>
+      this.#repeat(async () => {
+        reads = await Promise.all(
+          this.deps.members.map((member) => this.#insist(member, () => initialRead.call)),
+        );
+        if (!initialRead.mustAgree || reads.every(({ result }) => result === reads[0]?.result)) return null;
+        const text = `The members disagreed for ${this.#limit} ${situation}.`;
+        return { property: 'agreement', text, operations: reads };
+      }),
+    );
+    if (lack !== null) return { ...lack, isUndecided: true };
+    // The other reads are dropped, because a slow one may yet see the run's writes.
+    this.history.splice(0, Infinity, ...reads.map((read): Operation => ({ ...read, isInitial: true })));
+    return null;
+  }
+
   /** Call this once all faults have ended. Makes the final reads, and then requires a write at every member. */
   async finish(workload: Workload, generate: Generator): Promise<Finding | null> {
     const situation = 'although all faults had ended';
@@ -87,17 +108,24 @@ export class Clients {
   }
 
   async #untilAgreed(workload: Workload): Promise<Finding | null> {
-    const { clock, members, progressLimitMs } = this.deps;
+    const lack = await this.#repeat(async (elapsedMs) => {
+      const found = await workload.readFinally(this.history, this.deps.members, (member, call) =>
+        this.#insist(member, () => call),
+      );
+      if (found === null) this.agreementMs = elapsedMs;
+      return found;
+    });
+    return lack && { ...lack, text: `${lack.text} The faults had ended ${this.#limit} earlier.` };
+  }
+
+  /** Repeats a round of reads until it finds nothing, or the progress limit has passed. */
+  async #repeat(round: (elapsedMs: number) => Promise<Finding | null>): Promise<Finding | null> {
+    const { clock, progressLimitMs } = this.deps;
     const startMs = clock.now();
     for (let waitMs = RETRY_MS; ; waitMs *= BACKOFF) {
       const elapsedMs = clock.now() - startMs;
-      const lack = await workload.readFinally(this.history, members, (member, call) =>
-        this.#insist(member, () => call),
-      );
-      if (lack === null) this.agreementMs = elapsedMs;
-      if (lack === null) return null;
-      if (elapsedMs >= progressLimitMs)
-        return { ...lack, text: `${lack.text} The faults had ended ${this.#limit} earlier.` };
+      const lack = await round(elapsedMs);
+      if (lack === null || elapsedMs >= progressLimitMs) return lack;
       await sleep(clock, Math.min(waitMs, progressLimitMs - elapsedMs));
     }
   }

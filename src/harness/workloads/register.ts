@@ -2,17 +2,23 @@ import { drawOne, nextFraction } from '../../core/common/random.ts';
 import type { OperationValue, RegisterCall } from '../../instruments/check/history/history.ts';
 import { checkOperations } from '../../instruments/check/linearizability.ts';
 import { shrink } from '../../instruments/check/wrong-part.ts';
-import type { Methods, Operation, Workload } from './workload.ts';
+import { STRING, type Methods, type Operation, type Shape, type Workload } from './workload.ts';
+
+const VALUE: Shape = {
+  shape: 'a string or null',
+  accepts: (value) => value === null || typeof value === 'string',
+};
 
 export const REGISTER_METHODS: Methods = {
-  get: {
-    parameters: ['key'],
-    addsNothing: () => true,
-    result: { shape: 'a string or null', accepts: (value) => value === null || typeof value === 'string' },
+  get: { parameters: { key: STRING }, example: ['x'], addsNothing: () => true, result: VALUE },
+  put: {
+    parameters: { key: STRING, value: VALUE },
+    example: ['x', '1'],
+    addsNothing: ([, value]) => value === null,
   },
-  put: { parameters: ['key', 'value'], addsNothing: ([, value]) => value === null },
   cas: {
-    parameters: ['key', 'expected', 'value'],
+    parameters: { key: STRING, expected: VALUE, value: VALUE },
+    example: ['x', '1', '2'],
     result: { shape: 'true or false', accepts: (value) => typeof value === 'boolean' },
     isOptional: true,
   },

@@ -1,11 +1,28 @@
 import type { Random } from '../../core/common/random.ts';
 import type { Failure } from '../../shared/base/results.ts';
 
+/** What an argument or a result must be. */
+export interface Shape {
+  /** Completes "must be …" and "must return …". */
+  readonly shape: string;
+  accepts(value: unknown, args: readonly unknown[]): boolean;
+}
+
+export const STRING: Shape = { shape: 'a string', accepts: (value) => typeof value === 'string' };
+
+export function isStrings(value: unknown): value is string[] {
+  // The spread turns the holes of a sparse array into undefined.
+  return Array.isArray(value) && [...(value as unknown[])].every((item) => typeof item === 'string');
+}
+
 /** One of the functions that a module's `start` returns. */
 export interface Method {
-  readonly parameters: readonly string[];
-  /** Absent if the result is ignored. `shape` completes "must return …". */
-  readonly result?: { readonly shape: string; accepts(result: unknown, args: readonly unknown[]): boolean };
+  /** The parameters by name, in order. */
+  readonly parameters: Readonly<Record<string, Shape>>;
+  /** Valid arguments, with which a form can start. */
+  readonly example: readonly unknown[];
+  /** Absent if the result is ignored. */
+  readonly result?: Shape;
   readonly isOptional?: true;
   /** Whether the call adds no data, so that it may run on a full disk. */
   addsNothing?(args: readonly unknown[]): boolean;
@@ -32,6 +49,8 @@ export interface Operation extends Call {
   return: number;
   readonly callMs: number;
   returnMs: number | null;
+  /** A read that shows what earlier runs had left. */
+  readonly isInitial?: true;
 }
 
 /** Why a run does not pass. */
@@ -65,6 +84,11 @@ export interface Workload {
   readonly isAvailable: boolean;
   /** Whether members need agree only in the end. A report then says how long that took. */
   readonly isEventual?: true;
+  /**
+   * Needed if a prefix cannot keep a run apart from earlier calls. Every member answers `call` before the run, again
+   * and again if their results `mustAgree`. The history then starts with these reads.
+   */
+  readonly initialRead?: { readonly call: Call; readonly mustAgree: boolean };
   generator(setting: GeneratorSetting): Generator;
   /**
    * Makes one round of reads after all faults have ended. Returns what the members still lack, and is then called

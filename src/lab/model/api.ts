@@ -22,7 +22,13 @@ export type { HistoryEvent } from '../../instruments/check/history/history.ts';
 export type { Span } from '../../instruments/trace/merging/export.ts';
 export type { TracePage } from '../../instruments/trace/log/pages.ts';
 /** @public */
-export type { AlgorithmModule, AlgorithmNode, AlgorithmOperations } from '../../harness/module/module.ts';
+export type {
+  AlgorithmModule,
+  AlgorithmNode,
+  AlgorithmOperations,
+  TransactionStep,
+  WorkloadName,
+} from '../../harness/module/module.ts';
 export type { LinkTraffic } from '../node/contract.ts';
 export type {
   Algorithm,
