@@ -50,6 +50,7 @@ export class FaultPlan {
   readonly #lastSentMs = new Map<string, Map<string, number>>();
   readonly #down = new Map<string, 'restart' | 'resume'>();
   #isolated: string | null = null;
+  #crowdEndMs = -Infinity;
   readonly #mix: Mix;
 
   constructor(
@@ -121,9 +122,17 @@ export class FaultPlan {
   async #call(member: string, kind: 'read' | 'write'): Promise<void> {
     const isOk = await this.stage.call(member, kind);
     if (!isOk || this.#isOver) return;
-    if (kind === 'write' && this.#chance(this.#mix.isolateOnAnswer)) this.#isolate(this.#victim());
+    if (kind === 'write' && this.#chance(this.#mix.isolateOnAnswer)) this.#isolateAfterAnswer();
     if (this.#chance(this.#mix.crashOnAnswer))
       for (const one of this.#pick([[member], [this.#victim()], this.stage.members])) this.#bounce(one);
+  }
+
+  /** A module may answer while it is cut off. Each crowd would then cause several more, unless it is ignored. */
+  #isolateAfterAnswer(): void {
+    const { clock, paceMs } = this.stage;
+    if (clock.now() < this.#crowdEndMs) return;
+    this.#crowdEndMs = clock.now() + paceMs / 5;
+    this.#isolate(this.#victim());
   }
 
   #strike(): void {
