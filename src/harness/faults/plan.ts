@@ -34,6 +34,8 @@ export interface Stage {
 }
 
 const RECENT_SENDERS = 8;
+/** A module that sends as it starts could otherwise be bounced every millisecond. */
+const MAX_BOUNCES = 1000;
 
 /**
  * Decides when faults strike and clients call. It knows nothing about the algorithm: it compares message types, but
@@ -50,6 +52,7 @@ export class FaultPlan {
   readonly #lastSentMs = new Map<string, Map<string, number>>();
   readonly #down = new Map<string, 'restart' | 'resume'>();
   #isolated: string | null = null;
+  #bounces = 0;
   #crowdEndMs = -Infinity;
   readonly #mix: Mix;
 
@@ -203,6 +206,8 @@ export class FaultPlan {
   }
 
   #bounce(member: string): void {
+    if (this.#bounces >= MAX_BOUNCES) return;
+    this.#bounces += 1;
     this.stage.inject({ kind: 'crash', member });
     this.#within(this.#mix.downtime * this.stage.paceMs, () =>
       this.stage.inject({ kind: 'restart', member }),
