@@ -1,4 +1,4 @@
-import { createRandom, mixSeed, nextFraction, type Random } from '../../core/common/random.ts';
+import { createRandom, mixSeed, type Random } from '../../core/common/random.ts';
 
 /**
  * Randomness that depends on the time, and not on how much was drawn earlier. Removing a fault or a call then leaves the
@@ -21,6 +21,9 @@ export class Dice {
   }
 }
 
+/** MurmurHash3's finalizer. It maps no two values to the same one, so no two instants share their randomness. */
 function scramble(value: number): number {
-  return nextFraction(createRandom(value)) * 2 ** 32;
+  let mixed = Math.imul(value ^ (value >>> 16), 0x85ebca6b);
+  mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2ae35);
+  return (mixed ^ (mixed >>> 16)) >>> 0;
 }
