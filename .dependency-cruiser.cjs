@@ -62,8 +62,8 @@ const FOLDERS = [
   never(
     'tools-use-no-tests',
     { path: '^tools/' },
-    { path: '^tests/', pathNot: '^tests/sim/' },
-    'Only the workloads of rooms are also measured.',
+    { path: '^tests/', pathNot: ['^tests/sim/', '^tests/fixtures/algorithms/'] },
+    'Only the workloads of rooms and the wrong algorithms are also measured.',
   ),
 ];
 

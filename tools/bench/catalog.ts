@@ -1,4 +1,5 @@
 import { actions } from './actions.ts';
+import { algorithms } from './algorithms.ts';
 import { backup } from './backup.ts';
 import type { Benchmark } from './benchmark.ts';
 import { catchUp } from './catch-up.ts';
@@ -36,6 +37,7 @@ export const BENCHMARKS: readonly Benchmark[] = [
   backup,
   idle,
   sim,
+  algorithms,
   testNetwork,
   check,
   interfaces,
