@@ -30,7 +30,9 @@ export const algorithms: Benchmark = {
     await promisify(execFile)(process.execPath, [join(ROOT, 'scripts/build-package.mjs')]);
     const directory = await mkdtemp(join(tmpdir(), 'tabraft-algorithms-'));
     try {
-      return await measure(context, (name, text, from = 1) => sweep(context, join(directory, `${name}.js`), text, from));
+      return await measure(context, (name, text, from = 1) =>
+        sweep(context, join(directory, `${name}.js`), text, from),
+      );
     } finally {
       await rm(directory, { recursive: true });
     }
@@ -50,7 +52,12 @@ async function measure({ isQuick }: BenchContext, sweepOf: Sweep): Promise<Row[]
   const share = (figure: string, all: Map<string, Swept[]>, verdict: string, limit: number): Measured => {
     const sweeps = [...all.values()].flat();
     const values = [(100 * sweeps.filter(({ report }) => report.verdict === verdict).length) / sweeps.length];
-    return { figure: `${figure} (${sweeps.length} sweeps)`, unit: '%', values, target: { bound: 'at least', limit, of: 'value' } };
+    return {
+      figure: `${figure} (${sweeps.length} sweeps)`,
+      unit: '%',
+      values,
+      target: { bound: 'at least', limit, of: 'value' },
+    };
   };
   const secondsOf = (sweeps: readonly Swept[] = []): number[] => sweeps.map(({ seconds }) => seconds);
   const correct = await sweepAll(CORRECT);
@@ -66,7 +73,11 @@ async function measure({ isQuick }: BenchContext, sweepOf: Sweep): Promise<Row[]
       values: secondsOf([...classic.values()].flat()),
       target: { bound: 'at most', limit: 3, of: 'value' },
     },
-    ...Array.from(classic, ([name, sweeps]) => ({ figure: `until ${name} is reported`, unit: 's', values: secondsOf(sweeps) })),
+    ...Array.from(classic, ([name, sweeps]) => ({
+      figure: `until ${name} is reported`,
+      unit: 's',
+      values: secondsOf(sweeps),
+    })),
     {
       figure: 'the default sweep of raft.js',
       unit: 's',
@@ -76,7 +87,9 @@ async function measure({ isQuick }: BenchContext, sweepOf: Sweep): Promise<Row[]
     {
       figure: 'messages of register.js',
       unit: 'messages/s',
-      values: (correct.get('register') ?? []).map(({ report, seconds }) => report.tally.totals.messages / seconds),
+      values: (correct.get('register') ?? []).map(
+        ({ report, seconds }) => report.tally.totals.messages / seconds,
+      ),
       target: { bound: 'at least', limit: 120_000, of: 'value' },
     },
   ];
@@ -95,6 +108,8 @@ async function sweep(context: BenchContext, file: string, text: string, from: nu
   });
   const seconds = (performance.now() - begun) / 1000;
   const report = JSON.parse(json) as SweepReport;
-  context.tell(`${basename(file)}, from ${from}: ${report.verdict} after ${report.tally.totals.seeds} seeds and ${seconds.toFixed(1)} s`);
+  context.tell(
+    `${basename(file)}, from ${from}: ${report.verdict} after ${report.tally.totals.seeds} seeds and ${seconds.toFixed(1)} s`,
+  );
   return { report, seconds };
 }

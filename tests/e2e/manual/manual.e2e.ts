@@ -10,7 +10,13 @@ import { PLAIN, STRICT, typeErrorsOf } from '../support/type-errors.ts';
 
 // The manual, as the package ships it.
 
-const PLAIN_PAGES = ['README.md', 'docs/own-algorithm.md', 'docs/testing/your-calls.md', 'docs/recipes.md', 'docs/signaling.md'];
+const PLAIN_PAGES = [
+  'README.md',
+  'docs/own-algorithm.md',
+  'docs/testing/your-calls.md',
+  'docs/recipes.md',
+  'docs/signaling.md',
+];
 const LAB_PAGE = 'docs/lab-api.md';
 /** tutorial.full.e2e.ts checks it step by step. */
 const TUTORIAL = 'docs/tutorial.md';

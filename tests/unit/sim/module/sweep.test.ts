@@ -35,7 +35,7 @@ async function sweep(source: string, options: Partial<SweepOptions> = {}) {
       const immediate = batchedImmediates();
       let isStopped = false;
       const nextTask = (callback: () => void) => isStopped || immediate(callback);
-      void work(assignment, { nextTask, onUncaught: () => undefined }, onNews);
+      void work(assignment, { nextTask, onUncaught: () => undefined }, (news) => setImmediate(onNews, news));
       return () => (isStopped = true);
     },
     ...options,
@@ -59,11 +59,17 @@ test('the report does not depend on the number of workers', async () => {
 
 test('a module’s time and chance come from the seed', async () => {
   const drawn = 'Math.random(), crypto.randomUUID(), [...crypto.getRandomValues(new Uint16Array(2))]';
-  const text = withCode(`setTimeout(() => console.log(new Date(), Date.now(), performance.now(), ${drawn}), 70)`);
+  const text = withCode(
+    `setTimeout(() => console.log(new Date(), Date.now(), performance.now(), ${drawn}), 70)`,
+  );
   const logOf = async (from: number) =>
-    (await sweep(text, { from, seeds: 1, isTraced: true, setup: CALM })).trace.filter((line) => line.includes('log:'));
+    (await sweep(text, { from, seeds: 1, isTraced: true, setup: CALM })).trace.filter((line) =>
+      line.includes('log:'),
+    );
   const first = await logOf(1);
-  expect(first[0]).toMatch(/A log: "2027-01-01T00:00:00.070Z" 1798761600070 70 0\.\d+ [\da-f-]{36} \[\d+,\d+\]$/);
+  expect(first[0]).toMatch(
+    /A log: "2027-01-01T00:00:00.070Z" 1798761600070 70 0\.\d+ [\da-f-]{36} \[\d+,\d+\]$/,
+  );
   expect(new Set(first.map((line) => line.slice(-50))).size).toBe(3);
   expect(await logOf(1)).toEqual(first);
   expect(await logOf(2)).not.toEqual(first);
@@ -77,11 +83,23 @@ test('a failure says so if the module has a source of chance of its own', async 
 });
 
 test.each([
-  ['refuses every call', 'get: () => node.fail("no"), put: () => node.fail("no")', /No get succeeded .* 60 s/],
+  [
+    'refuses every call',
+    'get: () => node.fail("no"), put: () => node.fail("no")',
+    /No get succeeded .* 60 s/,
+  ],
   ['never answers', 'get: () => new Promise(() => {}), put() {}', /No get succeeded/],
   ['refuses every write', 'get: () => null, put: () => node.fail("no")', /No put succeeded/],
-  ['returns a wrong type', 'put() {},\nget() { return 7; }', /mine\.js:2:\d+: TypeError: get must return .*, not 7/],
-  ['mistypes a message', 'put() {},\nget() { node.send("B", "typo"); return null; }', /mine\.js:2:\d+: .* no handler for "typo"/],
+  [
+    'returns a wrong type',
+    'put() {},\nget() { return 7; }',
+    /mine\.js:2:\d+: TypeError: get must return .*, not 7/,
+  ],
+  [
+    'mistypes a message',
+    'put() {},\nget() { node.send("B", "typo"); return null; }',
+    /mine\.js:2:\d+: .* no handler for "typo"/,
+  ],
 ])('a module that %s fails', async (_, methods, cause) => {
   const report = await sweep(`export default (node) => ({ ${methods} })`, { setup: CALM });
   expect([report.verdict, describeSweep(report).at(-1)]).toEqual(['failed', expect.stringMatching(cause)]);
@@ -89,19 +107,30 @@ test.each([
 
 test('a module fails if one of its methods never succeeds', async () => {
   const text = edited(REGISTER, ['async get(key) {', 'cas: () => node.fail("later"), async get(key) {']);
-  expect(await sweep(text, { seeds: 50 })).toMatchObject({ verdict: 'failed', reason: 'No call of cas has succeeded in any run.' });
+  expect(await sweep(text, { seeds: 50 })).toMatchObject({
+    verdict: 'failed',
+    reason: 'No call of cas has succeeded in any run.',
+  });
 });
 
 test('the progress limit decides whether a slow module passes', async () => {
-  const text = edited(REGISTER, ['async put(key, value) {', 'async put(key, value) { await node.sleep(70_000);']);
+  const text = edited(REGISTER, [
+    'async put(key, value) {',
+    'async put(key, value) { await node.sleep(70_000);',
+  ]);
   const verdictWith = async (progressLimitMs: number) =>
     (await sweep(text, { seeds: 1, setup: { ...CALM, progressLimitMs } })).verdict;
   expect([await verdictWith(60_000), await verdictWith(80_000)]).toEqual(['failed', 'passed']);
 });
 
 test('a module that cannot start again after a crash fails', async () => {
-  const text = withCode('if (node.storage.get("seen")) throw new Error("damaged"); node.storage.set("seen", 1)');
-  expect((await sweep(text)).failure).toMatchObject({ property: 'start', text: expect.stringMatching(/damaged/) as unknown });
+  const text = withCode(
+    'if (node.storage.get("seen")) throw new Error("damaged"); node.storage.set("seen", 1)',
+  );
+  expect((await sweep(text)).failure).toMatchObject({
+    property: 'start',
+    text: expect.stringMatching(/damaged/) as unknown,
+  });
 });
 
 test('the invariant sees two leaders, and the report shows their states', async () => {
@@ -110,11 +139,15 @@ test('the invariant sees two leaders, and the report shows their states', async 
   expect(failure?.nodes.filter(({ state }) => state.includes('"leader"')).length).toBeGreaterThanOrEqual(2);
 });
 
-test.each([
-  ['without state', `${REGISTER}\nexport function invariant() {}`, /must return a function state/],
-])('an invariant %s gives no verdict', async (_, text, reason) => {
-  expect(await sweep(text)).toMatchObject({ verdict: 'none', reason: expect.stringMatching(reason) as unknown });
-});
+test.each([['without state', `${REGISTER}\nexport function invariant() {}`, /must return a function state/]])(
+  'an invariant %s gives no verdict',
+  async (_, text, reason) => {
+    expect(await sweep(text)).toMatchObject({
+      verdict: 'none',
+      reason: expect.stringMatching(reason) as unknown,
+    });
+  },
+);
 
 test('a cancelled sweep has no verdict', async () => {
   const cancelling = new AbortController();
