@@ -36,8 +36,8 @@ export function describeSweep(report: SweepReport): string[] {
   ];
 }
 
-export function headlineOf({ seed, property, text, isUndecided }: ModuleFailure): string {
-  return `seed ${seed}${isUndecided === true ? '' : ` violates ${property}`}. ${text}`;
+export function headlineOf({ seed, property, text }: ModuleFailure): string {
+  return `seed ${seed} (${property}): ${text}`;
 }
 
 function describeEffort({ traits, tally }: SweepReport): string[] {

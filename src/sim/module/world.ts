@@ -178,7 +178,7 @@ export class ModuleWorld {
   onError(member: string, text: string, error: unknown): void {
     this.tell?.({ kind: 'error', member, text });
     if (BUGS.some((type) => error instanceof type))
-      this.fail({ property: 'no mistakes in the code', text: `At ${member}: ${text}` });
+      this.fail({ property: 'error', text: `At ${member}: ${text}` });
     else if (this.errors.size < MAX_ERRORS) this.errors.add(text);
   }
 
@@ -240,7 +240,7 @@ export class ModuleWorld {
     } catch (error) {
       const errors = new ModuleErrors(this.module.path, () => undefined);
       errors.bundle = this.module.bundle;
-      this.fail({ property: 'the module’s invariant', text: errors.report(error, invariant) });
+      this.fail({ property: 'invariant', text: errors.report(error, invariant) });
     }
   }
 

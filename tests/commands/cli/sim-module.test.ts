@@ -80,6 +80,11 @@ test('an error in an imported TypeScript file names that file and its line', asy
   expect([status, out]).toEqual([1, expect.stringMatching(/FAILED: .*values\.ts:3:\d+: TypeError/)]);
 });
 
+test('a mistyped message type names the line that sent it', async () => {
+  const { status, out } = await sim(registerThat('node.send("B", "typo")'));
+  expect([status, out]).toEqual([1, expect.stringMatching(/mine\.js:1:\d+: .* no handler for "typo"/)]);
+});
+
 test.each([
   ['an endless loop', 'setTimeout(() => { for (;;); }, 3000)', /mine\.js:1:\d+: .* endless loop/],
   ['an endless chain of promises', '(async () => { for (;;) await null; })()', /endless chain of promises/],

@@ -1,46 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
-import { bundleModule } from '../../../../src/cli/common/bundle-module.ts';
+import { expect, test } from 'vitest';
 import { describeSweep } from '../../../../src/sim/module/report.ts';
-import { work } from '../../../../src/sim/module/service.ts';
-import { sweepModule, type SweepOptions } from '../../../../src/sim/module/sweep.ts';
-import { batchedImmediates } from '../../../../src/sim/threads/immediates.ts';
-import { CLASSIC } from '../../../fixtures/algorithms/variants.ts';
+import { RAFT } from '../../../fixtures/algorithms/bases.ts';
 import { edited, MISTAKES, REGISTER } from '../../../support/algorithms.ts';
-
-const folder = mkdtempSync(join(tmpdir(), 'tabraft-sweep-'));
-afterAll(() => rmSync(folder, { recursive: true }));
-
-const SETUP = { nodes: null, latencyMs: null, hasFaults: true, progressLimitMs: 60_000 };
-const CALM = { ...SETUP, nodes: 3, latencyMs: 10, hasFaults: false };
-
-/** Sweeps with workers in this process, which stop at their next task. */
-async function sweep(source: string, options: Partial<SweepOptions> = {}) {
-  const file = join(folder, 'mine.js');
-  writeFileSync(file, source);
-  const { path, text } = await bundleModule(file);
-  return sweepModule({
-    path,
-    url: `data:text/javascript;base64,${Buffer.from(text).toString('base64')}`,
-    setup: SETUP,
-    isTraced: false,
-    from: 1,
-    seeds: 300,
-    workers: 1,
-    signal: new AbortController().signal,
-    onProgress: () => undefined,
-    startWorker(assignment, onNews) {
-      const immediate = batchedImmediates();
-      let isStopped = false;
-      const nextTask = (callback: () => void) => isStopped || immediate(callback);
-      void work(assignment, { nextTask, onUncaught: () => undefined }, (news) => setImmediate(onNews, news));
-      return () => (isStopped = true);
-    },
-    ...options,
-  });
-}
+import { CALM, sweep } from './sweep.ts';
 
 const withCode = (code: string): string => edited(REGISTER, ["node.on('query'", `${code}; node.on('query'`]);
 
@@ -95,11 +57,6 @@ test.each([
     'put() {},\nget() { return 7; }',
     /mine\.js:2:\d+: TypeError: get must return .*, not 7/,
   ],
-  [
-    'mistypes a message',
-    'put() {},\nget() { node.send("B", "typo"); return null; }',
-    /mine\.js:2:\d+: .* no handler for "typo"/,
-  ],
 ])('a module that %s fails', async (_, methods, cause) => {
   const report = await sweep(`export default (node) => ({ ${methods} })`, { setup: CALM });
   expect([report.verdict, describeSweep(report).at(-1)]).toEqual(['failed', expect.stringMatching(cause)]);
@@ -134,7 +91,7 @@ test('a module that cannot start again after a crash fails', async () => {
 });
 
 test('the invariant sees two leaders, and the report shows their states', async () => {
-  const { failure } = await sweep(CLASSIC['forgets-vote'] ?? '', { seeds: 2000 });
+  const { failure } = await sweep(edited(RAFT, ['votes.size >= majority', 'true']));
   expect(failure?.text).toMatch(/mine\.js:\d+:\d+: Error: . and . both lead term/);
   expect(failure?.nodes.filter(({ state }) => state.includes('"leader"')).length).toBeGreaterThanOrEqual(2);
 });

@@ -1,0 +1,16 @@
+import { expect, test } from 'vitest';
+import { DEFAULT_SEEDS } from '../../../../src/sim/module/sweep.ts';
+import { CLASSIC, CORRECT } from '../../../fixtures/algorithms/variants.ts';
+import { CASPAXOS } from '../../../support/algorithms.ts';
+import { sweep } from './sweep.ts';
+
+test.each(Object.entries(CLASSIC))('the default sweep catches the Raft that %s', async (_, text) => {
+  expect((await sweep(text, { seeds: DEFAULT_SEEDS })).verdict).toBe('failed');
+});
+
+test.each(Object.entries({ ...CORRECT, caspaxos: CASPAXOS }))(
+  'the correct module %s passes',
+  async (_, text) => {
+    expect(await sweep(text)).toMatchObject({ verdict: 'passed', failure: null });
+  },
+);
