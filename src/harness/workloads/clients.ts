@@ -1,4 +1,5 @@
 import { sleep, type Clock } from '../../shared/base/clock.ts';
+import { METHODS } from './all.ts';
 import type { Call, Finding, Generator, InvokeResult, Operation, Workload } from './workload.ts';
 
 /** How long a module may take to answer once it must. */
@@ -185,14 +186,15 @@ export class Clients {
 /** One line of evidence, such as `1200 to 1260 ms  B: get("x") returned "1"`. */
 export function describeOperation({ member, f, args, outcome, result, callMs, returnMs }: Operation): string {
   const period = `${Math.floor(callMs)} to ${outcome === 'unknown' ? '?' : Math.floor(returnMs ?? 0)} ms`;
-  return `${period.padEnd(20)} ${member}: ${describeCall({ f, args })} ${describeOutcome({ outcome, result })}`;
+  return `${period.padEnd(20)} ${member}: ${describeCall({ f, args })} ${describeOutcome({ f, outcome, result })}`;
 }
 
 export function describeCall({ f, args }: Call): string {
   return `${f}(${args.map((arg) => JSON.stringify(arg)).join(', ')})`;
 }
 
-export function describeOutcome({ outcome, result }: Pick<Operation, 'outcome' | 'result'>): string {
-  if (outcome === 'ok') return `returned ${JSON.stringify(result)}`;
+export function describeOutcome({ f, outcome, result }: Pick<Operation, 'f' | 'outcome' | 'result'>): string {
+  const hasResult = Object.values(METHODS).some((methods) => methods[f]?.result !== undefined);
+  if (outcome === 'ok') return hasResult ? `returned ${JSON.stringify(result)}` : 'succeeded';
   return `${outcome === 'failed' ? 'failed' : 'is unknown'}: ${String(result)}`;
 }

@@ -4,11 +4,13 @@ import type { Flight } from './network.ts';
 import type { Act, WorldEvent } from './world.ts';
 
 const LANES_WIDTH = 24;
+const ROWS_BEFORE_END = 30;
+const ROWS_AFTER_END = 8;
 const LABEL_LENGTH = 110;
 
 /** Draws a run as text, with a lane for each node. A message has its row at the time that it arrives or is lost. */
 export class Diagram {
-  readonly #rows: string[] = [];
+  readonly #rows: { readonly atMs: number; readonly text: string }[] = [];
   readonly #gap: number;
   readonly #lastBodies = new Map<string, string>();
 
@@ -22,9 +24,10 @@ export class Diagram {
 
   add(event: WorldEvent, atMs: number): void {
     const row = (lanes: string, label: string): void =>
-      void this.#rows.push(
-        `${String(Math.floor(atMs)).padStart(6)}  ${lanes}  ${this.isComplete ? label : shortened(label, LABEL_LENGTH)}`,
-      );
+      void this.#rows.push({
+        atMs,
+        text: `${String(Math.floor(atMs)).padStart(6)}  ${lanes}  ${this.isComplete ? label : shortened(label, LABEL_LENGTH)}`,
+      });
     const mark = (member: string, label: string): void =>
       row(this.#lanes(member, member, '*'), `${member} ${label}`);
     if ('flight' in event) {
@@ -42,8 +45,17 @@ export class Diagram {
     else row(this.#lanes('', '', '').replaceAll(' ', '='), describeAct(event, this.members));
   }
 
-  lines(most: number): string[] {
-    return [`    ms  ${this.members.join(' '.repeat(this.#gap - 1))}`, ...this.#rows.slice(-most)];
+  /** The cause of a failure is usually among the last rows before the faults ended, and its effect in the very last. */
+  lines(faultsEndMs: number): string[] {
+    const rows = this.#rows;
+    const firstLate = rows.findIndex(({ atMs }) => atMs > faultsEndMs + 1);
+    const end = firstLate < 0 ? rows.length : firstLate;
+    const isShown = (at: number): boolean =>
+      this.isComplete ||
+      (at >= end - ROWS_BEFORE_END && at < end + ROWS_AFTER_END) ||
+      at >= rows.length - ROWS_AFTER_END;
+    const shown = rows.flatMap(({ text }, at) => (isShown(at) ? text : isShown(at + 1) ? '     …' : []));
+    return [`    ms  ${this.members.join(' '.repeat(this.#gap - 1))}`, ...shown];
   }
 
   #isOmitted({ from, to, letter, isLost }: Flight): boolean {

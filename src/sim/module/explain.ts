@@ -25,7 +25,6 @@ export interface ModuleFailure extends Finding {
 
 /** Shrinking is limited by events instead of time, so that every machine reports the same run. */
 const SHRINK_EVENTS = 400_000;
-const DIAGRAM_ROWS = 40;
 const LOG_LINES = 5;
 
 export async function explain(
@@ -67,7 +66,7 @@ export async function explain(
     atMs,
     isRepeatable,
     nodes,
-    diagram: diagram.lines(isTraced ? Infinity : DIAGRAM_ROWS),
+    diagram: diagram.lines(script.endMs),
   };
 }
 

@@ -78,5 +78,5 @@ function withHeartbeat(host: Platform, tell: (news: News) => void): Platform {
 async function traceOf(subject: Subject, { world, script }: Run): Promise<string[]> {
   const diagram = new Diagram(world.members, true);
   await replay(subject, script, (event, atMs) => diagram.add(event, atMs));
-  return diagram.lines(Infinity);
+  return diagram.lines(script.endMs);
 }
