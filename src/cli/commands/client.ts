@@ -8,7 +8,7 @@ import { endpointOf } from '../../harness/cluster/endpoint.ts';
 import type { Algorithm } from '../../harness/cluster/api.ts';
 import { countOf, endOf } from '../../harness/engine/report.ts';
 import { runTest } from '../../harness/engine/runner.ts';
-import { findTest, SCENARIOS, TESTS } from '../../harness/engine/catalog.ts';
+import { findTest, SCENARIOS, TESTS, whyUnfit } from '../../harness/engine/catalog.ts';
 import { FAULT_KINDS } from '../../harness/engine/tests/faults.ts';
 import { PROGRESS_LIMIT_MS } from '../../harness/workloads/clients.ts';
 import { shellOption } from '../../shared/text/shell.mjs';
@@ -359,11 +359,10 @@ async function runAll(
 async function whySkipped(cluster: DrivenCluster, { test, algorithm }: Planned): Promise<string | null> {
   if (SCENARIOS.some(({ name }) => name === test.name))
     return cluster.traces.eventCount === 0 ? 'tracing is off' : null;
-  if (test.name === 'durability')
-    return (await cluster.status()).isInMemory === true ? 'nothing is stored' : null;
-  if (test.name !== 'state-machine' || isBuiltIn(algorithm)) return null;
+  if (test.name === 'durability' && (await cluster.status()).isInMemory === true) return 'nothing is stored';
+  if (isBuiltIn(algorithm)) return null;
   const status = await endpointOf(cluster, (await cluster.status()).name ?? '').custom.status();
-  return status.outcome === 'ok' && !status.hasCas ? 'the algorithm has no cas' : null;
+  return status.outcome === 'ok' ? whyUnfit(test.name, status) : null;
 }
 
 async function runOne(
@@ -400,8 +399,6 @@ async function runOne(
     const file = join(logDir, `history-${algorithm}-${test.name}-${seed}.jsonl`);
     writeFileSync(file, formatHistory(history));
     tell(`  history: ${file}`);
-  } else {
-    tell('  history: none, because the test recorded no operations');
   }
   if (json) print(JSON.stringify(report));
   if (report.passed) tell(`  passed in ${(report.durationMs / 1000).toFixed(1)} s`);

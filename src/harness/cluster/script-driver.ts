@@ -145,7 +145,7 @@ export abstract class ScriptDriver<State> {
   }
 
   /** Registers a key for `deleteKeys`, and returns it. */
-  protected ownKey(algorithm: Algorithm, key: string): string {
+  ownKey(algorithm: Algorithm, key: string): string {
     this.#keys.get(algorithm)?.add(key);
     return key;
   }

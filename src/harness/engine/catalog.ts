@@ -1,5 +1,5 @@
 import { ALGORITHM_IDS } from '../cluster/algorithms.ts';
-import type { Algorithm } from '../cluster/api.ts';
+import type { Algorithm, CustomStatus } from '../cluster/api.ts';
 
 export interface TestDescription {
   readonly name: string;
@@ -119,6 +119,16 @@ export const TESTS = [
 ] as const satisfies readonly TestDescription[];
 
 export type TestName = (typeof TESTS)[number]['name'];
+
+/** Returns why a user's module cannot take a test, or null if it can. */
+export function whyUnfit(
+  name: string,
+  { workload, hasCas }: Pick<CustomStatus, 'workload' | 'hasCas'>,
+): string | null {
+  if (name === 'nemesis') return null;
+  if (workload !== 'register') return 'it is only for the workload "register"';
+  return name === 'state-machine' && !hasCas ? 'the algorithm has no cas' : null;
+}
 
 /** Looks up a test by name. Returns an error message if it does not exist or does not support the algorithm. */
 export function findTest(name: string, algorithm: string): (TestDescription & { name: TestName }) | string {

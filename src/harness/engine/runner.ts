@@ -17,7 +17,7 @@ import {
   type TestOptions,
   type TestRunDeps,
 } from './test-run.ts';
-import type { TestName } from './catalog.ts';
+import { whyUnfit, type TestName } from './catalog.ts';
 import { untilModuleRuns, watchModule, type ModuleReview } from './module-watch.ts';
 import { sleep, systemClock } from '../../shared/base/clock.ts';
 import { WatchedPort } from './watched-port.ts';
@@ -35,6 +35,7 @@ import { scenario } from './scenarios/scenario.ts';
 import { durability } from './tests/durability.ts';
 import { eventualConsistency } from './tests/eventual-consistency.ts';
 import { faultTolerance } from './tests/fault-tolerance.ts';
+import { ModuleNemesis } from './tests/module-nemesis.ts';
 import { nemesis } from './tests/nemesis.ts';
 import { performanceFigures } from './tests/performance.ts';
 import { readAfterWrite } from './tests/read-after-write.ts';
@@ -57,7 +58,7 @@ const RUNS: Readonly<Record<TestName, (run: TestRun) => Promise<void>>> = {
   durability,
   'state-machine': stateMachine,
   performance: performanceFigures,
-  nemesis,
+  nemesis: (run) => (run.module === null ? nemesis(run) : new ModuleNemesis(run, run.module).test()),
 };
 
 /** The report of a test, and the data behind it. */
@@ -80,6 +81,8 @@ export interface RunnerDeps extends Omit<TestRunDeps, 'random' | 'onFault' | 'on
 const CHECK_LIMIT_MS = 60_000;
 const LOOK_MS = 200;
 const TRACE_PERIOD_MS = 1000;
+/** A fault plan learns from the traces which member sends requests. */
+const AIMING_PERIOD_MS = 100;
 
 /** Runs one test, heals its faults, and checks its clients' history. */
 export async function runTest(
@@ -111,11 +114,14 @@ export async function runTest(
     await run.settle(voters);
     if (isModule) {
       run.module = await untilModuleRuns(run);
+      const unfit = whyUnfit(name, run.module);
+      run.need(unfit === null, `This test cannot run, because ${unfit}.`);
       review = watchModule(run, run.module);
     }
     await run.readTraces();
     // Reading traces would distort the performance test's measurements, so its traces are only checked at the end.
-    if (name !== 'performance') void followTraces(run);
+    if (name !== 'performance')
+      void followTraces(run, isModule && name === 'nemesis' ? AIMING_PERIOD_MS : TRACE_PERIOD_MS);
     await RUNS[name](run);
   });
   const isCancelled = thrown instanceof Cancelled && deps.signal.aborted;
@@ -180,9 +186,9 @@ function whyMixed(run: TestRun, obstacles: readonly TestObstacle[], review?: Mod
 }
 
 /** Reads the traces during the run, so that a violation ends it early and a long run loses no events. */
-async function followTraces(run: TestRun): Promise<void> {
+async function followTraces(run: TestRun, periodMs: number): Promise<void> {
   for (;;) {
-    await run.nap(TRACE_PERIOD_MS);
+    await run.nap(periodMs);
     if (run.signal.aborted) return;
     await run.readTraces();
   }

@@ -69,7 +69,8 @@ export interface TestRunDeps {
   readonly traces?: TraceMonitor;
   /** Opens a tab, promotes it to voter, and returns a function that removes it. Omitted if tabs cannot be opened. */
   addVoter?(): Promise<Undo>;
-  onFault?(kind: string, member: string): void;
+  /** Returns a function that ends the fault in the chart. */
+  onFault?(kind: string, member: string | null): () => void;
   onRepaired?(): void;
 }
 
@@ -96,16 +97,18 @@ export class TestRun extends ScriptDriver<void> {
   voters: readonly string[] = [];
   /** The user's module at the start of the run. Null for a built-in algorithm. */
   module: CustomStatus | null = null;
+  /** The member whose module has last sent a request, which is how a leader looks from outside. */
+  lastRequester: string | null = null;
   /** The first failure of `checkInBackground`. */
   sideFailure: TestFailure | null = null;
   readonly #clients: Counts[] = [];
   /**
-   * A random string included in every key, so that a run never reads another run's writes. It must start with a digit
-   * for `scriptOf` to recognize the keys.
+   * Starts every key, so that a run never reads another run's writes. Its random part must start with a digit for
+   * `scriptOf` to recognize the keys.
    */
-  readonly #tag = Math.floor(Math.random() * 10 * 36 ** 5)
+  readonly keyPrefix = `test-${Math.floor(Math.random() * 10 * 36 ** 5)
     .toString(36)
-    .padStart(6, '0');
+    .padStart(6, '0')}-`;
   #fraction = 0;
   readonly #atEnd: Undo[] = [];
 
@@ -158,7 +161,7 @@ export class TestRun extends ScriptDriver<void> {
   }
 
   key(name: string): string {
-    return this.ownKey(this.options.algorithm, `test-${this.#tag}-${name}`);
+    return this.ownKey(this.options.algorithm, this.keyPrefix + name);
   }
 
   /** Creates a client that sends requests to the members in `options.at`, or by default to any open member. */
@@ -286,7 +289,7 @@ export class TestRun extends ScriptDriver<void> {
 
   /** The member at which the nemesis aims. */
   async leader(): Promise<string | null> {
-    return (await this.deps.port.status()).leader;
+    return this.module === null ? (await this.deps.port.status()).leader : this.lastRequester;
   }
 
   /** Checks the new trace events. Returns the members whose traces were unavailable, or were not read in time. */
@@ -348,9 +351,9 @@ export class TestRun extends ScriptDriver<void> {
     this.#atEnd.push(undo);
   }
 
-  /** Adds a fault to the run's chart, where it lasts until `repair`. */
-  onFault(kind: string, member: string): void {
-    this.deps.onFault?.(kind, member);
+  /** Adds a fault to the run's chart, where it lasts until `repair` or a call of the returned function. */
+  onFault(kind: string, member: string | null): (() => void) | undefined {
+    return this.deps.onFault?.(kind, member);
   }
 
   /** Undoes all faults, the last one first. */

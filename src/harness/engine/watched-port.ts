@@ -17,6 +17,7 @@ const DRAWN_METHODS: readonly Method[] = [
   'custom.get',
   'custom.put',
   'custom.cas',
+  'custom.invoke',
 ];
 /** Faults that have no duration. */
 const INSTANT_KINDS: readonly string[] = ['restart', 'campaign'];
@@ -83,10 +84,12 @@ export class WatchedPort implements ClusterPort {
     }
   }
 
-  onFault(kind: string, member: string): void {
+  onFault(kind: string, member: string | null): () => void {
     const fromMs = performance.now();
     const toMs = INSTANT_KINDS.includes(kind) ? fromMs : Infinity;
-    this.#faults.push({ kind, member, isOfTest: true, fromMs, toMs });
+    const fault = { kind, member, isOfTest: true, fromMs, toMs };
+    this.#faults.push(fault);
+    return () => void (fault.toMs = Math.min(fault.toMs, performance.now()));
   }
 
   onRepaired(): void {

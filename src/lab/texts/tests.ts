@@ -37,6 +37,8 @@ export const faultList = 'Faults during the run';
 /** Each function receives the name of the member that the fault targets. Presets keep their own names. */
 export const faults: Readonly<Record<string, (member: string) => string>> = {
   hold: (member) => `Stalled link at ${member}`,
+  cut: () => 'Links are cut',
+  noise: () => 'Lost, duplicated or late messages',
   pause: (member) => `${member} is paused`,
   crash: (member) => `${member} has crashed`,
   restart: (member) => `${member} restarts`,

@@ -22,15 +22,15 @@ const MAX_OVERTIME = 4;
 const MIN_LIMIT_PER_KIND_MS = 10_000;
 /** The minimum throughput, averaged over the run. A cluster that recovers between faults reaches it easily. */
 const MIN_COMPLETED_PER_SECOND = 100 / 3;
-/** The lower rate for a user's algorithm or selection of faults, which may allow almost no progress. */
+/** The lower rate for a user's selection of faults, which may allow almost no progress. */
 const MIN_UNDER_CHOSEN_FAULTS = 1;
 /** The part of the progress bar that the faults fill. The recovery and the checks take the rest. */
-const FAULTS_SHARE = 0.9;
+export const FAULTS_SHARE = 0.9;
 const RETURN_TIMEOUT_VOTERS = 3;
 /** Short timeouts, so that clients move on from an unresponsive tab. A write that times out there is `unknown`. */
 const RETRY_POLICY = { attemptMs: 1000, totalMs: 6000 };
 
-/** Runs clients while injecting faults, and records their history. With Raft, some clients use the library's API. */
+/** Runs clients of a built-in algorithm while injecting faults, and records their history. With Raft, some clients use the library's API. */
 export async function nemesis(run: TestRun): Promise<void> {
   const kinds = kindsOf(run);
   const workload = new Workload(run);
@@ -53,8 +53,7 @@ export async function nemesis(run: TestRun): Promise<void> {
   await workload.readAll();
   run.step(`faults: ${seen.describe()}`);
   if (run.sideFailure === null) await run.checkInBackground(() => library?.finish());
-  const isKnownRate = run.options.faults.length === 0 && run.module === null;
-  const rate = isKnownRate ? MIN_COMPLETED_PER_SECOND : MIN_UNDER_CHOSEN_FAULTS;
+  const rate = run.options.faults.length === 0 ? MIN_COMPLETED_PER_SECOND : MIN_UNDER_CHOSEN_FAULTS;
   const wanted = Math.ceil((run.options.durationMs / 1000) * rate);
   run.need(
     completedUnderFaults >= wanted,
@@ -63,7 +62,7 @@ export async function nemesis(run: TestRun): Promise<void> {
   seen.expectAll(kinds);
 }
 
-function kindsOf(run: TestRun): FaultKind[] {
+export function kindsOf(run: TestRun): FaultKind[] {
   const { faults } = run.options;
   // A wipe changes the voters, which would empty the state of a user's algorithm.
   const actions = run.actions.filter((action) => action !== 'wipe' || run.module === null);
@@ -76,13 +75,13 @@ function kindsOf(run: TestRun): FaultKind[] {
 }
 
 /** Runs the nemesis until the time is up and each kind of fault has had an effect. */
-async function strikeAll(
+export async function strikeAll(
   run: TestRun,
   kinds: readonly FaultKind[],
   seen: FaultsSeen,
   count: () => number,
+  durationMs = run.options.durationMs,
 ): Promise<void> {
-  const { durationMs } = run.options;
   const limitMs = Math.max(durationMs * MAX_OVERTIME, kinds.length * MIN_LIMIT_PER_KIND_MS);
   const start = performance.now();
   const elapsed = (): number => performance.now() - start;
@@ -97,7 +96,7 @@ async function strikeAll(
       seen.add(name);
       run.onFault(name, victim);
       const missing = seen.missing(kinds).map((kind) => kind.name);
-      const fraction = Math.min(elapsed() / durationMs, 1 - missing.length / kinds.length);
+      const fraction = Math.min((elapsed() + 1) / durationMs, 1 - missing.length / kinds.length);
       const isOvertime = elapsed() >= durationMs && missing.length > 0;
       const awaited = isOvertime
         ? `; past the duration, until these faults have had an effect: ${missing.join(', ')}`
@@ -110,7 +109,7 @@ async function strikeAll(
 }
 
 /** Tracks the injected faults, and their effects as counted by the proxies. */
-class FaultsSeen {
+export class FaultsSeen {
   newKindAtMs = performance.now();
   readonly #counts = new Map<string, number>();
   readonly #effects = new Set<FaultCounter>();
@@ -120,7 +119,7 @@ class FaultsSeen {
   add(kind: string): void {
     if (!this.#counts.has(kind)) this.newKindAtMs = performance.now();
     this.#counts.set(kind, (this.#counts.get(kind) ?? 0) + 1);
-    this.run.faults[kind] = this.#counts.get(kind) ?? 0;
+    this.run.faults[kind] = (this.run.faults[kind] ?? 0) + 1;
   }
 
   /** The kinds that have not been injected, or whose effects no proxy has counted. */
@@ -193,7 +192,7 @@ class Workload {
 
   async #operate(client: TestClient, key: string, value: string): Promise<void> {
     const chance = nextFraction(this.run.random);
-    const { hasCas } = this.run.module ?? TRAITS[this.run.options.algorithm];
+    const { hasCas } = TRAITS[this.run.options.algorithm];
     if (hasCas && chance < 0.3) {
       const read = await client.get(key);
       // Compare against the value just read, so that many swaps succeed. Only a successful swap can reveal that a

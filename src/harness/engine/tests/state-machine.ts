@@ -18,7 +18,6 @@ export async function stateMachine(run: TestRun): Promise<void> {
  * that competes with another may have an unknown outcome.
  */
 async function withSwaps(run: TestRun): Promise<void> {
-  run.need(run.module?.hasCas === true, 'The algorithm has no cas, which this test needs.');
   const key = run.key('sequence');
   const first = run.client('appender');
   for (let count = 0; count < ALONE; count += 1) {
