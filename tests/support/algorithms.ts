@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { TestName } from '../../src/harness/engine/catalog.ts';
+import type { ClusterTestName } from '../../src/harness/engine/catalog.ts';
 
 const ROOT = join(import.meta.dirname, '../..');
 const textOf = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
@@ -20,7 +20,7 @@ export const TIE_BREAK = 'b.n > a.n || (b.n === a.n && b.by > a.by)';
 export const STORE = 'node.storage.set(key, newer(held(key), item))';
 
 /** The classic mistakes in a quorum register, each with the test that is built to catch it. */
-export const MISTAKES: Record<string, { readonly text: string; readonly caughtBy: TestName }> = {
+export const MISTAKES: Record<string, { readonly text: string; readonly caughtBy: ClusterTestName }> = {
   'reading locally': {
     text: edited(REGISTER, ['async get(key) {', 'async get(key) { return held(key).value;']),
     caughtBy: 'fault-tolerant-linearizability',

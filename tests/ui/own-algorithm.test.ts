@@ -162,6 +162,15 @@ test('panels about Raft say so, and the tests get a column for the module', asyn
   await expect.element(note).not.toBeInTheDocument();
 });
 
+test('another workload is offered only the tests that apply to it', async () => {
+  const counter = { workload: 'counter', methods: ['add', 'read'] };
+  await show(running(counter, counter, counter));
+  await goTo('tests');
+  await expect.element(button('Run Simulation with Yours')).toBeVisible();
+  await expect.element(button('Run Random faults with Yours')).toBeVisible();
+  expect(button('Run Read-after-write with Yours').query()).toBeNull();
+});
+
 test('a banner shows an error and where it happened, and returns for the next error', async () => {
   const error = 'register.js:12:5: TypeError: x is not a function';
   await show(running({}, { error }, { error }));

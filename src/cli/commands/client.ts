@@ -10,6 +10,7 @@ import { countOf, endOf } from '../../harness/engine/report.ts';
 import { runTest } from '../../harness/engine/runner.ts';
 import { findTest, SCENARIOS, TESTS, whyUnfit } from '../../harness/engine/catalog.ts';
 import { FAULT_KINDS } from '../../harness/engine/tests/faults.ts';
+import type { TestProgress } from '../../harness/engine/test-run.ts';
 import { PROGRESS_LIMIT_MS } from '../../harness/workloads/clients.ts';
 import { shellOption } from '../../shared/text/shell.mjs';
 import { DRIVEN_ACTIONS, DrivenCluster, ModuleHangs } from '../drive/driven-cluster.ts';
@@ -70,7 +71,7 @@ function commandOf(assets: ToolAssets) {
     )
     .option(
       '--seed <n>',
-      'the seed for the random choices of the tests (default: a random one)',
+      'the seed for the random choices of the tests (default: a random one), and the first seed of the simulation (default: 1)',
       integer(0, Number.MAX_SAFE_INTEGER),
     )
     .addOption(
@@ -136,6 +137,7 @@ interface Options {
   /** The tests to run, or null for all tests that are possible with this number of tabs. */
   readonly tests: readonly string[] | null;
   readonly seed: number;
+  readonly firstSimulatedSeed: number;
   readonly durationMs: number;
   /** The kinds of fault to inject. An empty list selects all kinds. */
   readonly faults: readonly string[];
@@ -166,6 +168,7 @@ async function main(assets: ToolAssets): Promise<number> {
     tabs: flags.tabs ?? servers.length,
     servers,
     seed: flags.seed ?? Math.floor(Math.random() * 1_000_000),
+    firstSimulatedSeed: flags.seed ?? 1,
     durationMs: flags.duration,
     faults: flags.fault ?? [],
     progressLimitMs: 1000 * flags.progressLimit,
@@ -371,29 +374,38 @@ async function runOne(
   planned: Planned,
   place: string,
 ): Promise<TestReport> {
-  const { tabs, servers, seed, durationMs, faults, progressLimitMs, json, logDir } = options;
+  const { tabs, servers, durationMs, faults, progressLimitMs, json, logDir } = options;
   const { test, algorithm } = planned;
   const tell = json ? printError : print;
   const progress = new ProgressLine();
+  const seed = test.name === 'simulation' ? options.firstSimulatedSeed : options.seed;
   tell(`\n${test.name} (${options.module ?? algorithm}, seed ${seed})`);
-  const { report, history } = await runTest(
-    // Wait for all configured voters, because a test needs fewer, and would start while the rest are still learners.
-    { name: test.name, voters: tabs < servers.length ? test.voters : servers.length },
-    { algorithm, seed, durationMs, faults, progressLimitMs },
-    {
-      port: cluster,
-      actions: DRIVEN_ACTIONS,
-      traces: cluster.traces,
-      addVoter: () => cluster.addVoter(),
-      signal: AbortSignal.any([interrupt.signal, cluster.hang]),
-      onStep: (text) => {
-        progress.clear();
-        tell(`  ${text}`);
-      },
-      onProgress: ({ fraction, text }) =>
-        progress.show(`  ${place}: ${Math.round(100 * fraction)} %, ${text}`),
-    },
-  );
+  const settings = { algorithm, seed, durationMs, faults: [...faults], progressLimitMs };
+  const signal = AbortSignal.any([interrupt.signal, cluster.hang]);
+  const onStep = (text: string): void => {
+    progress.clear();
+    tell(`  ${text}`.trimEnd());
+  };
+  const onProgress = ({ fraction, text }: TestProgress): void =>
+    progress.show(`  ${place}: ${Math.round(100 * fraction)} %, ${text}`);
+  const { report, history } =
+    test.name === 'simulation'
+      ? { report: await cluster.simulate(settings, signal, onProgress), history: [] }
+      : await runTest(
+          // Wait for all configured voters, because a test needs fewer, and would start while the rest are learners.
+          { name: test.name, voters: tabs < servers.length ? test.voters : servers.length },
+          settings,
+          {
+            port: cluster,
+            actions: DRIVEN_ACTIONS,
+            traces: cluster.traces,
+            addVoter: () => cluster.addVoter(),
+            signal,
+            onStep,
+            onProgress,
+          },
+        );
+  if (test.name === 'simulation') for (const step of report.steps) onStep(step);
   progress.clear();
   if (history.length > 0) {
     const file = join(logDir, `history-${algorithm}-${test.name}-${seed}.jsonl`);
@@ -402,15 +414,23 @@ async function runOne(
   }
   if (json) print(JSON.stringify(report));
   if (report.passed) tell(`  passed in ${(report.durationMs / 1000).toFixed(1)} s`);
-  else tell(`  ${ENDS[endOf(report)]}: ${report.error}\n  again: ${repeating(options, planned)}`);
+  else
+    tell(`  ${ENDS[endOf(report)]}: ${report.error}\n  again: ${repeating(options, planned, report.seed)}`);
   return report;
 }
 
 /** The command that repeats a test. */
 function repeating(
-  { url, config, module, tabs, seed, durationMs, faults, progressLimitMs }: Options,
+  { url, config, module, tabs, durationMs, faults, progressLimitMs }: Options,
   { test, algorithm }: Planned,
+  seed: number,
 ): string {
+  const limit = progressLimitMs === PROGRESS_LIMIT_MS ? [] : [`--progress-limit ${progressLimitMs / 1000}`];
+  if (test.name === 'simulation' && module !== null)
+    return HOME.command(
+      'sim',
+      [shellOption('--algorithm', module), `--from ${seed} --seeds 1`, ...limit].join(' '),
+    );
   const args = [
     ...(url === undefined ? [] : [shellOption('--url', url)]),
     ...(config === undefined ? [] : [shellOption('--config', config)]),
@@ -418,7 +438,7 @@ function repeating(
     ...(test.name === 'nemesis'
       ? [`--duration ${durationMs / 1000}s`, ...faults.map((kind) => `--fault ${kind}`)]
       : []),
-    ...(progressLimitMs === PROGRESS_LIMIT_MS ? [] : [`--progress-limit ${progressLimitMs / 1000}`]),
+    ...limit,
   ];
   return HOME.command('client', args.join(' '));
 }

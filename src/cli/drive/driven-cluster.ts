@@ -9,11 +9,14 @@ import type {
   LinkCounters,
   NodeAction,
   Status,
+  TestReport,
+  TestRunOptions,
   TracePage,
   WriteResult,
 } from '../../lab/model/api.ts';
 import type { ClusterPort, MemberAction } from '../../harness/cluster/cluster-port.ts';
 import { timeoutOf, unanswered, unreached, type Method } from '../../harness/cluster/endpoint.ts';
+import type { TestProgress } from '../../harness/engine/test-run.ts';
 import { TraceMonitor } from '../../harness/engine/trace-monitor.ts';
 import { ENDLESS_LOOP } from '../../harness/module/path.ts';
 import { messageOf } from '../../core/common/error-text.ts';
@@ -45,6 +48,7 @@ const OTHERWISE_MS = 10_000;
 const RESPONSE_TIMEOUT_MS = 5000;
 /** How often to collect traces. A killed tab's last events are missed, but most are recovered when it reopens. */
 const TRACE_PERIOD_MS = 500;
+const PROGRESS_PERIOD_MS = 250;
 const CHANGE_RETRY_MS = 100;
 
 interface Tab {
@@ -127,6 +131,31 @@ export class DrivenCluster implements ClusterPort {
       return text === null ? [] : [{ name, text }];
     });
     return (await Promise.all(asked)).flat();
+  }
+
+  /** Runs the test `simulation` in a tab, so that the module never runs with the user's privileges. */
+  async simulate(
+    options: TestRunOptions,
+    signal: AbortSignal,
+    onProgress: (progress: TestProgress) => void,
+  ): Promise<TestReport> {
+    const page = this.#tabs[0]?.page ?? null;
+    if (page === null) throw new Error('No tab is open.');
+    const progress = await page.evaluateHandle(() => ({ fraction: 0, text: 'starting' }));
+    const running = page.evaluate(
+      ([given, latest]) =>
+        window.tabraft.tests.run('simulation', {
+          ...given,
+          onProgress: (now) => void Object.assign(latest, now),
+        }),
+      [options, progress] as const,
+    );
+    for (;;) {
+      const report = await withTimeout(running, PROGRESS_PERIOD_MS);
+      if (report !== null) return report;
+      if (signal.aborted) await page.evaluate(() => window.tabraft.tests.cancel());
+      else onProgress(await progress.jsonValue());
+    }
   }
 
   async status(): Promise<Status> {

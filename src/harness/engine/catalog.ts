@@ -60,6 +60,12 @@ export const SCENARIOS = [
  */
 export const TESTS = [
   {
+    name: 'simulation',
+    about: 'runs your algorithm under faults in the simulator, as `tabraft sim` does, but in the browser',
+    algorithms: ['custom'],
+    voters: 1,
+  },
+  {
     name: 'read-after-write',
     about: 'writes, updates and deletes a key on each node, and immediately reads it from every node',
     algorithms: ALGORITHM_IDS,
@@ -119,13 +125,15 @@ export const TESTS = [
 ] as const satisfies readonly TestDescription[];
 
 export type TestName = (typeof TESTS)[number]['name'];
+/** The tests that run on the cluster's tabs. */
+export type ClusterTestName = Exclude<TestName, 'simulation'>;
 
 /** Returns why a user's module cannot take a test, or null if it can. */
 export function whyUnfit(
   name: string,
   { workload, hasCas }: Pick<CustomStatus, 'workload' | 'hasCas'>,
 ): string | null {
-  if (name === 'nemesis') return null;
+  if (name === 'simulation' || name === 'nemesis') return null;
   if (workload !== 'register') return 'it is only for the workload "register"';
   return name === 'state-machine' && !hasCas ? 'the algorithm has no cas' : null;
 }

@@ -17,7 +17,7 @@ import {
   type TestOptions,
   type TestRunDeps,
 } from './test-run.ts';
-import { whyUnfit, type TestName } from './catalog.ts';
+import { whyUnfit, type ClusterTestName } from './catalog.ts';
 import { untilModuleRuns, watchModule, type ModuleReview } from './module-watch.ts';
 import { sleep, systemClock } from '../../shared/base/clock.ts';
 import { WatchedPort } from './watched-port.ts';
@@ -42,7 +42,7 @@ import { readAfterWrite } from './tests/read-after-write.ts';
 import { stateMachine } from './tests/state-machine.ts';
 
 /** The implementation of each test, which throws if one of its checks fails. */
-const RUNS: Readonly<Record<TestName, (run: TestRun) => Promise<void>>> = {
+const RUNS: Readonly<Record<ClusterTestName, (run: TestRun) => Promise<void>>> = {
   'read-after-write': readAfterWrite,
   'competing-candidates': scenario(competingCandidates),
   'stale-candidate': scenario(staleCandidate),
@@ -86,7 +86,7 @@ const AIMING_PERIOD_MS = 100;
 
 /** Runs one test, heals its faults, and checks its clients' history. */
 export async function runTest(
-  { name, voters }: { readonly name: TestName; readonly voters: number },
+  { name, voters }: { readonly name: ClusterTestName; readonly voters: number },
   options: TestOptions,
   deps: RunnerDeps,
 ): Promise<TestResult> {
@@ -94,7 +94,7 @@ export async function runTest(
   const steps: string[] = [];
   const port = new WatchedPort(deps.port, voters);
   const ending = new AbortController();
-  const run = new TestRun(options, {
+  const run: TestRun = new TestRun(options, {
     ...deps,
     port,
     signal: ending.signal,
@@ -142,14 +142,10 @@ export async function runTest(
   const traceEvents = (deps.traces?.eventCount ?? 0) - eventsBefore;
   const violated = (deps.traces?.takeViolations() ?? []).map((violation) => new PropertyViolated(violation));
   if (deps.traces !== undefined && !isModule) run.step(describeTraces(traceEvents, violated, unread));
-  const ofRaft = isModule
-    ? violated.map(({ message }) => new Inconclusive(`The built-in Raft has failed. ${message}`))
-    : violated;
   const judged = errorOf(check, options.algorithm, thrown);
-  const errors =
-    mixed !== null
-      ? [new Inconclusive(mixed)]
-      : [...ofRaft, thrown, judged, run.sideFailure, uncleaned, unwatched].filter((error) => error !== null);
+  const ofTraces = isModule ? violated.map(excused) : violated;
+  const found = [...ofTraces, thrown, judged, run.sideFailure, uncleaned, unwatched];
+  const errors = mixed !== null ? [new Inconclusive(mixed)] : found.filter((error) => error !== null);
   const report: TestReport = {
     name,
     algorithm: options.algorithm,
@@ -183,6 +179,11 @@ function whyMixed(run: TestRun, obstacles: readonly TestObstacle[], review?: Mod
   return isReplaced
     ? 'The module was edited or the voters changed during the run, which emptied its state.'
     : null;
+}
+
+/** A violation in the traces says nothing about a user's module. */
+function excused({ message }: PropertyViolated): Error {
+  return new Inconclusive(`The built-in Raft has failed. ${message}`);
 }
 
 /** Reads the traces during the run, so that a violation ends it early and a long run loses no events. */

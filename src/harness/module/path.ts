@@ -4,6 +4,8 @@ export function partsOf(path: string): { readonly hash: string; readonly file: s
   return { hash, file: decodeURIComponent(file) };
 }
 
+export const NO_MODULE = 'There is no algorithm of yours. Start the server with --algorithm FILE.';
+
 /** Identifies the notice about a worker that hangs, which `tabraft client` looks for in the console. */
 export const ENDLESS_LOOP = 'may be in an endless loop';
 

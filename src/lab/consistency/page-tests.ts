@@ -5,18 +5,26 @@ import type { ClusterCondition, ClusterPort, MemberAction } from '../../harness/
 import { runsOf } from './report.ts';
 import type { TestResult } from '../../harness/engine/runner.ts';
 import type { TestOptions, TestProgress } from '../../harness/engine/test-run.ts';
-import { findTest, TESTS, type TestName } from '../../harness/engine/catalog.ts';
+import { findTest, TESTS, type ClusterTestName } from '../../harness/engine/catalog.ts';
 import { PROGRESS_LIMIT_MS } from '../../harness/workloads/clients.ts';
+import { NO_MODULE } from '../../harness/module/path.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { pageTimeOf } from '../model/page-time.ts';
 import type { TestView } from '../model/view.ts';
 import { ALGORITHM_IDS } from '../../harness/cluster/algorithms.ts';
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 
+interface ClusterTest {
+  readonly name: ClusterTestName;
+  readonly voters: number;
+}
+
+type Outcome = Partial<TestView> & { readonly report: TestReport };
+
 /** The Comlink interface of the worker that runs a page's consistency tests. */
 export interface TestWorkerApi {
   run(
-    test: { readonly name: TestName; readonly voters: number },
+    test: ClusterTest,
     options: TestOptions,
     actions: readonly MemberAction[],
     port: ClusterPort,
@@ -99,6 +107,8 @@ const RELOADED = 'The test could not finish, because its tab was reloaded.';
 export interface TestsDeps {
   readonly port: ClusterPort;
   readonly saved: SavedTests;
+  /** The path of the bundle of the user's module, if there is one. */
+  readonly modulePath: string | undefined;
   condition(): ClusterCondition;
   /** Called when a test was terminated, and could not clear its fault rules. */
   onAbandoned(): Promise<void>;
@@ -117,6 +127,7 @@ export class Tests {
   view: TestView | null;
   /** Keeps the proxy alive while the test runs, because Comlink closes the channel of a garbage-collected proxy. */
   #worker: Comlink.Remote<TestWorkerApi> | null = null;
+  #sweep: AbortController | null = null;
   #running: Promise<unknown> | null = null;
   #abandon: ((error: Error) => void) | null = null;
 
@@ -160,7 +171,7 @@ export class Tests {
     const algorithm = options.algorithm ?? 'raft';
     const test = findTest(name, algorithm);
     if (typeof test === 'string') throw new TypeError(test);
-    const checked = checkOptions(options, algorithm);
+    const checked = checkOptions(test.name === 'simulation' ? { seed: 1, ...options } : options, algorithm);
     const [other] = this.deps.testers();
     if (this.running !== null)
       throw new Error(`The test ${this.running} is already running. Wait for it to finish, or cancel it.`);
@@ -170,12 +181,19 @@ export class Tests {
       throw new Error(`The tab of ${other} is running a test or a lesson. Only one can run at a time.`);
     const earlier = runsOf(this.view).map((run) => ({ ...run, earlier: [] }));
     this.#show({ ...startOf(test.name, checked), earlier });
-    const running = this.#run(test, checked);
+    const onProgress = (progress: TestProgress): void => {
+      this.#change({ progress });
+      options.onProgress?.(progress);
+    };
+    const running =
+      test.name === 'simulation'
+        ? this.#simulate(checked, onProgress)
+        : this.#run({ name: test.name, voters: test.voters }, checked, onProgress);
     this.#running = running;
     this.deps.onRunning();
     try {
       const result = await running;
-      this.#change({ ...result, historyBegin: pageTimeOf(result.historyBegin) });
+      this.#change(result);
       return result.report;
     } catch (error) {
       const steps = [...(this.view?.steps ?? [])];
@@ -190,16 +208,30 @@ export class Tests {
 
   async cancel(): Promise<void> {
     const running = this.#running;
-    if (running === null || this.#worker === null) return;
+    if (running === null) return;
     this.#change({ isCancelling: true });
-    void this.#worker.cancel();
+    this.#sweep?.abort();
+    void this.#worker?.cancel();
     const timer = setTimeout(() => void this.#end(), CANCEL_TIMEOUT_MS);
     // Ignore errors here, because the caller of `run` receives them.
     await running.catch(() => undefined);
     clearTimeout(timer);
   }
 
-  async #run(test: Exclude<ReturnType<typeof findTest>, string>, options: TestOptions): Promise<TestResult> {
+  async #simulate(options: TestOptions, onProgress: TestListener['onProgress']): Promise<Outcome> {
+    const { modulePath } = this.deps;
+    if (modulePath === undefined) throw new Error(NO_MODULE);
+    const { signal } = (this.#sweep = new AbortController());
+    const { simulate } = await import('./simulation.ts');
+    const report = await simulate(modulePath, options, signal, onProgress);
+    return { report, steps: report.steps };
+  }
+
+  async #run(
+    test: ClusterTest,
+    options: TestOptions,
+    onProgress: TestListener['onProgress'],
+  ): Promise<Outcome> {
     const worker = new Worker(new URL('./test-worker.ts', import.meta.url), {
       type: 'module',
       name: 'tabraft-tests',
@@ -207,7 +239,7 @@ export class Tests {
     this.#worker = Comlink.wrap<TestWorkerApi>(worker);
     const listener: TestListener = {
       onStep: (text) => this.#change({ steps: [...(this.view?.steps ?? []), text] }),
-      onProgress: (progress) => this.#change({ progress }),
+      onProgress,
       onObstacles: (obstacles) => this.#change({ obstacles }),
       condition: () => {
         const { status, rules, nodes, isTakenOver } = this.deps.condition();
@@ -220,16 +252,16 @@ export class Tests {
         reject(new Error(`The test worker failed: ${message || 'it could not be loaded'}.`)),
       );
     });
-    const { name, voters } = test;
     try {
       const running = this.#worker.run(
-        { name, voters },
+        test,
         options,
         ACTIONS,
         Comlink.proxy(this.deps.port),
         Comlink.proxy(listener),
       );
-      return await Promise.race([running, abandoned]);
+      const result = await Promise.race([running, abandoned]);
+      return { ...result, historyBegin: pageTimeOf(result.historyBegin) };
     } finally {
       worker.terminate();
       this.#worker = null;

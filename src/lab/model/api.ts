@@ -55,6 +55,7 @@ declare global {
 
 export interface TestRunOptions {
   algorithm?: Algorithm;
+  /** Defaults to a random one. For `simulation` it is the first of its seeds, and defaults to 1. */
   seed?: number;
   /** How long the nemesis test injects faults. Defaults to 30,000. */
   durationMs?: number;
@@ -62,6 +63,8 @@ export interface TestRunOptions {
   faults?: string[];
   /** How long your module may take wherever it must make progress. Defaults to 60,000. */
   progressLimitMs?: number;
+  /** Called as the test advances. `fraction` ranges from 0 to 1. */
+  onProgress?(progress: { fraction: number; text: string }): void;
 }
 
 /** The result of `check.finish`. */

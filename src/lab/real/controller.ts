@@ -342,6 +342,7 @@ export class LabController implements PageController {
     return new Tests({
       port,
       saved: new SavedTests(this.tab.setup.platform.tabStorage, () => this.tab.supervisor.keys.clusterId),
+      modulePath: this.config.algorithm,
       condition: () => this.#buildView(),
       onAbandoned: () => this.#clearAbandonedRules(),
       testers: () => this.#testers(),

@@ -78,6 +78,10 @@ export const restored = 'This test ran before the reload. Run it again to inspec
 export const invitation = 'Tests check that the tabs behave like a single server.';
 export const noBrokenGuarantee = 'No violations were found.';
 
+export const sweep = 'Report';
+export const repeat = 'Repeat it in a terminal';
+export const noProof = 'No seed has found a bug, which is no proof.';
+
 export const figures = 'Measurements';
 /** The column headings of the measurements table. */
 export const columns = ['operation', 'count', 'per second', 'median', 'p99'] as const;
@@ -127,6 +131,7 @@ export const run = 'Run';
 export const running = 'running';
 
 export const titles: Readonly<Record<string, string>> = {
+  simulation: 'Simulation',
   'read-after-write': 'Read-after-write',
   'competing-candidates': 'Competing candidates',
   'stale-candidate': 'A candidate with a stale log',
@@ -146,6 +151,7 @@ export const titles: Readonly<Record<string, string>> = {
 };
 
 export const claims = {
+  simulation: 'Thousands of simulated runs with faults. A failure repeats exactly.',
   'read-after-write': 'A completed write is visible at every member.',
   'competing-candidates': 'No member votes twice in a term (§5.2).',
   'stale-candidate': 'It cannot win without every committed entry (§5.4.1).',
@@ -178,6 +184,8 @@ export function passed(count: number): string {
 export function only(names: readonly string[]): string {
   return `${names.join(' and ')} only`;
 }
+
+export const unfit = 'does not apply';
 
 export function needsTabs(count: number): string {
   return `Requires ${plural(count, 'open tab')}.`;

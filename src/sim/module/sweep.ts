@@ -16,7 +16,7 @@ export interface SweepOptions extends Omit<Assignment, 'first' | 'stride' | 'end
   startWorker(assignment: Assignment, onNews: (news: News) => void): () => void;
   /** Returns the place in the module at which a worker hangs, if the platform can tell. */
   locateHang?(assignment: Assignment): Promise<string | null>;
-  onProgress(text: string): void;
+  onProgress(text: string, fraction: number): void;
   readonly signal: AbortSignal;
 }
 
@@ -80,13 +80,13 @@ export function sweepModule(options: SweepOptions): Promise<SweepReport> {
         if (news.kind === 'failed') {
           finding = news.finding;
           for (const worker of workers) if (worker !== current()) worker.stop();
-          options.onProgress(`seed ${seed} fails; shrinking it`);
+          options.onProgress(`seed ${seed} fails; shrinking it`, (seed - from) / seeds);
           return;
         }
         trace = news.trace;
         seed += 1;
         if (seed === end) pass();
-        else options.onProgress(`${seed - from} of ${seeds} seeds`);
+        else options.onProgress(`${seed - from} of ${seeds} seeds`, (seed - from) / seeds);
       }
     };
     const current = (): (typeof workers)[number] | undefined => workers[(seed - from) % stride];

@@ -1,6 +1,6 @@
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { expect, openCluster, ROOT, test as base, TestServer, type Tab } from '../support/fixtures.ts';
+import { expect, goTo, openCluster, ROOT, test as base, TestServer, type Tab } from '../support/fixtures.ts';
 import { kept } from '../support/offline.ts';
 
 // What only a browser shows of a user's algorithm: its import into the worker, IndexedDB, and the places of errors.
@@ -166,4 +166,28 @@ test.describe('with a service worker', () => {
     await tab.ready();
     expect(await get(tab, 'color')).toEqual({ outcome: 'ok', value: 'red' });
   });
+});
+
+test('the page simulates a module in workers, so that one which hangs can be cancelled', async ({
+  context,
+  lab,
+}) => {
+  await writeFile(lab.file, REGISTER.replace('async get(key) {', '$& return held(key).value;'));
+  const [tab] = (await openCluster(context, lab.url, 1)) as [Tab];
+  const { page } = tab;
+  await goTo(page, 'Inspect', 'Tests');
+  const result = page.getByRole('status', { name: 'Result' });
+  await page.getByRole('button', { name: 'Run test' }).press('Enter');
+  await expect(result).toHaveText(/Failed\s+Simulation, with Yours\. Seed \d+ violates linearizability/);
+  await expect(page.getByRole('region', { name: 'Repeat it in a terminal' })).toHaveText(
+    /tabraft sim --algorithm 'my \(own\) register\.js' --from \d+ --seeds 1$/,
+  );
+  await expect(page.getByRole('region', { name: 'Report' })).toContainText('The operations that show it');
+
+  await writeFile(lab.file, REGISTER.replace('async put(key, value) {', '$& for (;;);'));
+  await tab.reload();
+  await page.getByRole('button', { name: 'Run again' }).click();
+  await expect.poll(() => page.workers().some((worker) => worker.url().includes('sweep-worker'))).toBe(true);
+  await page.getByRole('button', { name: 'Cancel test' }).click();
+  await expect(result).toContainText('Cancelled');
 });

@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { chromium } from '@playwright/test';
+import { CLASSIC } from '../../fixtures/algorithms/variants.ts';
 import { CASPAXOS, edited, MISTAKES, REGISTER } from '../../support/algorithms.ts';
 import { runClient, type ClientResult } from '../support/client-command.ts';
 import { expect, ROOT, Tab, test, TestServer } from '../support/fixtures.ts';
@@ -10,11 +11,11 @@ import { LAUNCH } from '../support/launch.ts';
 
 const RUNS = 5;
 
-async function judge(text: string, directory: string): Promise<ClientResult> {
+async function judge(text: string, directory: string, ...flags: string[]): Promise<ClientResult> {
   test.setTimeout(900_000);
   const file = join(directory, 'mine.js');
   await writeFile(file, text);
-  return runClient(['--algorithm', file, '--log-dir', directory]);
+  return runClient(['--algorithm', file, '--log-dir', directory, ...flags]);
 }
 
 for (const [name, text, hasCas] of [
@@ -31,15 +32,25 @@ for (const [name, text, hasCas] of [
 for (const [name, { text, caughtBy }] of Object.entries(MISTAKES))
   for (let run = 1; run <= RUNS; run += 1)
     test(`${name} fails (run ${run} of ${RUNS})`, async ({ profile }) => {
-      const { status, reports, err } = await judge(text, profile);
+      const { status, reports, err } = await judge(text, profile, '--test', caughtBy);
       expect(reports.at(-1), err).toMatchObject({ passed: false, verdict: 'not linearizable' });
-      // An earlier test may catch it by chance. It must not need the nemesis, which comes later.
-      expect(reports.slice(0, -1).map((report) => report.name)).not.toContain(caughtBy);
       expect(err).toMatch(
         /the shortest wrong part[^]*again: .*--algorithm \S*mine\.js --test \S+ --seed \d+/,
       );
       expect(status).toBe(1);
     });
+
+test('the simulation comes first, and ends the run at a wrong Raft', async ({ profile }) => {
+  const { status, reports, err } = await judge(CLASSIC['forgets-vote'] ?? '', profile);
+  expect(reports, err).toMatchObject([{ name: 'simulation', passed: false }]);
+  expect(err).toMatch(new RegExp(`again: .*sim.* --algorithm \\S*mine\\.js --from ${reports[0]?.seed} `));
+  expect(status).toBe(1);
+});
+
+test('an inconclusive test does not skip the rest, and gives no verdict', async ({ profile }) => {
+  const { status, reports } = await judge('export default (node) => node.no.n;', profile);
+  expect([status, reports.at(0)?.name, reports.at(-1)?.name]).toEqual([2, 'simulation', 'performance']);
+});
 
 for (const start of ['function start(node) {', 'async put(key, value) {'])
   test(`an endless loop after "${start}" ends the run with an explanation`, async ({ profile }) => {

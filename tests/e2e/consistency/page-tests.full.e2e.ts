@@ -63,7 +63,9 @@ test('a test reports the user-injected fault that blocks it, and passes once tha
 test('only one test runs at a time, and its faults are cleared if it is cancelled or its tab closes', async () => {
   const tabs = await cluster.tabs();
   const [a, b, c] = tabs;
-  await expect(run(a, 'speed', {})).rejects.toThrow(/There is no test "speed", only read-after-write/);
+  await expect(run(a, 'speed', {})).rejects.toThrow(
+    /There is no test "speed", only simulation, read-after-write/,
+  );
   await expect(run(a, 'state-machine', { algorithm: 'abd' })).rejects.toThrow(
     /is for raft and custom, not for "abd"/,
   );

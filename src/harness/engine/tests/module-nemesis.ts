@@ -4,6 +4,7 @@ import type { Clock } from '../../../shared/base/clock.ts';
 import { plural } from '../../../shared/text/plural.ts';
 import type { CustomStatus } from '../../cluster/api.ts';
 import { unanswered } from '../../cluster/endpoint.ts';
+import { Inconclusive } from '../../cluster/script-driver.ts';
 import { FaultPlan, type Link } from '../../faults/plan.ts';
 import { workloadNamed, WORKLOADS } from '../../workloads/all.ts';
 import { Clients, describeOperation } from '../../workloads/clients.ts';
@@ -88,7 +89,7 @@ export class ModuleNemesis {
     if (finding === null) return;
     const { property, text, operations = [], isUndecided } = finding;
     for (const operation of operations) run.step(`  ${describeOperation(operation)}`);
-    run.need(isUndecided !== true, text);
+    if (isUndecided === true) throw new Inconclusive(text);
     if (finding === lack) throw new Overdue(text);
     throw new PropertyViolated({ property, section: null, detail: text.replace(/\.$/, '') });
   }
@@ -99,7 +100,8 @@ export class ModuleNemesis {
     const isPlanned = faults.length === 0;
     const kinds = kindsOf(run).filter(({ name }) => !isPlanned || OF_TABS.includes(name));
     const count = (): number => this.#clients.history.length;
-    let lack = await this.#expectWrites('before any fault');
+    let lack = await this.#unlessCancelled(this.#clients.begin(this.#workload));
+    lack ??= await this.#expectWrites('before any fault');
     const startMs = performance.now();
     const share = (): number => (performance.now() - startMs) / durationMs;
     // A short plan may have no fault.

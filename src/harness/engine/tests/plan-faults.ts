@@ -31,7 +31,8 @@ export class PlanFaults {
       await this.#end(kind);
       if (rules.length === 0) return;
       const ids = await run.setRules(rules);
-      return this.#begin(kind, kind, null, () => run.clearRules(ids));
+      this.#begin(kind, kind, null, () => run.clearRules(ids));
+      return;
     }
     const { member } = fault;
     const key = `member ${member}`;

@@ -3,7 +3,7 @@ import { customElement, property, state } from 'lit/decorators.js';
 import { controls } from '../../common/look/controls.ts';
 import * as text from '../../texts/tests.ts';
 
-/** Code with a button that copies it. */
+/** Code with a button that copies it. With the attribute `wide`, its lines scroll instead of wrapping. */
 @customElement('tabraft-code-block')
 export class CodeBlock extends LitElement {
   @property() heading = '';
@@ -13,6 +13,10 @@ export class CodeBlock extends LitElement {
   static override readonly styles = [
     controls,
     css`
+      :host {
+        display: block;
+        min-inline-size: 0;
+      }
       .text-button {
         min-block-size: 2rem;
       }
@@ -21,6 +25,10 @@ export class CodeBlock extends LitElement {
         padding: var(--gap-3);
         font: 0.8125rem/1.5 var(--mono);
         white-space: pre-wrap;
+      }
+      :host([wide]) pre {
+        max-block-size: 28rem;
+        white-space: pre;
       }
     `,
   ];

@@ -1,9 +1,10 @@
 import { css, html, nothing } from 'lit';
-import type { Algorithm } from '../../model/api.ts';
+import type { Algorithm, CustomStatus } from '../../model/api.ts';
 import { icon } from '../../common/look/icons.ts';
 import { isSameTest, runsOf, type TestChoice } from '../../consistency/report.ts';
+import { isBuiltIn } from '../../../harness/cluster/algorithms.ts';
 import { countOf, endOf } from '../../../harness/engine/report.ts';
-import { TESTS, type TestDescription, type TestName } from '../../../harness/engine/catalog.ts';
+import { TESTS, whyUnfit, type TestDescription, type TestName } from '../../../harness/engine/catalog.ts';
 import type { TestView } from '../../model/view.ts';
 import * as text from '../../texts/tests.ts';
 import { algorithmName, titleOf } from './words.ts';
@@ -15,11 +16,14 @@ export interface TestTable {
   readonly openTabs: number;
   /** The algorithms that get a column. */
   readonly algorithms: readonly Algorithm[];
+  /** The user's module, once it has started. */
+  readonly module: Pick<CustomStatus, 'workload' | 'hasCas'> | undefined;
   open(run: TestView): void;
   run(choices: readonly TestChoice[]): void;
 }
 
 const BASIC_TESTS: readonly TestName[] = [
+  'simulation',
   'read-after-write',
   'fault-tolerant-linearizability',
   'eventual-consistency',
@@ -77,7 +81,8 @@ export function testTable(table: TestTable): unknown {
   })).filter(({ algorithms }) => algorithms.length > 0);
   const all = rows
     .filter(({ voters }) => voters <= table.openTabs)
-    .flatMap(({ name, algorithms }) => algorithms.map((algorithm) => ({ name, algorithm })));
+    .flatMap(({ name, algorithms }) => algorithms.map((algorithm) => ({ name, algorithm })))
+    .filter((choice) => isFit(table, choice));
   return html`<div>
     <div class="row apart">
       <h3 id="all">${text.heading}</h3>
@@ -115,6 +120,10 @@ export function testTable(table: TestTable): unknown {
   </div>`;
 }
 
+function isFit({ module }: TestTable, { name, algorithm }: TestChoice): boolean {
+  return isBuiltIn(algorithm) || module === undefined || whyUnfit(name, module) === null;
+}
+
 function cell(
   table: TestTable,
   { name, algorithms, voters }: TestDescription,
@@ -123,6 +132,7 @@ function cell(
   if (!algorithms.includes(algorithm))
     return html`<td class="small soft">${text.only(algorithms.map(algorithmName))}</td>`;
   const choice = { name, algorithm };
+  if (!isFit(table, choice)) return html`<td class="small soft">${text.unfit}</td>`;
   // Use `aria-disabled`, because a disabled button would lose focus when its test starts.
   const isOff = table.test?.report === null || voters > table.openTabs;
   return html`<td>

@@ -56,6 +56,9 @@ const MARKS: Readonly<Record<string, 'ok' | 'unknown' | 'failed'>> = {
   failed: 'failed',
 };
 
+const FIRST_TEST: TestChoice = { name: 'read-after-write', algorithm: 'raft' };
+const FIRST_OF_MODULE: TestChoice = { name: 'simulation', algorithm: 'custom' };
+
 const NEXT_LABELS: Record<NextStep, string> = {
   run: text.runTest,
   again: text.runOnceMore,
@@ -129,6 +132,9 @@ export class TestsPanel extends LitElement {
     const { kind, sentences } = shownVerdict(test);
     const mark = MARKS[kind];
     const openTabs = Math.max(1, view.nodes.filter((node) => node.state !== 'gone').length);
+    const module = view.live.nodes
+      .map(({ detail }) => detail.custom)
+      .find((one) => typeof one?.workload === 'string');
     return html`
       <section aria-label=${views.tests}>
         <header>
@@ -141,9 +147,10 @@ export class TestsPanel extends LitElement {
           ${this.#renderButton({ ...view, test })}
         </header>
         ${test === null ? nothing : this.#renderRun(view, test)}
-        ${testTable({ test: view.test, shown: test, openTabs, algorithms: algorithmsIn(view), open: (run) => this.#open(run), run: (choices) => this.#run(choices) })}
+        ${testTable({ test: view.test, shown: test, openTabs, algorithms: algorithmsIn(view), module, open: (run) => this.#open(run), run: (choices) => this.#run(choices) })}
         <div>
-          ${this.#renderOptions()} ${scripts(test, openTabs)} ${test === null ? nothing : steps(test)}
+          ${this.#renderOptions()} ${scripts(test, openTabs, view.algorithmFile)}
+          ${test === null || test.name === 'simulation' ? nothing : steps(test)}
         </div>
       </section>
     `;
@@ -167,13 +174,14 @@ export class TestsPanel extends LitElement {
       return;
     }
     if (next === 'heal') this.#ask({ kind: 'clear-all-rules' });
-    if (test === null) this.#run([{ name: TESTS[0].name, algorithm: 'raft' }]);
+    if (test === null) this.#run([this.view?.algorithmFile === undefined ? FIRST_TEST : FIRST_OF_MODULE]);
     else if (test.faults.length === 0) this.#run([test]);
     // Repeat the faults and duration that the tour or a script chose for this run.
     else this.#run([test], { faults: [...test.faults], durationMs: test.durationMs });
   }
 
   #renderRun(view: PageView, test: TestView): unknown {
+    if (test.report !== null && test.name === 'simulation') return sweepResult(test, view.algorithmFile);
     if (test.report !== null) return html`<tabraft-test-result .test=${test}></tabraft-test-result>`;
     const { progress, obstacles } = test;
     const healing = healingOf(view);
@@ -258,13 +266,23 @@ export class TestsPanel extends LitElement {
   }
 }
 
-function scripts(test: TestView | null, openTabs: number): unknown {
+function scripts(test: TestView | null, openTabs: number, file?: string): unknown {
   const url = location.origin + pathTo(null);
   return html`<details>
     <summary class="soft">${text.elsewhere}</summary>
-    <tabraft-code-block .heading=${text.command} .code=${commandOf(test, openTabs)}></tabraft-code-block>
+    <tabraft-code-block
+      .heading=${text.command}
+      .code=${commandOf(test, openTabs, file)}
+    ></tabraft-code-block>
     <tabraft-code-block .heading=${text.playwright} .code=${playwrightTestOf(url)}></tabraft-code-block>
   </details>`;
+}
+
+function sweepResult(test: TestView, file?: string): unknown {
+  if (test.report?.cancelled === true) return nothing;
+  const report = test.steps.join('\n');
+  return html`${test.report?.passed === true ? nothing : html`<tabraft-code-block .heading=${text.repeat} .code=${commandOf(test, 1, file)}></tabraft-code-block>`}
+  ${report === '' ? nothing : html`<tabraft-code-block wide .heading=${text.sweep} .code=${report}></tabraft-code-block>`}`;
 }
 
 function steps(test: TestView): unknown {

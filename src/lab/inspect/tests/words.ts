@@ -30,6 +30,7 @@ export function shownVerdict(test: TestView | null): ShownVerdict {
     case 'inconclusive':
       return { kind, sentences: [subject, error, text.noBrokenGuarantee] };
     case 'passed':
+      if (test.name === 'simulation') return { kind, sentences: [subject, text.noProof] };
       if (report.figures.length > 0) return { kind: 'measured', sentences: [subject, text.answered(count)] };
       return {
         kind,

@@ -7,7 +7,7 @@ import { messageOf } from '../../../core/common/error-text.ts';
 import { toJson } from '../../../harness/module/json.ts';
 import { keyCalls, toKeyResult } from '../../../harness/module/key-calls.ts';
 import type { InvokeResult } from '../../../harness/workloads/workload.ts';
-import { aboutHang } from '../../../harness/module/path.ts';
+import { aboutHang, NO_MODULE } from '../../../harness/module/path.ts';
 import type { Call, RecordCall } from './check/entries.ts';
 import type { LabNodeApi } from '../../node/contract.ts';
 
@@ -20,7 +20,6 @@ export type WithNode = <T>(
 ) => Promise<T | Failure>;
 
 const MAX_STALL_MS = 3_600_000;
-const NO_MODULE = 'There is no algorithm of yours. Start the server with --algorithm FILE.';
 
 type KeyArguments = readonly [key: string, first: string | null, second: string | null];
 

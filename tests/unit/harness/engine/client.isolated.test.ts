@@ -8,7 +8,7 @@ import type { ClusterPort } from '../../../../src/harness/cluster/cluster-port.t
 import { endOf } from '../../../../src/harness/engine/report.ts';
 import { runTest, type TestResult } from '../../../../src/harness/engine/runner.ts';
 import { TestRun } from '../../../../src/harness/engine/test-run.ts';
-import { findTest, type TestName } from '../../../../src/harness/engine/catalog.ts';
+import { findTest, type ClusterTestName } from '../../../../src/harness/engine/catalog.ts';
 import { encodeTransaction } from '../../../../src/core/kv/instruction.ts';
 import { createRandom } from '../../../../src/core/common/random.ts';
 import type { SessionPlace } from '../../../../src/core/session/client.ts';
@@ -142,7 +142,7 @@ describe('a client', () => {
 });
 
 async function run(
-  name: TestName,
+  name: ClusterTestName,
   bug?: Bug,
   haveRulesEffect = true,
 ): Promise<TestResult & { rules: number }> {
@@ -156,7 +156,7 @@ async function run(
     faults: ['isolate'],
     progressLimitMs: 10_000,
   } as const;
-  const result = await runTest(test, options, {
+  const result = await runTest({ name, voters: test.voters }, options, {
     port,
     actions: [],
     signal: new AbortController().signal,
@@ -207,7 +207,7 @@ describe('removing a member', () => {
 });
 
 describe('the consistency test', () => {
-  it.each<TestName>([
+  it.each<ClusterTestName>([
     'read-after-write',
     'fault-tolerant-linearizability',
     'eventual-consistency',
@@ -230,7 +230,7 @@ describe('the consistency test', () => {
     expect((await run('state-machine', lostWrites())).report.verdict).toBe('not linearizable');
   });
 
-  it.each<[TestName, Bug, RegExp]>([
+  it.each<[ClusterTestName, Bug, RegExp]>([
     ['read-after-write', staleReads(), /C read .* after .* was acknowledged/],
     ['fault-tolerant-linearizability', staleReads(), /an overwritten value/],
     [

@@ -1,7 +1,9 @@
+import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import type { TestName } from '../../../../src/harness/engine/catalog.ts';
+import type { ClusterTestName } from '../../../../src/harness/engine/catalog.ts';
 import { endOf } from '../../../../src/harness/engine/report.ts';
 import { runTest } from '../../../../src/harness/engine/runner.ts';
+import { TraceMonitor } from '../../../../src/harness/engine/trace-monitor.ts';
 import type { Load } from '../../../../src/harness/engine/tests/load.ts';
 import type { TestReport } from '../../../../src/lab/model/api.ts';
 import { unreached } from '../../../../src/harness/cluster/endpoint.ts';
@@ -12,16 +14,19 @@ beforeEach(() => void vi.useFakeTimers());
 afterEach(() => void vi.useRealTimers().restoreAllMocks());
 
 async function run(
-  name: TestName,
+  name: ClusterTestName,
   cluster: ModuleCluster,
   faults = ['pause', 'crash'],
   progressLimitMs = 10_000,
+  more: { durationMs?: number; seed?: number; traces?: TraceMonitor } = {},
 ): Promise<TestReport> {
+  const { durationMs = 2000, seed = 1, traces } = more;
   const running = runTest(
     { name, voters: 1 },
-    { algorithm: 'custom', seed: 1, durationMs: 2000, faults, progressLimitMs },
+    { algorithm: 'custom', seed, durationMs, faults, progressLimitMs },
     {
       port: cluster,
+      ...(traces && { traces }),
       actions: ['pause', 'resume', 'crash', 'restart', 'wipe'],
       signal: new AbortController().signal,
       onStep: () => undefined,
@@ -35,7 +40,7 @@ async function run(
   return (await running).report;
 }
 
-const COMMON: TestName[] = [
+const COMMON: ClusterTestName[] = [
   'read-after-write',
   'fault-tolerant-linearizability',
   'eventual-consistency',
@@ -88,7 +93,7 @@ describe.each([
   });
 });
 
-it.each<TestName>([...COMMON, 'state-machine'])('CASPaxos passes %s', async (name) => {
+it.each<ClusterTestName>([...COMMON, 'state-machine'])('CASPaxos passes %s', async (name) => {
   let calls = 0;
   vi.spyOn(Math, 'random').mockImplementation(() => ((calls += 1) * 0.618_033) % 1);
   expect((await run(name, await ModuleCluster.of(CASPAXOS))).error).toBeUndefined();
@@ -100,15 +105,17 @@ describe('a module that needs five seconds for a write', () => {
     'async put(key, value) { await node.sleep(5000);',
   ]);
 
-  it.each<TestName>(['read-after-write', 'fault-tolerant-linearizability', 'durability', 'performance'])(
-    'passes %s within the progress limit',
-    async (name) => {
-      expect((await run(name, new ModuleCluster(slow), [], 60_000)).error).toBeUndefined();
-    },
-  );
+  it.each<ClusterTestName>([
+    'read-after-write',
+    'fault-tolerant-linearizability',
+    'durability',
+    'performance',
+  ])('passes %s within the progress limit', async (name) => {
+    expect((await run(name, await ModuleCluster.of(slow), [], 60_000)).error).toBeUndefined();
+  });
 
   it('gets no verdict with a lower limit', async () => {
-    expect(endOf(await run('read-after-write', new ModuleCluster(slow), [], 3000))).toBe('inconclusive');
+    expect(endOf(await run('read-after-write', await ModuleCluster.of(slow), [], 3000))).toBe('inconclusive');
   });
 });
 
@@ -123,9 +130,9 @@ it('the late first copy of a repeated write is no violation', async () => {
     });
     return { get: () => node.call('A', 'get', null), put: (key, value) => node.call('A', 'put', value) };
   }`;
-  expect(await run('read-after-write', new ModuleCluster(lateFirst))).toMatchObject({ passed: true });
+  expect(await run('read-after-write', await ModuleCluster.of(lateFirst))).toMatchObject({ passed: true });
   const invented = edited(lateFirst, ['writes[0]', "'other'"]);
-  expect(endOf(await run('read-after-write', new ModuleCluster(invented)))).toBe('failed');
+  expect(endOf(await run('read-after-write', await ModuleCluster.of(invented)))).toBe('failed');
 });
 
 it('a failure shows only the operations that contradict each other', async () => {
@@ -138,7 +145,7 @@ it('a failure shows only the operations that contradict each other', async () =>
   ]);
 });
 
-it.each<[TestName, RegExp]>([
+it.each<[ClusterTestName, RegExp]>([
   ['partial-write', /"store" was dropped; with A, B read "of A"; without A, C read "of A"$/],
   ['concurrent-writes', /"store" was dropped; then A read "of A", C read "of [AB]", B read/],
   ['durability', /disks of B, C were stalled, a write at B was not acknowledged$/],
@@ -265,6 +272,78 @@ it('a test names an error that the module swallows, and one that prevents its st
   const broken = await run('nemesis', await ModuleCluster.of('export default (node) => node.no.n;'));
   expect(broken.error).toMatch(/^The algorithm does not run at A: mine\.js:1:\d+: TypeError/);
   expect(broken.durationMs).toBeLessThan(1000);
+});
+
+describe('the nemesis follows fault plans', () => {
+  const planned = async (text: string, seed = 1): Promise<TestReport> =>
+    run('nemesis', await ModuleCluster.of(text), [], 10_000, { durationMs: 10_000, seed });
+
+  it('passes the example under several kinds of faults', async () => {
+    const { error, faults, verdict } = await planned(REGISTER);
+    expect([error, verdict]).toEqual([undefined, 'linearizable']);
+    expect(Object.keys(faults).length).toBeGreaterThan(1);
+  });
+
+  it('catches local reads', async () => {
+    expect((await planned(MISTAKES['reading locally']?.text ?? '')).verdict).toBe('not linearizable');
+  });
+
+  it.each(['ids', 'set', 'counter', 'log', 'transactions'])(
+    'passes the example of %s twice in one cluster',
+    async (name) => {
+      const cluster = await ModuleCluster.of(readFileSync(`examples/algorithms/${name}.js`, 'utf8'));
+      for (const seed of [1, 2]) {
+        const { error, completed } = await run('nemesis', cluster, [], 60_000, { seed });
+        expect([error, completed > 0]).toEqual([undefined, true]);
+      }
+      expect((await run('durability', cluster)).error).toContain('only for the workload "register"');
+    },
+  );
+
+  it('takes its verdict from the workload', async () => {
+    const same = "export const workload = 'ids'; export default () => ({ generate: () => 7 });";
+    expect(await planned(same)).toMatchObject({
+      violations: [{ detail: expect.stringContaining('7') as unknown }],
+    });
+  });
+
+  it('fails a module that refuses every write, and names the limit', async () => {
+    const report = await planned(
+      edited(REGISTER, ['async put(key, value) {', "async put(key, value) { node.fail('no');"]),
+    );
+    expect([endOf(report), report.error]).toEqual([
+      'failed',
+      expect.stringContaining('10 s (--progress-limit)'),
+    ]);
+  });
+});
+
+it('the nemesis aims at the member that sends requests, and says nothing about Raft', async () => {
+  const cluster = await ModuleCluster.of(
+    edited(REGISTER, [
+      'function start(node) {',
+      "function start(node) { node.on('beat', () => {}); if (node.id === 'C') setInterval(() => node.send('A', 'beat'), 200);",
+    ]),
+  );
+  const traces = new TraceMonitor({
+    from: 'start',
+    page(member, after) {
+      const beats = cluster.sent.filter(({ from, name }) => from === member && name === 'beat');
+      const lines = beats.slice(after).map(({ from, to, name }, at) => {
+        const seq = after + at + 1;
+        const header = { seq, node: from, name: from, time: seq, clock: { [from]: seq } };
+        return `${JSON.stringify({ ...header, kind: 'send', to, message: 'custom', facts: { type: name } })}\n`;
+      });
+      const newest = beats.length;
+      return Promise.resolve({ lines: lines.join(''), next: lines.length === 0 ? null : newest, newest });
+    },
+  });
+  const act = vi.spyOn(cluster, 'act');
+  const report = await run('nemesis', cluster, ['pause'], 10_000, { durationMs: 15_000, traces });
+  const victims = act.mock.calls.filter(([action]) => action === 'pause').map(([, member]) => member);
+  expect(victims.filter((member) => member === 'C').length).toBeGreaterThan(victims.length / 2);
+  expect(report.passed).toBe(true);
+  expect(JSON.stringify(report)).not.toMatch(/trace|raft/i);
 });
 
 it('the nemesis does not wipe a voter of a module', async () => {

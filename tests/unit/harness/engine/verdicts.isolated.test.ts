@@ -9,7 +9,7 @@ import { errorOf, runTest, type TestResult } from '../../../../src/harness/engin
 import { TraceMonitor } from '../../../../src/harness/engine/trace-monitor.ts';
 import { Inconclusive } from '../../../../src/harness/cluster/script-driver.ts';
 import { PropertyViolated, type TestProgress } from '../../../../src/harness/engine/test-run.ts';
-import { SCENARIOS, TESTS, type TestName } from '../../../../src/harness/engine/catalog.ts';
+import { SCENARIOS, TESTS, type ClusterTestName } from '../../../../src/harness/engine/catalog.ts';
 import { sleep, systemClock } from '../../../../src/shared/base/clock.ts';
 import {
   answerLoad,
@@ -71,7 +71,7 @@ class UsedCluster {
   }
 
   /** The fake has none of the library's calls, which the nemesis makes with Raft. */
-  async run(name: TestName, faults = ['isolate'], traces?: TraceMonitor): Promise<TestResult> {
+  async run(name: ClusterTestName, faults = ['isolate'], traces?: TraceMonitor): Promise<TestResult> {
     const running = runTest(
       { name, voters: 3 },
       {
@@ -112,7 +112,7 @@ const FAULTS: [TestObstacle['kind'], string | null, (cluster: UsedCluster) => un
 
 /** The scenarios need real nodes or modules, so they have their own test files. */
 const NAMES = TESTS.filter(({ algorithms }) => algorithms.some(isBuiltIn))
-  .map(({ name }) => name)
+  .map(({ name }) => name as ClusterTestName)
   .filter((name) => !SCENARIOS.some((scenario) => scenario.name === name));
 
 describe.each(NAMES)('%s', (name) => {
@@ -161,7 +161,7 @@ it('a test continues if the user heals the fault in time', async () => {
   expect([endOf(report), report.obstacles]).toEqual(['passed', undefined]);
 });
 
-it.each<TestName>(['fault-tolerant-linearizability', 'eventual-consistency'])(
+it.each<ClusterTestName>(['fault-tolerant-linearizability', 'eventual-consistency'])(
   '%s is inconclusive if the user heals its isolation',
   async (name) => {
     const cluster = new UsedCluster();
