@@ -129,8 +129,9 @@ test('each mistake in a module is reported with its place, and Raft keeps runnin
   await load(`import { BUGS } from './bugs.ts';
     export default function start(node) {
       node.on('late', () => node.sleep(60_000));
-      return { get: () => null, put(key) { BUGS[key](node); } };
+      return { get: () => null, put(key) { console.log('bug', { key }); BUGS[key](node); } };
     }`);
+  const lines = consoleOf(tab);
   for (const [bug, error] of Object.entries({
     any: /^bugs\.ts:2:\d+: TypeError: .*oops/,
     text: /register\.js: threw no quorum$/,
@@ -140,6 +141,10 @@ test('each mistake in a module is reported with its place, and Raft keeps runnin
     expect(result).toEqual({ outcome: 'ok', result: null });
     await expect.poll(() => status(tab)).toMatchObject({ error: expect.stringMatching(error) });
   }
+  expect(lines.join('\n')).toMatch(/^bug .*text/m);
+  expect(await tab.page.evaluate(() => window.tabraft.trace.export('jsonl'))).toContain(
+    String.raw`bug {\"key\":\"text\"}`,
+  );
 
   await load('export default function start(node) {\n  return { get() { ) } };\n}');
   expect(await get(tab, 'color')).toEqual(refusal(':2:20: Unexpected ")"'));
