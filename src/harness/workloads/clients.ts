@@ -7,8 +7,9 @@ export const PROGRESS_LIMIT_MS = 60_000;
 /** The first wait for a call before another is made alongside it, and before repeating one that did not succeed. */
 const PATIENCE_MS = 1000;
 const RETRY_MS = 20;
-/** Waits grow by this factor. It is small, because it limits the precision of the time to agreement. */
+/** Waits grow by these factors. The second is small, because it limits the precision of the time to agreement. */
 const BACKOFF = 1.25;
+const ROUND_BACKOFF = 1.08;
 
 export interface ClientsDeps {
   readonly clock: Pick<Clock, 'after' | 'now'>;
@@ -123,7 +124,7 @@ export class Clients {
   async #repeat(round: (elapsedMs: number) => Promise<Finding | null>): Promise<Finding | null> {
     const { clock, progressLimitMs } = this.deps;
     const startMs = clock.now();
-    for (let waitMs = RETRY_MS; ; waitMs *= BACKOFF) {
+    for (let waitMs = RETRY_MS; ; waitMs *= ROUND_BACKOFF) {
       const elapsedMs = clock.now() - startMs;
       const lack = await round(elapsedMs);
       if (lack === null || elapsedMs >= progressLimitMs) return lack;
