@@ -73,7 +73,7 @@ export const CALM: Mix = {
 export function drawMix(random: Random): Mix {
   const pick = <const T>(...choices: T[]): T => drawOne(random, choices) as T;
   const base = { ...CALM, type: nextFraction(random), downtime: pick(0.001, 0.001, 0.1) };
-  switch (pick('chase', 'chase', 'race', 'race', 'race', 'amnesia', 'any', 'any')) {
+  switch (pick('chase', 'chase', 'race', 'race', 'race', 'fog', 'fog', 'amnesia', 'any', 'any')) {
     // Isolates whichever member takes on a role, while the other clients are nearly silent, so that histories diverge.
     case 'chase':
       return {
@@ -101,6 +101,18 @@ export function drawMix(random: Random): Mix {
         bounceAfterType: pick(0, 0.5, 1),
         bouncesOne: pick(true, true, false),
         isolateOnRole: pick(0, 0, 0, 0.3),
+      };
+    // Many messages are lost or arrive after their sender has given up, so that attempts overlap.
+    case 'fog':
+      return {
+        ...base,
+        duration: 30,
+        loss: pick(0.3, 0.4, 0.5),
+        duplication: pick(0, 0.1),
+        late: pick(0.5, 1),
+        lateness: pick(1.3, 1.5),
+        clients: 1,
+        think: pick(4, 20),
       };
     // Members crash just after they have told someone something.
     case 'amnesia':
