@@ -1,4 +1,5 @@
 import { messageOf } from '../../core/common/error-text.ts';
+import { isDiskFull } from '../../shared/base/disk-full.ts';
 import { StorageError } from './storage.ts';
 
 /** The errors that every kind of store reports. */
@@ -62,14 +63,11 @@ export function noSpace(options?: ErrorOptions): StorageError {
  */
 const CONNECTION_LOST = ['InvalidStateError', 'AbortError', 'UnknownError'];
 
-/** Chromium can report a full disk as a `CONNECTION_LOST` error. Only the SQLite or LevelDB message identifies it. */
-const DISK_FULL = /disk is full|FILE_ERROR_NO_SPACE/;
-
 /** Like `storageError`, but also recognizes IndexedDB's errors for a closed connection. */
 export function databaseError(error: unknown): StorageError {
   const isLost = error instanceof DOMException && CONNECTION_LOST.includes(error.name);
   if (!isLost) return storageError(error);
-  return DISK_FULL.test(error.message) ? noSpace({ cause: error }) : takenAway({ cause: error });
+  return isDiskFull(error) ? noSpace({ cause: error }) : takenAway({ cause: error });
 }
 
 /** Turns any error into one with a message for the user. */

@@ -1,4 +1,4 @@
-import { databaseError } from '../../../node/storage/errors.ts';
+import { isDiskFull } from '../../../shared/base/disk-full.ts';
 import { STORAGE_KEYS } from '../../../shared/base/storage-keys.ts';
 import type { CatalogEntry, DeletionState } from '../../../tab/supervisor/platform.ts';
 import type { RoomPlatform } from '../common/room-platform.ts';
@@ -15,7 +15,7 @@ export async function fitsOnDisk(write: Promise<void>): Promise<boolean> {
     await write;
     return true;
   } catch (error) {
-    if (databaseError(error).kind === 'quota') return false;
+    if (isDiskFull(error)) return false;
     throw error;
   }
 }
