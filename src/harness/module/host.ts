@@ -154,6 +154,11 @@ export class CustomHost {
     this.#current = null;
   }
 
+  /** The stored values as JSON, with the most recently written last. */
+  get values(): ReadonlyMap<string, string> {
+    return this.#current?.instance.values ?? new Map();
+  }
+
   detail(): CustomDetail | undefined {
     if (this.#current === null) return undefined;
     const { values, started, handlers, disk } = this.#current.instance;

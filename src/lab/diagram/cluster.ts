@@ -1,6 +1,7 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
+import { isBuiltIn } from '../../harness/cluster/algorithms.ts';
 import type { Algorithm } from '../model/api.ts';
 import { controls } from '../common/look/controls.ts';
 import type { Moments } from '../playback/moments.ts';
@@ -130,7 +131,7 @@ export class ClusterPanel extends LitElement {
 
   #members(view: PageView): unknown {
     return html`<details .open=${this.isOpen} @toggle=${this.#onToggle}>
-      <summary>${text.members}</summary>
+      <summary>${isBuiltIn(this.algorithm) ? text.members : text.raftMembers}</summary>
       ${this.isOpen ? html`<tabraft-members .view=${view}></tabraft-members>` : nothing}
     </details>`;
   }

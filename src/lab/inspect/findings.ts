@@ -45,6 +45,8 @@ export interface SpanSummary {
   /** The highest index committed in the range, or null if it contains no commit. */
   readonly commitIndex: number | null;
   readonly lostMessages: number;
+  /** How often the `state()` of a user's module changed. */
+  readonly stateChanges: number;
 }
 
 /** A kind of event that the timeline can jump to. */

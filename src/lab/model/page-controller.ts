@@ -14,9 +14,9 @@ export interface PageController {
   readonly api: Tabraft;
   /**
    * The first `limit` keys of this tab's node that contain `filter`, each with at most `valueLength` characters of
-   * its value. Rejects if the node does not answer.
+   * its value. `isOfModule` reads the storage of the user's module instead. Rejects if the node does not answer.
    */
-  excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt>;
+  excerpt(filter: string, limit: number, valueLength: number, isOfModule?: boolean): Promise<StatesExcerpt>;
   /** Connects this tab to another device without a signaling server. Rejects if the tab runs no node. */
   readonly pairing: OpenPairing;
   /** The link by which this page was opened, if it carries another device's code. */

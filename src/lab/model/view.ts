@@ -15,7 +15,7 @@ import type { CheckResult } from '../../instruments/check/linearizability.ts';
 import type { RunChart } from '../../harness/engine/run-chart.ts';
 import type { OpenWrite } from '../../harness/engine/open-write.ts';
 import type { TraceVerdict } from '../../instruments/check/traces/trace-invariants.ts';
-import type { TraceEvent } from '../../instruments/trace/events/event.ts';
+import type { ModuleState, TraceEvent } from '../../instruments/trace/events/event.ts';
 import type { SimulatedView } from './simulation.ts';
 import { pageTime } from './page-time.ts';
 import type { LiveRole, NodeDetail } from '../node/contract.ts';
@@ -226,6 +226,8 @@ export interface EventGap extends TimelineSpan {
   readonly isPaused: boolean;
   /** The ids of the fault rules that affect the node. */
   readonly rules: readonly string[];
+  /** The state of the user's module, if there is one. */
+  readonly state?: ModuleState | undefined;
 }
 
 /** Converts a node's last report to that of a stopped node, clearing its leader, timer, progress and campaign. */

@@ -251,7 +251,7 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
   openSession(timeoutMs: number): Promise<SessionResult>;
   log(from: number, to: number): LogEntryView[];
   /** The first `limit` keys that contain `filter`, with truncated values. This local read may be stale. */
-  excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt>;
+  excerpt(filter: string, limit: number, valueLength: number, isOfModule?: boolean): Promise<StatesExcerpt>;
   captureStates(consistency: Consistency, timeoutMs: number): Promise<StatesCapture | Failure>;
   capturedStates(capture: number, from: number): StatesPage;
   change(kind: 'promote' | 'remove' | 'transfer', name: string, timeoutMs: number): Promise<WriteResult>;

@@ -6,6 +6,21 @@ import type { StatesExcerpt, StatesRow } from './contract.ts';
 /** A search yields after this many keys (a few milliseconds), so that it does not block the node. */
 const KEYS_AT_ONCE = 10_000;
 
+/** The `limit` newest keys of a module's storage that contain `filter`, sorted. */
+export function storageExcerpt(
+  values: ReadonlyMap<string, string>,
+  filter: string,
+  limit: number,
+  valueLength: number,
+): StatesExcerpt {
+  const matching = [...values].filter(([key]) => key.includes(filter));
+  const rows = matching
+    .slice(-limit)
+    .map(([key, json]) => ({ key, begin: json.slice(0, valueLength), length: json.length }))
+    .sort((one, other) => one.key.localeCompare(other.key, 'en', { numeric: true }));
+  return { rows, matching: matching.length, total: values.size };
+}
+
 /**
  * The first `limit` keys that contain `filter`, sorted, with values truncated to `valueLength` characters. The result
  * reflects the state at the time of the call.

@@ -20,6 +20,7 @@ import {
   type WatchedEvents,
 } from './contract.ts';
 import { deleteDisk } from './custom/disk.ts';
+import { storageExcerpt } from './excerpt.ts';
 import { activityOf } from './idle.ts';
 import { LabNode } from './lab-node.ts';
 import type { WorkerPlatform } from '../../node/platform/platform.ts';
@@ -134,7 +135,10 @@ export function createLabWorker(platform: WorkerPlatform): LabNodeApi {
     setRules: (rules) => kind.setRules(rules),
     openSession: (timeoutMs) => host.node.openSession(timeoutMs),
     log: (from, to) => host.node.log(from, to),
-    excerpt: (filter, limit, valueLength) => host.node.excerpt(filter, limit, valueLength),
+    excerpt: async (filter, limit, valueLength, isOfModule) =>
+      isOfModule === true
+        ? storageExcerpt(host.node.custom.values, filter, limit, valueLength)
+        : host.node.excerpt(filter, limit, valueLength),
     captureStates: (consistency, timeoutMs) => host.node.captureStates(consistency, timeoutMs),
     capturedStates: (capture, from) => host.node.capturedStates(capture, from),
     change: (what, name, timeoutMs) => host.node.change(what, name, timeoutMs),

@@ -148,9 +148,9 @@ export class LabController implements PageController {
     return this.listed.has(keys.secret) ? publicAddressOf(keys) : memberLinkOf(keys);
   }
 
-  async excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt> {
+  async excerpt(...query: Parameters<PageController['excerpt']>): Promise<StatesExcerpt> {
     if (this.#member === null) throw new Error(NO_NODE);
-    return this.#member.excerpt(filter, limit, valueLength);
+    return this.#member.excerpt(...query);
   }
 
   async pairing(): Promise<Pairing> {

@@ -134,6 +134,7 @@ export class LabApp extends LitElement {
     this,
     () => this.controller,
     () => this.#views.isVisible('data'),
+    () => this.#showsModule,
   );
   readonly #locks = new LockRequests(
     this,
@@ -185,6 +186,11 @@ export class LabApp extends LitElement {
 
   get #moments(): Moments {
     return this.controller?.moments ?? this.#own.moments;
+  }
+
+  get #showsModule(): boolean {
+    const view = this.controller?.view;
+    return view !== undefined && !isBuiltIn(this.#algorithm.of(view));
   }
 
   get #shownView(): View | undefined {
@@ -256,14 +262,14 @@ export class LabApp extends LitElement {
     const showsDetails = this.renderRoot.querySelector('tabraft-cluster')?.showsDetails === true;
     const shown = this.#sections.find(({ id }) => id === this.here);
     this.controller?.showHeartbeats?.(showsDetails || shown?.showsHeartbeats === true);
-    if (!this.isSimulated) showInTabStrip(view);
+    if (!this.isSimulated) showInTabStrip(view, this.#showsModule);
   }
 
   #renderPage(current: PageView): unknown {
     return html`
       <main class="page" ?data-task=${this.#hasTask(current)}>
         <button class="skip" @click=${this.#skip}>${text.skip}</button>
-        <tabraft-announcer .view=${current}></tabraft-announcer>
+        <tabraft-announcer .view=${current} .showsModule=${this.#showsModule}></tabraft-announcer>
         <tabraft-header
           .view=${current}
           .here=${this.here}
@@ -435,7 +441,7 @@ export class LabApp extends LitElement {
     this.#views.renew('timeline');
     await this.updateComplete;
     await this.timeline?.updateComplete;
-    const isShown = this.timeline?.reveal(node, seq) ?? false;
+    const isShown = (await this.timeline?.reveal(node, seq)) ?? false;
     if (!isShown) this.#actions.tell({ level: 'error', text: text.eventGone });
   }
 

@@ -10,6 +10,7 @@ import { formatCount, plural } from './format.ts';
 
 export const cluster = 'Cluster';
 export const members = 'Members and this node';
+export const raftMembers = 'Members and this node, in the built-in Raft';
 export const details = 'Details';
 
 // Facts

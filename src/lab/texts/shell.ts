@@ -175,9 +175,12 @@ export function statusText({ phase, paused, status }: PageView, hearsNoLeader: b
 }
 
 /** The document's title, such as `A · leader · tabraft`. */
-export function documentTitle({ paused, status }: PageView): string {
-  const role = paused && status.role !== 'stopped' ? 'paused' : status.role;
-  return [...(status.name === null ? [] : [status.name]), role, 'tabraft'].join(' · ');
+export const builtInRaft = 'Built-in Raft.';
+
+/** The built-in Raft's role is left out while the page shows the user's module. */
+export function documentTitle({ paused, status }: PageView, showsModule = false): string {
+  const role = status.role === 'stopped' ? status.role : paused ? 'paused' : showsModule ? null : status.role;
+  return [status.name, role, 'tabraft'].filter((part) => part !== null).join(' · ');
 }
 
 // Theme switch

@@ -142,7 +142,8 @@ export function secondPhase({ storing, stored, outcome }: Phases, isLong: boolea
 
 /** The rows of a user's module. */
 export const stored = 'Storage';
-export const aboutStored = 'The newest keys in node.storage.';
+export const allStored = 'All keys in node.storage.';
+export const newestStored = 'The newest keys. Use lists them all.';
 export const nothingStored = 'Values in node.storage will appear here.';
 
 export function storedKeys(count: number, hasMore: boolean): string {

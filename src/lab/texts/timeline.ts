@@ -25,6 +25,10 @@ export function entry(index: number, term: number): string {
   return `Entry ${index} from term ${term}:`;
 }
 
+export function cutBody(shown: number, length: number): string {
+  return `The trace has the first ${formatCount(shown)} of its ${formatCount(length)} characters.`;
+}
+
 // Event log
 
 export const inWords = 'Event list';
@@ -120,16 +124,24 @@ export const marks = {
   status: 'status',
   fault: 'fault',
   lost: 'lost or error',
+  state: 'state change',
+  line: 'console line',
 };
 
 /** `length`: the duration of the visible range. */
-export function summary({ elected, commitIndex, lostMessages }: SpanSummary, length: string): string {
+export function summary(
+  { elected, commitIndex, lostMessages, stateChanges }: SpanSummary,
+  length: string,
+  isOfModule = false,
+): string {
   const parts: string[] = [];
+  if (stateChanges > 0) parts.push(plural(stateChanges, 'state change'));
   if (elected.length > 0)
     parts.push(elected.length === 1 ? `${elected[0]}’s election` : plural(elected.length, 'election'));
   if (lostMessages > 0) parts.push(plural(lostMessages, 'lost message'));
   if (commitIndex !== null) parts.push(`commits up to entry ${formatCount(commitIndex)}`);
-  if (parts.length === 0) return `No new leaders or commits in this ${length} window.`;
+  if (parts.length === 0)
+    return `No ${isOfModule ? 'state changes' : 'new leaders or commits'} in this ${length} window.`;
   return `This ${length} window shows ${new Intl.ListFormat('en-GB').format(parts)}.`;
 }
 

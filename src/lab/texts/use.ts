@@ -126,6 +126,8 @@ export function describeTag(counter: number, writer: string | null): string {
 // States table
 
 export const copy = 'This tab’s replica';
+export const storage = 'This tab’s storage';
+export const aboutStorage = 'What your module has put in node.storage.';
 export const filter = 'Filter keys';
 export const readLocally = 'This is a local read, so it may be stale.';
 export const notRead = 'Waiting for this tab’s node to start.';

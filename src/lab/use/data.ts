@@ -1,10 +1,10 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import '@awesome.me/webawesome/dist/components/input/input.js';
-import { hasLog } from '../../harness/cluster/algorithms.ts';
+import { hasLog, isBuiltIn } from '../../harness/cluster/algorithms.ts';
 import type { Algorithm } from '../model/api.ts';
 import { controls } from '../common/look/controls.ts';
-import type { OperationRecord } from '../model/operation.ts';
+import { algorithmOfOperation, type OperationRecord } from '../model/operation.ts';
 import type { PersistenceView } from '../model/view.ts';
 import './key-value-form.ts';
 import type { StatesView } from './local-states.ts';
@@ -190,8 +190,12 @@ export class Data extends LitElement {
   ];
 
   override render(): unknown {
+    const isOfModule = !isBuiltIn(this.algorithm);
+    const records = this.records.filter(
+      ({ operation }) => algorithmOfOperation(operation) === this.algorithm,
+    );
     const latestOf = (isTransaction: boolean): OperationRecord | null =>
-      this.records.find(({ operation }) => (operation.kind === 'transaction') === isTransaction) ?? null;
+      records.find(({ operation }) => (operation.kind === 'transaction') === isTransaction) ?? null;
     // The replica table, transactions and locks all depend on Raft's log.
     const lacksLog = !hasLog(this.algorithm);
     return html`
@@ -205,7 +209,11 @@ export class Data extends LitElement {
           .latest=${latestOf(false)}
         ></tabraft-key-value-form>
         <div class="views">
-          <tabraft-states-table ?hidden=${lacksLog} .states=${this.states}></tabraft-states-table>
+          <tabraft-states-table
+            ?hidden=${lacksLog && !isOfModule}
+            .isOfModule=${isOfModule}
+            .states=${this.states}
+          ></tabraft-states-table>
           <tabraft-operation-history .records=${this.records}></tabraft-operation-history>
         </div>
         <details ?hidden=${lacksLog}>

@@ -36,14 +36,16 @@ export class LocalStates implements ReactiveController {
     private readonly host: ReactiveControllerHost,
     private readonly current: () => PageController | null,
     private readonly isVisible: () => boolean,
+    /** Whether to read the storage of the user's module instead, whose changes no index reveals. */
+    private readonly isOfModule: () => boolean,
   ) {
     host.addController(this);
   }
 
-  /** Resets when the tab becomes a different member, because the old member's data no longer applies. */
+  /** Resets when the tab becomes a different member or shows another algorithm, because the old data no longer applies. */
   hostUpdate(): void {
     const status = this.current()?.view.status;
-    const member = status === undefined ? '' : `${status.clusterId} ${status.memberId}`;
+    const member = status === undefined ? '' : `${status.clusterId} ${status.memberId} ${this.isOfModule()}`;
     if (member === this.#member) return;
     this.#member = member;
     this.#forget();
@@ -68,7 +70,8 @@ export class LocalStates implements ReactiveController {
   hostUpdated(): void {
     const controller = this.current();
     if (this.#isReading || controller === null || !isReadable(controller) || document.hidden) return;
-    if (controller.view.status.appliedIndex === this.#readAtIndex) return;
+    if (this.isOfModule() ? !this.isVisible() : controller.view.status.appliedIndex === this.#readAtIndex)
+      return;
     clearTimeout(this.#timer);
     const restMs = Math.max(this.#restMs, this.isVisible() ? REFRESH_MS : UNSEEN_REFRESH_MS);
     const waitMs = this.#readAt + restMs - performance.now();
@@ -86,7 +89,7 @@ export class LocalStates implements ReactiveController {
     this.#isReading = true;
     this.#readAtIndex = controller.view.status.appliedIndex;
     const begun = performance.now();
-    const read = await readExcerpt(controller, filter);
+    const read = await readExcerpt(controller, filter, this.isOfModule());
     this.#isReading = false;
     if (member === this.#member && filter === this.#filter) {
       this.view = read;
@@ -97,9 +100,13 @@ export class LocalStates implements ReactiveController {
   }
 }
 
-async function readExcerpt(controller: PageController, filter: string): Promise<StatesView> {
+async function readExcerpt(
+  controller: PageController,
+  filter: string,
+  isOfModule: boolean,
+): Promise<StatesView> {
   try {
-    return { kind: 'read', ...(await controller.excerpt(filter, MAX_ROWS, SHOWN_CHARACTERS)) };
+    return { kind: 'read', ...(await controller.excerpt(filter, MAX_ROWS, SHOWN_CHARACTERS, isOfModule)) };
   } catch (error) {
     return { kind: 'failed', reason: messageOf(error) };
   }

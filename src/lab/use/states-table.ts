@@ -19,6 +19,8 @@ export class FilterKeysEvent extends CustomEvent<string> {
 @customElement('tabraft-states-table')
 export class StatesTable extends LitElement {
   @property({ attribute: false }) states: StatesView = { kind: 'empty' };
+  /** Whether the rows are a module's stored values, which are JSON. */
+  @property({ attribute: false }) isOfModule = false;
 
   static override readonly styles = [
     controls,
@@ -86,7 +88,7 @@ export class StatesTable extends LitElement {
     const { rows, matching, total } = states.kind === 'read' ? states : NOTHING;
     return html`
       <div class="head">
-        <h3 id="heading">${text.copy}</h3>
+        <h3 id="heading">${this.isOfModule ? text.storage : text.copy}</h3>
         <wa-input
           class="unlabelled"
           type="search"
@@ -98,7 +100,7 @@ export class StatesTable extends LitElement {
         ></wa-input>
       </div>
       <p class="small soft">
-        ${text.readLocally}
+        ${this.isOfModule ? text.aboutStorage : text.readLocally}
         <span class="count">${states.kind === 'read' ? text.count(rows.length, matching, total) : ''}</span>
       </p>
       <div class="scroller small" role="region" aria-labelledby="heading" tabindex="0">
@@ -108,7 +110,7 @@ export class StatesTable extends LitElement {
             ? html`<p class="nothing soft">${this.#emptyText(total)}</p>`
             : nothing
         }
-        ${rows.length === 0 ? nothing : tableOf(rows)}
+        ${rows.length === 0 ? nothing : tableOf(rows, this.isOfModule)}
       </div>
     `;
   }
@@ -125,7 +127,7 @@ export class StatesTable extends LitElement {
 
 const NOTHING: StatesExcerpt = { rows: [], matching: 0, total: 0 };
 
-function tableOf(rows: StatesExcerpt['rows']): unknown {
+function tableOf(rows: StatesExcerpt['rows'], isJson: boolean): unknown {
   return html`<table>
     <thead>
       <tr>
@@ -140,7 +142,9 @@ function tableOf(rows: StatesExcerpt['rows']): unknown {
         ({ key, begin, length }) =>
           html`<tr>
             <th scope="row" class="mono">${shorten(key)}</th>
-            <td class="mono">${formatValue(begin, length)}</td>
+            <td class="mono">
+              ${isJson ? begin + (length > begin.length ? '…' : '') : formatValue(begin, length)}
+            </td>
           </tr>`,
       )}
     </tbody>

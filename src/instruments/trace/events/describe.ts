@@ -52,6 +52,7 @@ export function stateText(state: ModuleState): string {
 export function describeTraceEvent(event: TraceEvent, nameOf: NameOf): string {
   switch (event.kind) {
     case 'start':
+      if (event.isBare === true) return 'starts';
       return `starts: term ${event.term}, log up to ${event.lastIndex}, committed ${event.commitIndex}${event.snapshotIndex === 0 ? '' : `, snapshot up to ${event.snapshotIndex}`}`;
     case 'stop':
       return `stops: ${event.reason}`;
@@ -68,7 +69,7 @@ export function describeTraceEvent(event: TraceEvent, nameOf: NameOf): string {
     case 'receive':
       return `receives ${messageName(event.message, event.facts)} from ${nameOf(event.from)}${factsText(event, nameOf)}`;
     case 'proxy':
-      return `${event.message} to ${nameOf(event.to)} is ${event.act}`;
+      return `${messageName(event.message, event.facts)} to ${nameOf(event.to)} is ${event.act}`;
     case 'append':
       return `appends ${entriesText(event.first, event.first + event.terms.length - 1)}, term ${[...new Set(event.terms)].join(', ')}${periodText(event)}`;
     case 'truncate':

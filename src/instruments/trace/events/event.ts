@@ -61,6 +61,8 @@ export type TraceDetail =
       readonly snapshotIndex: number;
       readonly lastIndex: number;
       readonly lastTerm: number | null;
+      /** Only in a view of a user's module, which leaves out Raft's state. */
+      readonly isBare?: true;
     }
   /** The node stops permanently. */
   | { readonly kind: 'stop'; readonly reason: string }
@@ -93,6 +95,8 @@ export type TraceDetail =
       readonly to: MemberId;
       readonly message: MessageType;
       readonly sent: number;
+      /** Only in a view of a user's module: the facts of the `send` event. */
+      readonly facts?: MessageFacts | undefined;
     }
   /**
    * The node has appended entries `first` to `first + terms.length - 1`. `prevTerm` is the term of the preceding entry,

@@ -49,6 +49,14 @@ export function freeSpot(points: readonly Point[], tag: Size, taken: readonly Ar
   return best.area;
 }
 
+/** The nearest place to `wanted` in which it overlaps nothing. Undefined if there is none within a few em. */
+export function nudged(wanted: Area, taken: readonly Area[], room: Size): Area | undefined {
+  const isFree = (area: Area): boolean =>
+    Math.abs(area.x - room.width / 2) <= (room.width - area.width) / 2 &&
+    taken.every((other) => overlapOf(area, other) === 0);
+  return SHIFTS.map(({ x, y }) => ({ ...wanted, x: wanted.x + x, y: wanted.y + y })).find(isFree);
+}
+
 function overlapOf(one: Area, other: Area): number {
   const shared = (centre: 'x' | 'y', extent: 'width' | 'height'): number => {
     const end = Math.min(one[centre] + one[extent] / 2, other[centre] + other[extent] / 2);

@@ -11,6 +11,8 @@ import * as text from '../../texts/diagram.ts';
 /** The content below a card's role, supplied by the lazily loaded parts. */
 export interface CardFacts {
   readonly body: unknown;
+  /** Replaces the role, and tints the card. */
+  readonly headline?: { readonly content: unknown; readonly hue: number } | undefined;
   /** What a screen reader says after the member's name and role. */
   readonly spoken: string;
   /** Whether the current story or lesson sentence mentions the member. */
@@ -35,12 +37,13 @@ export function cardOf(figure: Figure, { hasRoles, isSelf, isChosen, facts, onCh
     isAway(state) ? 'away' : state,
     role === 'leader' && hasRoles ? 'leads' : '',
     isMarked ? 'marked' : '',
+    facts?.headline ? 'tinted' : '',
     facts?.isNamed === true ? 'named' : '',
   ];
   return html`<button
     class="card ${looks.join(' ')}"
     data-name=${name}
-    style="${boxOf(place)}; --hue: ${hueOf(name)}"
+    style="${boxOf(place)}; --hue: ${hueOf(name)}; --state-hue: ${facts?.headline?.hue ?? 0}"
     aria-expanded=${onChoose === null ? nothing : isChosen ? 'true' : 'false'}
     ?disabled=${onChoose === null}
     @click=${onChoose ?? nothing}
@@ -50,7 +53,7 @@ export function cardOf(figure: Figure, { hasRoles, isSelf, isChosen, facts, onCh
     >
     <span class="face" aria-hidden="true">
       <span class="badge">${name.slice(0, 2)}</span>
-      ${keyed(sign, html`<b class="role">${sign && icon(sign)}<span>${shortWordFor(figure, hasRoles)}</span></b>`)}
+      ${keyed(sign, html`<b class="role">${sign && icon(sign)}<span>${facts?.headline?.content ?? shortWordFor(figure, hasRoles)}</span></b>`)}
       ${facts?.body} ${isSelf ? html`<span class="self">${thisTab}</span>` : nothing}
     </span>
   </button>`;

@@ -7,6 +7,7 @@ import { withoutAbsentLearners } from '../layout/places.ts';
 import { algorithmSwitch, client, request, clientStyles } from './client.ts';
 import { below, belowStyles } from './below.ts';
 import { factsOf, cardFactsStyles } from './rows/card-facts.ts';
+import { moduleStateStyles } from './rows/module-state.ts';
 import { Choice, type StageHost } from './choice.ts';
 import { handles, handleStyles } from './menus/handles.ts';
 import { atMember, menuStyles } from './menus/menu.ts';
@@ -27,6 +28,7 @@ export const styles = [
   topStyles,
   clientStyles,
   cardFactsStyles,
+  moduleStateStyles,
   handleStyles,
   menuStyles,
   tintStyles,
@@ -95,6 +97,8 @@ export class Parts {
     // Skip the request animation in slow motion, which already shows the request as its first step.
     const sent = this.#slowMotion.isOn ? nothing : request(scene);
     const { beneath, above } = this.#traffic.layers;
-    return html`${this.#pulse.layer}${handles(scene)}${beneath}${above}${sent}`;
+    const { drawn, taken } = handles(scene);
+    this.#traffic.taken = taken;
+    return html`${this.#pulse.layer}${drawn}${beneath}${above}${sent}`;
   }
 }

@@ -4,6 +4,7 @@ import { countOf, runOf, type TraceEvent } from '../../../instruments/trace/even
 import { storyOfResult } from '../../../instruments/trace/story/story.ts';
 import type { TraceStory } from '../../../instruments/trace/story/telling.ts';
 import { timeLabel } from '../../common/time-labels.ts';
+import { wholeValue } from '../../common/whole-value.ts';
 import '../logs/entry.ts';
 import type { ReadEntry } from '../logs/entry.ts';
 import { relationTo } from './rows.ts';
@@ -25,7 +26,7 @@ export function eventDetails(
   const entry = chosen.kind === 'append' ? firstOf(chosen) : (story?.entry ?? null);
   return html`
     <p><strong>${nameOf(chosen.node)}</strong> ${describeTraceEvent(chosen, nameOf)}</p>
-    ${story === null ? nothing : html`<p class="small">${story.sentences.join(' ')}</p>`}
+    ${bodyOf(chosen)} ${story === null ? nothing : html`<p class="small">${story.sentences.join(' ')}</p>`}
     ${
       entry === null
         ? nothing
@@ -40,6 +41,14 @@ export function eventDetails(
     </p>
     ${clock.length === 0 ? nothing : html`<p class="small soft mono">${text.clock(clock)}</p>`}
   `;
+}
+
+/** The body of a module's message. */
+function bodyOf(event: TraceEvent): unknown {
+  const { body, length } = ('facts' in event && event.message === 'custom' && event.facts) || {};
+  if (typeof body !== 'string') return nothing;
+  return html`${wholeValue(body)}
+  ${typeof length === 'number' ? html`<p class="small soft">${text.cutBody(body.length, length)}</p>` : nothing}`;
 }
 
 function firstOf({ first, terms }: TraceEvent & { kind: 'append' }): TraceStory['entry'] {

@@ -154,6 +154,7 @@ export class EventLog extends LitElement {
   @property({ attribute: false }) groups: ReadonlySet<Group> = new Set();
   @property({ attribute: false }) leftOut: ReadonlySet<string> = new Set();
   @property({ attribute: false }) query = '';
+  @property({ attribute: false }) isOfModule = false;
   @property({ attribute: false }) labelOf: LabelOf = labelsOf();
   @property({ attribute: false }) chosen: TraceEvent | null = null;
   /** The timeline's cursor. Null if the timeline shows a whole trace, so that there is nothing to follow. */
@@ -245,8 +246,9 @@ export class EventLog extends LitElement {
   }
 
   override willUpdate(changed: Map<PropertyKey, unknown>): void {
-    const isFiltered = changed.has('groups') || changed.has('leftOut') || changed.has('query');
-    if (changed.has('query')) this.#follow();
+    const isOtherList = changed.has('query') || changed.has('isOfModule');
+    const isFiltered = changed.has('groups') || changed.has('leftOut') || isOtherList;
+    if (isOtherList) this.#follow();
     if (isFiltered) this.#firstSeen = this.#topRow();
     if (changed.has('chosen') && this.chosen !== null) this.#showChosen(this.chosen);
     if (this.cursor === null) this.held = this.events;

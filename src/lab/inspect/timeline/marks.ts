@@ -29,6 +29,11 @@ const MARKS = {
   error: { glyph: '✕', token: '--bad', dy: -12, meaning: meanings.lost },
 } as const satisfies Record<string, Mark>;
 
+const MODULE_MARKS = {
+  state: { glyph: '◆', token: '--ink-soft', dy: -14, meaning: meanings.state },
+  line: { glyph: '≡', token: '--ink', dy: 15, meaning: meanings.line },
+} as const satisfies Record<string, Mark>;
+
 /** Returns null for a message, which is drawn as an arrow. */
 export function markOf(event: TraceEvent): Mark | null {
   switch (groupOf(event)) {
@@ -47,16 +52,24 @@ export function markOf(event: TraceEvent): Mark | null {
       return MARKS.fault;
     case 'errors':
       return MARKS.error;
+    case 'states':
+      return MODULE_MARKS.state;
+    case 'console':
+      return MODULE_MARKS.line;
     default:
       return null;
   }
 }
 
 /** The legend of the timeline's symbols. Screen readers use the event list instead. */
-export function legend(): TemplateResult {
+export function legend(isOfModule: boolean): TemplateResult {
   const leader = { glyph: '▬▬', token: '--ink', meaning: meanings.leads };
+  const { request, response, status, fault, error } = MARKS;
+  const marks = isOfModule
+    ? [...Object.values(MODULE_MARKS), request, response, status, fault, error]
+    : [leader, ...Object.values(MARKS)];
   return html`<ul class="legend small" aria-hidden="true">
-    ${[leader, ...Object.values(MARKS)].map(
+    ${marks.map(
       ({ glyph, token, meaning }) =>
         html`<li style="color: var(${token})" data-glyph=${glyph}><span class="soft">${meaning}</span></li>`,
     )}

@@ -1,6 +1,6 @@
 import { factsAt } from '../../playback/flights.ts';
 import { userTypeOf } from '../../../instruments/trace/events/describe.ts';
-import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
+import type { ModuleState, TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { wasBlocked } from '../../../shared/config/fault-rule.ts';
 import { groupOf, placeAt, rowsOf, type Group, type Filter } from './rows.ts';
 import type { Span } from '../../model/api.ts';
@@ -25,11 +25,17 @@ export interface FaultSpan extends Span {
   readonly label: string;
 }
 
+/** A period during which the first field of a module's `state()` kept the value `label`. */
+interface StateSpan extends Span {
+  readonly label: string;
+}
+
 /** Derives a node's roles and faults over time from its events and gaps, which must be added in order. */
 class LaneSpans {
   readonly roles: RoleSpan[] = [];
   readonly faults: FaultSpan[] = [];
-  readonly #open = new Map<FaultSpan['kind'], { readonly from: number; readonly label: string }>();
+  readonly states: StateSpan[] = [];
+  readonly #open = new Map<FaultSpan['kind'] | 'state', { readonly from: number; readonly label: string }>();
   #role: LaneRole;
   #since: number;
   /** The last time at which the node's state is known. */
@@ -62,16 +68,18 @@ class LaneSpans {
     if (event.kind === 'gap')
       this.faults.push({ kind: 'asleep', from: time - event.ms, to: time, label: text.asleep });
     if (event.kind === 'faults') this.#setRules(event.own, time);
+    if (event.kind === 'state') this.#setState(event.fields, time);
   }
 
   /** Ends all spans at the start of the gap, and resumes with the state that the node reported after it. */
-  addGap({ from, to, role, isPaused, rules }: EventGap): void {
+  addGap({ from, to, role, isPaused, rules, state }: EventGap): void {
     this.#become('unknown', from);
     this.#closeAll(from);
     if (to > from) this.faults.push({ kind: 'unobserved', from, to, label: text.unobserved });
     this.#become(role === 'joining' ? 'unknown' : role, to);
     this.#setPaused(isPaused, to);
     this.#setRules(rules, to);
+    this.#setState(state ?? {}, to);
     this.#knownAt = to;
   }
 
@@ -92,6 +100,7 @@ class LaneSpans {
   }
 
   #become(role: LaneRole, at: number): void {
+    if (role === 'stopped') this.#close('state', at);
     if (role === this.#role) return;
     if (at > this.#since) this.roles.push({ from: this.#since, to: at, role: this.#role });
     this.#since = at;
@@ -108,14 +117,23 @@ class LaneSpans {
     if (ids.length > 0) this.#open.set('rules', { from: at, label: rulesText(ids) });
   }
 
+  #setState(state: ModuleState, at: number): void {
+    const [label] = Object.values(state);
+    if (label === this.#open.get('state')?.label) return;
+    this.#close('state', at);
+    if (label !== undefined) this.#open.set('state', { from: at, label: String(label) });
+  }
+
   #closeAll(to: number): void {
     for (const kind of this.#open.keys()) this.#close(kind, to);
   }
 
-  #close(kind: FaultSpan['kind'], to: number): void {
+  #close(kind: FaultSpan['kind'] | 'state', to: number): void {
     const begun = this.#open.get(kind);
     this.#open.delete(kind);
-    if (begun !== undefined && to >= begun.from) this.faults.push({ kind, ...begun, to });
+    if (begun === undefined || to < begun.from) return;
+    if (kind === 'state') this.states.push({ ...begun, to });
+    else this.faults.push({ kind, ...begun, to });
   }
 }
 
@@ -134,6 +152,7 @@ export interface Lane {
   readonly events: readonly TraceEvent[];
   readonly roles: readonly RoleSpan[];
   readonly faults: readonly FaultSpan[];
+  readonly states: readonly StateSpan[];
 }
 
 /** A message from lane to lane. A dropped or held message has no arrival. */
@@ -192,8 +211,8 @@ export function timelineModel(
       if (away.has(node)) spans.fallSilent();
       // A node without events has no known role.
       if (own.length > 0) spans.end(whole.to);
-      const { roles, faults } = spans;
-      return { node, name: names.get(node) ?? node.slice(0, 6), events: own, roles, faults };
+      const { roles, faults, states } = spans;
+      return { node, name: names.get(node) ?? node.slice(0, 6), events: own, roles, faults, states };
     })
     .sort((a, b) => a.name.localeCompare(b.name));
   const at = new Map(lanes.map(({ node }, index) => [node, index]));
@@ -242,13 +261,15 @@ export function summaryOf(events: readonly TraceEvent[], { from, to }: Span, fil
   const elected: string[] = [];
   let commitIndex: number | null = null;
   let lostMessages = 0;
+  let stateChanges = 0;
   for (const event of rowsOf(events.slice(placeAt(events, from)), filter, to)) {
     if (event.kind === 'role' && event.role === 'leader') elected.push(event.name ?? event.node);
     if (event.kind === 'commit') commitIndex = Math.max(commitIndex ?? 0, event.to);
+    if (event.kind === 'state') stateChanges += 1;
     if (event.kind !== 'proxy' || filter.leftOut.has(event.to)) continue;
     if (event.act === 'dropped' || event.act === 'lost') lostMessages += 1;
   }
-  return { elected, commitIndex, lostMessages };
+  return { elected, commitIndex, lostMessages, stateChanges };
 }
 
 const CHANGES: ReadonlySet<TraceEvent['kind']> = new Set(['role', 'start', 'stop', 'removed']);

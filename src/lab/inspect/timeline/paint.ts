@@ -2,6 +2,7 @@ import type { Span } from '../../model/api.ts';
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { firstAt } from '../../../shared/base/first-at.ts';
 import type { ColourOf } from '../../common/look/palette.ts';
+import { hueOf } from '../../common/names.ts';
 import { groupOf, relationTo, type Group } from './rows.ts';
 import type { FaultSpan, LaneRole, Arrow, Lane, TimelineModel } from './model.ts';
 import { markOf } from './marks.ts';
@@ -17,6 +18,10 @@ const MAX_FLIGHT_MS = 10_000;
 const TICK_WIDTH = 120;
 const STOP_GAP = 11;
 const LABEL_GAP = 5;
+const LABEL_HEIGHT = 13;
+/** A narrower span has no label. */
+const MIN_LABELLED = 48;
+const STATE_HEIGHT = 16;
 
 export interface TimelinePicture {
   readonly model: TimelineModel;
@@ -125,13 +130,17 @@ export function paint(canvas: HTMLCanvasElement, layout: Layout, colour: ColourO
   context.rect(NAMES_WIDTH, 0, width - NAMES_WIDTH, height);
   context.clip();
   for (const [row, lane] of layout.lanes.entries()) paintLane(context, layout, lane, row, colour);
-  const painted = paintArrows(context, layout, colour);
+  const found = arrowsIn(layout);
+  const every = Math.ceil(found.length / MAX_ARROWS);
+  const arrows = found.filter((_, at) => at % every === 0);
+  for (const arrow of arrows) paintArrow(context, layout, arrow, colour);
+  context.globalAlpha = 1;
   for (const [row, lane] of layout.lanes.entries()) paintMarks(context, layout, lane, row, colour);
-  for (const [row, lane] of layout.lanes.entries()) paintFaultLabels(context, layout, lane, row, colour);
+  paintLabels(context, layout, arrows, colour);
   paintCursor(context, layout, colour);
   context.restore();
   paintNames(context, layout, colour);
-  return painted;
+  return { arrows: arrows.length, skipped: found.length - arrows.length };
 }
 
 function paintRange(context: CanvasRenderingContext2D, layout: Layout, colour: ColourOf): void {
@@ -180,7 +189,7 @@ const BAND_TOKENS: Readonly<Record<FaultSpan['kind'], string>> = {
 function paintLane(
   context: CanvasRenderingContext2D,
   layout: Layout,
-  { roles, faults }: Lane,
+  { roles, faults, states }: Lane,
   row: number,
   colour: ColourOf,
 ): void {
@@ -204,30 +213,65 @@ function paintLane(
     line(context, layout.left(from), y, layout.right(to), y);
   }
   context.setLineDash([]);
+  for (const { from, to, label } of states) {
+    if (to < shown.from || from > shown.to) continue;
+    const left = layout.left(from);
+    context.fillStyle = `oklch(0.72 0.11 ${hueOf(label)})`;
+    context.fillRect(left, y - STATE_HEIGHT / 2, Math.max(2, layout.right(to) - left), STATE_HEIGHT);
+  }
 }
 
-/** Outlines the labels in the background colour, so that they stay legible over a band's many lost messages. */
-function paintFaultLabels(
-  context: CanvasRenderingContext2D,
-  layout: Layout,
-  { faults }: Lane,
-  row: number,
-  colour: ColourOf,
-): void {
-  const { shown } = layout.picture;
-  const y = layout.y(row) + LANE_HEIGHT / 2 - 11;
+/** Draws a label unless it would overlap another or leave the picture. `x` is its left edge. */
+type Write = (text: string, x: number, y: number, token: string) => void;
+
+/** Outlines the labels in the background colour, so that they stay legible over many messages. */
+function writerOf(context: CanvasRenderingContext2D, layout: Layout, colour: ColourOf): Write {
+  const taken: { readonly x: number; readonly y: number; readonly end: number }[] = [];
   context.textAlign = 'left';
   context.lineJoin = 'round';
   context.lineWidth = 4;
   context.strokeStyle = colour('--surface');
-  for (const { from, to, kind, label } of faults) {
+  return (text, x, y, token) => {
+    const end = x + context.measureText(text).width + LABEL_GAP;
+    if (x < NAMES_WIDTH || end > layout.width) return;
+    if (taken.some((other) => Math.abs(other.y - y) < LABEL_HEIGHT && other.x < end && x < other.end)) return;
+    taken.push({ x, y, end });
+    context.strokeText(text, x, y);
+    context.fillStyle = colour(token);
+    context.fillText(text, x, y);
+  };
+}
+
+/** Labels the lanes' states and faults, and then the arrows where they leave the sender's lane. */
+function paintLabels(
+  context: CanvasRenderingContext2D,
+  layout: Layout,
+  arrows: readonly Arrow[],
+  colour: ColourOf,
+): void {
+  const write = writerOf(context, layout, colour);
+  const inSpan = ({ from, to, label }: Lane['states'][number], y: number, token: string): void => {
     const left = layout.left(from);
-    const right = layout.right(to);
-    if (to < shown.from || from > shown.to || right - left < 48) continue;
-    const text = fitting(context, label, right - left - 8);
-    context.strokeText(text, left + 4, y);
-    context.fillStyle = colour(BAND_TOKENS[kind]);
-    context.fillText(text, left + 4, y);
+    const width = layout.right(to) - left;
+    if (width >= MIN_LABELLED) write(fitting(context, label, width - 10), left + 4, y, token);
+  };
+  for (const [row, { states, faults }] of layout.lanes.entries()) {
+    for (const span of states) inSpan(span, layout.y(row), '--ink');
+    for (const span of faults) inSpan(span, layout.y(row) + LANE_HEIGHT / 2 - 11, BAND_TOKENS[span.kind]);
+  }
+  const { lanes } = layout.picture.model;
+  const rowOf = (lane: number): number => layout.rowOf(lanes[lane]?.node ?? '') ?? 0;
+  for (const { label, group, from, to, sentAt, arrivedAt } of arrows) {
+    // A response has no label, as on the stage.
+    if (label === null || (group !== `custom:${label}` && label.endsWith('Response'))) continue;
+    const rows = rowOf(to) - rowOf(from);
+    const y = layout.y(rowOf(from)) + (Math.sign(rows) * LANE_HEIGHT) / 2;
+    write(
+      label,
+      layout.x(sentAt + ((arrivedAt ?? sentAt) - sentAt) / (2 * Math.abs(rows))) + LABEL_GAP,
+      y,
+      '--ink',
+    );
   }
 }
 
@@ -237,54 +281,6 @@ const ARROW_TOKENS: Readonly<Partial<Record<Group, string>>> = {
   heartbeats: '--line-strong',
   'other messages': '--good',
 };
-
-function paintArrows(context: CanvasRenderingContext2D, layout: Layout, colour: ColourOf): Painted {
-  const found = arrowsIn(layout);
-  const every = Math.ceil(found.length / MAX_ARROWS);
-  let drawn = 0;
-  for (let at = 0; at < found.length; at += every) {
-    const arrow = found[at];
-    if (arrow === undefined) continue;
-    paintArrow(context, layout, arrow, colour);
-    drawn += 1;
-  }
-  context.globalAlpha = 1;
-  paintArrowLabels(
-    context,
-    layout,
-    found.filter((_, at) => at % every === 0),
-    colour,
-  );
-  return { arrows: drawn, skipped: found.length - drawn };
-}
-
-/** Labels arrows where they leave the sender's lane. Skips a label that would overlap the one before it. */
-function paintArrowLabels(
-  context: CanvasRenderingContext2D,
-  layout: Layout,
-  arrows: readonly Arrow[],
-  colour: ColourOf,
-): void {
-  const { lanes } = layout.picture.model;
-  const rowOf = (lane: number): number => layout.rowOf(lanes[lane]?.node ?? '') ?? 0;
-  /** For each line of labels, the x coordinate at which its last label ends. */
-  const ends = new Map<number, number>();
-  context.textAlign = 'left';
-  context.lineJoin = 'round';
-  context.lineWidth = 4;
-  context.strokeStyle = colour('--surface');
-  context.fillStyle = colour('--ink');
-  for (const { label, from, to, sentAt, arrivedAt } of arrows) {
-    if (label === null) continue;
-    const rows = rowOf(to) - rowOf(from);
-    const y = layout.y(rowOf(from)) + (Math.sign(rows) * LANE_HEIGHT) / 2;
-    const x = layout.x(sentAt + ((arrivedAt ?? sentAt) - sentAt) / (2 * Math.abs(rows))) + LABEL_GAP;
-    if (x < (ends.get(y) ?? NAMES_WIDTH)) continue;
-    context.strokeText(label, x, y);
-    context.fillText(label, x, y);
-    ends.set(y, x + context.measureText(label).width + LABEL_GAP);
-  }
-}
 
 function arrowsIn({ picture }: Layout): Arrow[] {
   const { model, shown, groups, hidden } = picture;
@@ -327,7 +323,7 @@ function paintArrow(context: CanvasRenderingContext2D, layout: Layout, arrow: Ar
     return;
   }
   const toX = layout.x(arrow.arrivedAt);
-  context.strokeStyle = colour(ARROW_TOKENS[arrow.group] ?? '--ink-soft');
+  context.strokeStyle = colour(ARROW_TOKENS[arrow.group] ?? '--good');
   line(context, fromX, fromY, toX, toY);
   head(context, fromX, fromY, toX, toY);
 }

@@ -1,5 +1,6 @@
 import type { TraceEvent, EventKind } from '../../../instruments/trace/events/event.ts';
 import { firstAt } from '../../../shared/base/first-at.ts';
+import { exchangeOf } from '../../model/module-events.ts';
 import type { Notice } from '../../model/view.ts';
 import { flightKind } from '../../playback/flights.ts';
 import type { Landmark } from '../findings.ts';
@@ -17,11 +18,17 @@ export const GROUPS = [
   'appends',
   'heartbeats',
   'other messages',
+  'states',
+  'console',
 ] as const;
-export type Group = (typeof GROUPS)[number];
+/** Each message type of a user's module is a group of its own. */
+export type Group = (typeof GROUPS)[number] | `custom:${string}`;
 
 /** The groups shown by default. Heartbeats are excluded, because they would outnumber all other events. */
 export const MAIN_GROUPS: readonly Group[] = GROUPS.filter((group) => group !== 'heartbeats');
+
+/** The groups that a view of a user's module has, besides its message types. */
+export const MODULE_GROUPS: readonly Group[] = ['states', 'console', 'clients', 'status', 'faults', 'errors'];
 
 const OF_KIND: Readonly<Record<Exclude<EventKind, 'send' | 'receive' | 'proxy' | 'faults' | 'link'>, Group>> =
   {
@@ -48,8 +55,8 @@ const OF_KIND: Readonly<Record<Exclude<EventKind, 'send' | 'receive' | 'proxy' |
     removed: 'status',
     refused: 'errors',
     error: 'errors',
-    state: 'status',
-    log: 'status',
+    state: 'states',
+    log: 'console',
   };
 
 export function groupOf(event: TraceEvent): Group {
@@ -57,6 +64,8 @@ export function groupOf(event: TraceEvent): Group {
     case 'send':
     case 'receive':
     case 'proxy': {
+      const type = exchangeOf(event.message, event.facts);
+      if (type !== null) return `custom:${type}`;
       // Group pings with heartbeats, because both only check liveness.
       if (event.message === 'ping' || event.message === 'pong') return 'heartbeats';
       const kind = flightKind(event.message);

@@ -1,5 +1,9 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property, query } from 'lit/decorators.js';
+import { isBuiltIn } from '../../../harness/cluster/algorithms.ts';
+import type { Algorithm } from '../../model/api.ts';
+import { belongsTo } from '../../model/module-events.ts';
+import { algorithmsPart } from './algorithms-part.ts';
 import { labelsOf } from '../../common/entry-label.ts';
 import { isCalm } from '../../common/look/reduced-motion.ts';
 import { controls } from '../../common/look/controls.ts';
@@ -8,7 +12,7 @@ import { clusterAt } from '../../playback/cluster-at.ts';
 import type { Moments } from '../../playback/moments.ts';
 import type { Playback } from '../../playback/playback.ts';
 import { drawn, noneDrawn } from '../../texts/diagram.ts';
-import type { OperationRecord } from '../../model/operation.ts';
+import { algorithmOfOperation, type OperationRecord } from '../../model/operation.ts';
 import { describeOperation } from '../../texts/use.ts';
 import { isAway, type Notice, type PageView } from '../../model/view.ts';
 import type { ReadEntry } from '../logs/entry.ts';
@@ -17,7 +21,6 @@ import './timeline.ts';
 import type { SeekEvent, Timeline } from './timeline.ts';
 import * as text from '../../texts/timeline.ts';
 import * as views from '../../texts/views.ts';
-import { firstRolesOf } from './model.ts';
 
 /** Embeds the timeline in the page, and keeps it in sync with playback in both directions. */
 @customElement('tabraft-timeline-section')
@@ -30,6 +33,7 @@ export class TimelineSection extends LitElement {
   @property({ attribute: false }) records: readonly OperationRecord[] = [];
   /** A search query supplied by another component. */
   @property({ attribute: false }) wanted = '';
+  @property({ attribute: false }) algorithm: Algorithm = 'raft';
   @query('tabraft-timeline') private readonly timeline!: Timeline | null;
 
   #frame: number | null = null;
@@ -66,9 +70,17 @@ export class TimelineSection extends LitElement {
     this.#animate();
   }
 
-  /** Shows a node's event in the timeline. Returns false if the page no longer has the event. */
-  reveal(node: string, seq: number): boolean {
-    const { timeline } = this;
+  /** Shows a node's event in the timeline, with its algorithm selected. False if the page no longer has the event. */
+  async reveal(node: string, seq: number): Promise<boolean> {
+    const { timeline, view } = this;
+    const event = view?.live.events.find((one) => one.node === node && one.seq === seq);
+    if (event !== undefined && !belongsTo(event, !isBuiltIn(this.algorithm))) {
+      const detail = isBuiltIn(this.algorithm) ? 'custom' : 'raft';
+      this.algorithm = detail;
+      this.dispatchEvent(new CustomEvent('tabraft-algorithm', { detail, bubbles: true, composed: true }));
+      await this.updateComplete;
+      await timeline?.updateComplete;
+    }
     if (timeline?.reveal(node, seq) !== true) return false;
     this.scrollIntoView({ block: 'nearest' });
     return true;
@@ -77,19 +89,25 @@ export class TimelineSection extends LitElement {
   override render(): unknown {
     const { view, playback, moments } = this;
     if (view === null || playback === null || moments === null) return null;
+    const isOfModule = !isBuiltIn(this.algorithm);
+    const { events, firstRoles, gaps, notices } = algorithmsPart(view, moments, isOfModule);
+    const records = this.records.filter(
+      ({ operation }) => isBuiltIn(algorithmOfOperation(operation)) !== isOfModule,
+    );
     return html`
       <section aria-labelledby="heading">
         ${panelHeading(views.timeline)}
         <tabraft-timeline
-          .events=${view.live.events}
-          .firstRoles=${firstRolesOf(view.live.events, moments, view.live.gaps)}
-          .gaps=${view.live.gaps ?? []}
+          .isOfModule=${isOfModule}
+          .events=${events}
+          .firstRoles=${firstRoles}
+          .gaps=${gaps}
           .crashes=${moments.crashes}
           .members=${new Map(view.status.members.map(({ id, name }) => [id, name]))}
           .away=${awayIn(view)}
           .cursor=${playback.at}
           .read=${this.read}
-          .notices=${[...view.notices, ...this.records.map(noticeOf)]}
+          .notices=${[...notices, ...records.map(noticeOf)]}
           .labelOf=${labelsOf(view.live.entries)}
           .wanted=${this.wanted}
           @tabraft-seek=${({ detail }: SeekEvent) => playback.seek(detail)}

@@ -17,9 +17,11 @@ import type { Landmark } from '../findings.ts';
 import { causeOf, eventDetails } from './event-details.ts';
 import type { ReadEntry } from '../logs/entry.ts';
 import { answerStyles, panelAnswer } from '../../common/panel-answer.ts';
+import { wholeValueStyles } from '../../common/whole-value.ts';
+import { messageTypesOf } from '../../model/module-events.ts';
 import './event-log.ts';
 import type { ChooseEvent } from './event-log.ts';
-import { filters } from './filters.ts';
+import { filters, toggled } from './filters.ts';
 import {
   LANDMARKS,
   MAIN_GROUPS,
@@ -95,6 +97,8 @@ export class Timeline extends LitElement {
   @property({ attribute: false }) labelOf: LabelOf = labelsOf();
   /** A search query supplied by another component. */
   @property({ attribute: false }) wanted = '';
+  /** Whether the events are those of a user's module. */
+  @property({ attribute: false }) isOfModule = false;
   @state() private query = '';
   @state() private groups: ReadonlySet<Group> = new Set(MAIN_GROUPS);
   @state() private leftOut: ReadonlySet<string> = new Set();
@@ -107,6 +111,8 @@ export class Timeline extends LitElement {
   @query('canvas') private readonly canvas!: HTMLCanvasElement | null;
   @query('.export select') private readonly formatField?: HTMLSelectElement;
 
+  /** The groups that the user has shown or hidden. */
+  readonly #decided = new Set<Group>();
   #rows: readonly Row[] = [];
   #modelled: readonly TraceEvent[] | null = null;
   #modelledAt = Number.NEGATIVE_INFINITY;
@@ -132,7 +138,7 @@ export class Timeline extends LitElement {
     onTap: (x, y) => this.#tap(x, y),
   });
 
-  static override readonly styles = [controls, answerStyles, styles];
+  static override readonly styles = [controls, answerStyles, wholeValueStyles, styles];
 
   override disconnectedCallback(): void {
     super.disconnectedCallback();
@@ -150,6 +156,8 @@ export class Timeline extends LitElement {
 
   override willUpdate(changed: Map<PropertyKey, unknown>): void {
     this.#renewModel();
+    this.#adoptTypes();
+    if (changed.has('isOfModule')) this.chosen = null;
     if (changed.has('cursor')) this.#at = this.cursor;
     if (changed.has('events') || changed.has('notices')) this.#rows = withNotices(this.events, this.notices);
     if (changed.has('wanted') && this.wanted !== '') this.query = this.wanted;
@@ -177,7 +185,7 @@ export class Timeline extends LitElement {
    */
   #renewModel(): void {
     const now = performance.now();
-    const members = [...this.members, ...this.away, this.crashes.at(-1)?.at].join();
+    const members = [...this.members, ...this.away, this.crashes.at(-1)?.at, this.isOfModule].join();
     const isDue = this.events !== this.#modelled && now - this.#modelledAt >= MODEL_PERIOD_MS;
     if (!isDue && members === this.#modelledMembers) return;
     this.#modelled = this.events;
@@ -195,6 +203,21 @@ export class Timeline extends LitElement {
     );
   }
 
+  /** Shows the module's message types, except those that repeat constantly, until the user decides otherwise. */
+  #adoptTypes(): void {
+    for (const [type, isConstant] of messageTypesOf(this.events)) {
+      const group = `custom:${type}` as const;
+      if (this.#decided.has(group) || this.groups.has(group) !== isConstant) continue;
+      this.groups = toggled(this.groups, group);
+    }
+  }
+
+  #setGroups(groups: ReadonlySet<Group>): void {
+    for (const group of [...groups, ...this.groups])
+      if (groups.has(group) !== this.groups.has(group)) this.#decided.add(group);
+    this.groups = groups;
+  }
+
   /** Selects an event and scrolls to it. Returns false if it is not in `events`. */
   reveal(node: string, seq: number): boolean {
     const event = this.events.find((other) => other.node === node && other.seq === seq);
@@ -205,6 +228,7 @@ export class Timeline extends LitElement {
 
   override render(): unknown {
     const { lanes } = this.#model;
+    const types = [...messageTypesOf(this.events).keys()].sort();
     return html`
       ${this.#answer()}
       <div class="row tools" data-repeatable role="toolbar" aria-label=${text.timeline}>
@@ -233,8 +257,8 @@ export class Timeline extends LitElement {
         }
         ${this.#jump('election')} ${this.#jump('error')}
       </div>
-      ${filters(lanes, this.#filter, (filter) => {
-        this.groups = filter.groups;
+      ${filters(lanes, this.#filter, { isOfModule: this.isOfModule, types }, (filter) => {
+        this.#setGroups(filter.groups);
         this.leftOut = filter.leftOut;
       })}
       <div class="picture" style="--lanes: ${Math.max(1, lanes.length - this.leftOut.size)}">
@@ -254,6 +278,7 @@ export class Timeline extends LitElement {
       <div class="chosen" id="chosen" aria-live="polite">${this.#details()}</div>
       <tabraft-event-log
         .events=${this.#rows}
+        .isOfModule=${this.isOfModule}
         .query=${this.query.trim()}
         .labelOf=${this.labelOf}
         .groups=${this.groups}
@@ -287,7 +312,9 @@ export class Timeline extends LitElement {
     const isShown = ({ memberId, from, to }: EventGap): boolean =>
       !this.leftOut.has(memberId) && Math.max(from, shown.from) < Math.min(to, shown.to);
     if (this.gaps.some(isShown)) return panelAnswer(text.incomplete, text.whyIncomplete);
-    return panelAnswer(text.summary(summaryOf(this.events, shown, this.#filter), spanText(spanOf(shown))));
+    return panelAnswer(
+      text.summary(summaryOf(this.events, shown, this.#filter), spanText(spanOf(shown)), this.isOfModule),
+    );
   }
 
   /** Returns one string. With several text nodes, a longer number would cause a layout shift. */
@@ -312,7 +339,7 @@ export class Timeline extends LitElement {
   #details(): unknown {
     const { chosen } = this;
     if (chosen === null)
-      return html`${legend()}
+      return html`${legend(this.isOfModule)}
         <p class="small soft">${text.choose}</p>`;
     const cause = causeOf(chosen, this.events);
     return html`${eventDetails(chosen, this.events, this.#names.of, this.read)}
@@ -476,7 +503,7 @@ export class Timeline extends LitElement {
     const { from, to } = this.#shown;
     const isSeen = event.time >= from && event.time <= to;
     this.#show(isSeen ? { from, to } : centred({ from, to }, event.time, this.#model.whole));
-    this.groups = new Set([...this.groups, groupOf(event)]);
+    this.#setGroups(new Set([...this.groups, groupOf(event)]));
     this.leftOut = new Set([...this.leftOut].filter((node) => node !== event.node));
   }
 

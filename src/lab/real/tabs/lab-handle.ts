@@ -341,9 +341,9 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
   }
 
   /** A part of the state that this tab's node has applied. Throws if the node does not answer. */
-  async excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt> {
+  async excerpt(...query: Parameters<LabNodeApi['excerpt']>): Promise<StatesExcerpt> {
     if (this.stoppedReason !== null) throw new Error(NO_NODE);
-    const asked = this.node.excerpt(filter, limit, valueLength);
+    const asked = this.node.excerpt(...query);
     const excerpt = await this.within(EXCERPT_TIMEOUT_MS, asked);
     if (excerpt === null) throw new Error(NO_RESPONSE);
     return excerpt;

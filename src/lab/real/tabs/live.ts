@@ -24,7 +24,7 @@ export type NodeFaults = Pick<EventGap, 'isPaused' | 'rules'>;
  * node only restarted while the page was polling. `faults` are the node's faults according to the page.
  */
 export function gapBefore(
-  { memberId, at, seq, role }: LiveNode,
+  { memberId, at, seq, role, detail }: LiveNode,
   events: readonly TraceEvent[],
   previous: LiveNode | undefined,
   faults: NodeFaults,
@@ -37,7 +37,16 @@ export function gapBefore(
     if (event.kind === 'faults') rules = event.own;
     if (event.kind === 'paused' || event.kind === 'resumed') isPaused = event.kind === 'paused';
   }
-  return { memberId, from: isFirst ? at : previous.at, to: at, seq, role, isPaused, rules };
+  return {
+    memberId,
+    from: isFirst ? at : previous.at,
+    to: at,
+    seq,
+    role,
+    isPaused,
+    rules,
+    state: detail.custom?.state,
+  };
 }
 
 /** While idle, the page waits up to this long for the remaining responses of a round, so that it renders only once. */

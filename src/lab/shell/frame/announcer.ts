@@ -10,6 +10,8 @@ import { chromaOf, hueOf } from '../../common/names.ts';
 @customElement('tabraft-announcer')
 export class LiveAnnouncer extends LitElement {
   @property({ attribute: false }) view: PageView | null = null;
+  /** The built-in Raft's elections are not announced while the page shows the user's module. */
+  @property({ attribute: false }) showsModule = false;
   @state() private text = '';
 
   #leader: string | null = null;
@@ -29,6 +31,7 @@ export class LiveAnnouncer extends LitElement {
     return html`<div class="hidden-text">
       <p>${text.thisNodeIs} ${view?.status.name ?? text.noName}</p>
       <p role="status" aria-label=${text.state} aria-atomic="true">
+        ${this.showsModule ? text.builtInRaft : ''}
         ${view && (view.simulated?.seatText ?? statusText(view, hearsNoLeader(view)))}
       </p>
       <p role="status" aria-label=${text.subject}>${this.text}</p>
@@ -38,6 +41,7 @@ export class LiveAnnouncer extends LitElement {
   #election({ status: { leader, term } }: PageView): string | null {
     if (leader === this.#leader) return null;
     this.#leader = leader;
+    if (this.showsModule) return null;
     return leader === null ? text.noLeader : text.leads(leader, term);
   }
 
@@ -57,8 +61,8 @@ declare global {
 }
 
 /** Shows the node's name in the browser's tab strip: in the title and as the icon. */
-export function showInTabStrip(view: PageView): void {
-  const title = documentTitle(view);
+export function showInTabStrip(view: PageView, showsModule: boolean): void {
+  const title = documentTitle(view, showsModule);
   if (document.title !== title) document.title = title;
   const { name } = view.status;
   const href = iconOf(name);

@@ -73,7 +73,10 @@ export const SECTIONS = [
     isList: true,
     showsHeartbeats: true,
     load: loadInspect,
-    render: ({ id, isHidden, view }, { records, playback, moments, readEntry, exportRange, wanted }) =>
+    render: (
+      { id, isHidden, view },
+      { algorithm, records, playback, moments, readEntry, exportRange, wanted },
+    ) =>
       html`<tabraft-timeline-section
         id=${id}
         ?hidden=${isHidden}
@@ -83,6 +86,7 @@ export const SECTIONS = [
         .read=${readEntry}
         .records=${records}
         .wanted=${wanted}
+        .algorithm=${algorithm}
         @tabraft-export-range=${exportRange}
       ></tabraft-timeline-section>`,
   },

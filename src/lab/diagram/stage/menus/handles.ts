@@ -48,8 +48,8 @@ const FAULTS = {
 
 type Ends = DrawnLink['ends'];
 
-/** Renders a tag on each link, which describes the link's fault and opens its menu. */
-export function handles(scene: StageScene): unknown {
+/** Renders a tag on each link, which describes the link's fault and opens its menu. `taken` is what no label may cover. */
+export function handles(scene: StageScene): { drawn: unknown; taken: readonly Area[] } {
   const { figures, links, choice, host } = scene;
   const names = figures.flatMap(({ name, place }) => (place.card === 'dot' ? [] : name));
   const isBroken = ({ state }: DrawnLink): boolean => state === 'cut' || state === 'disturbed';
@@ -79,7 +79,7 @@ export function handles(scene: StageScene): unknown {
     ({ link }) => String(link.ends),
     (tag) => handleOf(scene, tag, tag.area),
   );
-  return [wall?.drawn, drawn];
+  return { drawn: [wall?.drawn, drawn], taken };
 }
 
 function lengthOf({ a, b }: DrawnLink): number {

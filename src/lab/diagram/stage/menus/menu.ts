@@ -1,4 +1,5 @@
 import { html, nothing, css } from 'lit';
+import { isBuiltIn } from '../../../../harness/cluster/algorithms.ts';
 import { isolationRules, type Action } from '../../../common/action.ts';
 import { label } from '../../../common/look/label.ts';
 import { positionOf, type Figure } from '../../layout/places.ts';
@@ -172,7 +173,12 @@ export function atMember(scene: StageScene, figure: Figure): unknown {
   const { name, place } = figure;
   const about = { kind: 'member', name } as const;
   if (scene.choice.isChosen(about))
-    return menuOf(scene, { about, name: actOnMember(name), at: place, ...offersOf(view, figure) });
+    return menuOf(scene, {
+      about,
+      name: actOnMember(name),
+      at: place,
+      ...offersOf(view, figure, isBuiltIn(scene.algorithm)),
+    });
   const remedy = remedyOf(scene, figure);
   const area = remedy && remedyAreas(scene).get(name);
   if (remedy === null || !area) return nothing;
@@ -195,7 +201,11 @@ export function remedyAreas(scene: StageScene): Map<string, Area> {
   return areas;
 }
 
-function offersOf(view: Picture, { name, kind }: Figure): { first: Offer[]; more: Offer[] } {
+function offersOf(
+  view: Picture,
+  { name, kind }: Figure,
+  isOfRaft: boolean,
+): { first: Offer[]; more: Offer[] } {
   const state = stateOf(view.nodes, name);
   const onNode = (action: NodeAction): Offer => ({
     ...nodeOffer(action, name),
@@ -215,8 +225,8 @@ function offersOf(view: Picture, { name, kind }: Figure): { first: Offer[]; more
       onNode(state === 'paused' ? 'resume' : 'pause'),
     ],
     more: [
-      kind === 'learner' ? promote : lead,
-      onNode('campaign'),
+      ...(kind === 'learner' ? [promote] : isOfRaft ? [lead] : []),
+      ...(isOfRaft ? [onNode('campaign')] : []),
       ...(state === 'stopped' ? [] : [onNode('restart')]),
       { ...onNode('wipe'), isDangerous: true },
       {

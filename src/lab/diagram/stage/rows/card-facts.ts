@@ -1,6 +1,7 @@
 import { html, nothing, css } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { hasLeader, hasLog } from '../../../../harness/cluster/algorithms.ts';
+import { hasLeader, hasLog, isBuiltIn } from '../../../../harness/cluster/algorithms.ts';
+import { stateText } from '../../../../instruments/trace/events/describe.ts';
 import { endOf, keyRoomBeside, shortKey, shortValue } from '../../../common/entry-label.ts';
 import type { NodeDetail } from '../../../node/contract.ts';
 import { isAway, type LiveNode } from '../../../model/view.ts';
@@ -8,6 +9,7 @@ import type { CardFacts } from '../card.ts';
 import { isLarge, type Figure } from '../../layout/places.ts';
 import { copyClaimOf, boxAt, type CopyClaim } from '../../findings/columns.ts';
 import { spokenLog } from './logs.ts';
+import { moduleStateOf, stateFacts } from './module-state.ts';
 import { STORES } from './stores.ts';
 import type { RowScene, StageScene } from '../scene.ts';
 import { vote } from '../../../texts/diagram.ts';
@@ -39,10 +41,13 @@ export function factsOf(scene: StageScene, figure: Figure): CardFacts {
   const isMistaken = figure.name === scene.picture.live.mistakeBy;
   if (isMistaken) sentences.push(text.makesMistake);
   const label = isMistaken ? html`<b class="mistake">${text.mistake}</b>` : nothing;
+  const state = isBuiltIn(scene.algorithm) ? null : moduleStateOf(figure);
+  if (state !== null) sentences.unshift(`(${stateText(state)})`);
   return {
     body: html`${body}${label}${!hasLeader(scene.algorithm) || live === null || place.card === 'dot' ? nothing : timerOf(live)}`,
     spoken: isSpoken ? sentences.join(' ') : '',
     isNamed,
+    ...(state && stateFacts(figure, state)),
   };
 }
 

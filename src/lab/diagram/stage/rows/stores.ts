@@ -1,5 +1,5 @@
 import { html, nothing } from 'lit';
-import { shortKey } from '../../../common/entry-label.ts';
+import { endOf, shortKey } from '../../../common/entry-label.ts';
 import { isBuiltIn, type RegisterAlgorithm } from '../../../../harness/cluster/algorithms.ts';
 import type { LiveNode } from '../../../model/view.ts';
 import type { CustomDetail, NodeDetail } from '../../../node/contract.ts';
@@ -8,8 +8,8 @@ import { newestRegister, registerCells, spokenRegisters, tagOnCard } from './reg
 import { registersRead, registers } from '../../../texts/stage.ts';
 import * as text from '../../../texts/stage.ts';
 
-/** The minimum width of a column of a module's stored values, in em. */
-const STORED_WIDTH = 17;
+/** The minimum width of a column of a module's stored values, and that of a wide character in its heading, in em. */
+const STORED = { width: 5, character: 0.8 };
 
 /** How the stage draws what the members store, for an algorithm without a log. */
 interface StoreView {
@@ -51,10 +51,12 @@ export const STORES: Record<RegisterAlgorithm, StoreView> = {
 /** What each member's module has stored under the newest keys. Within a column, equal values have the same tint. */
 function storedCells(scene: StageScene, room: number): Cells {
   const held = scene.figures.map(({ live }) => live?.detail.custom?.held ?? []);
-  const keys = newestKeys(scene, held)
-    .slice(0, Math.max(1, Math.floor(room / STORED_WIDTH)))
-    .sort();
+  const stored = newestKeys(scene, held);
+  const keys = stored
+    .slice(0, Math.max(1, Math.floor(room / STORED.width)))
+    .sort((one, other) => one.localeCompare(other, 'en', { numeric: true }));
   const width = room / keys.length;
+  const isCut = keys.length < stored.length || scene.figures.some(({ live }) => live?.detail.custom?.hasMore);
   const place = (content: unknown, at: number): unknown =>
     html`<span class="place" style="--left: ${at * width}; --width: ${width}">${content}</span>`;
   const boxOf = ({ held: own, hasMore }: CustomDetail, key: string): unknown => {
@@ -68,10 +70,12 @@ function storedCells(scene: StageScene, room: number): Cells {
     >`;
   };
   return {
-    note: keys.length === 0 ? text.nothingStored : text.aboutStored,
+    note: keys.length === 0 ? text.nothingStored : isCut ? text.newestStored : text.allStored,
     signs: [],
     heading: html`<div class="track"></div>
-      <div class="track">${keys.map((key, at) => place(shortKey(key), at))}</div>`,
+      <div class="track">
+        ${keys.map((key, at) => place(endOf(shortKey(key), Math.floor(width / STORED.character)), at))}
+      </div>`,
     of({ live }) {
       const custom = live?.detail.custom;
       return custom && html`<div class="track">${keys.map((key, at) => place(boxOf(custom, key), at))}</div>`;

@@ -2,6 +2,8 @@ import { css } from 'lit';
 import { userTypeOf } from '../../../../instruments/trace/events/describe.ts';
 import { flightKind, type Flight, type FlightKind } from '../../../playback/flights.ts';
 import { between, edgeOf, type Place, type Point, type Size } from '../../layout/places.ts';
+import { nudged, type Area } from '../../layout/free-spot.ts';
+import { exchangeOf, messageTypesOf } from '../../../model/module-events.ts';
 import { boxAt } from '../../findings/columns.ts';
 import type { FollowedWrite } from '../../findings/followed-write.ts';
 import type { StageScene } from '../scene.ts';
@@ -17,8 +19,8 @@ const DROPPED_AT = 0.28;
 export const CLIENT = { x: 2.6, y: -1.9, width: 5.2, height: 1.9 };
 /** How many of an append's last entries to search for a write to label it with. */
 const MAX_SEARCHED = 16;
-/** The distance between the labels on one link, and how many of them get a place of their own. */
-const STACK = { stepEm: 1.6, most: 3 };
+/** A pill's dimensions in em. The widths suit wide fonts. */
+const PILL = { height: 1.8, padding: 1.5, character: 0.6, wideCharacter: 1 };
 
 /** A message as drawn on the stage, with its position. */
 export interface Token extends Point {
@@ -109,22 +111,25 @@ function writeIn(
   return null;
 }
 
-/** The type of a message from a user's module. A response has no label, as in Raft and ABD. */
-function userLabelOf({ host }: StageScene, { type, facts }: Flight): string | null {
+/** The type of a module's message. As in Raft, responses and messages that repeat constantly have no label. */
+function userLabelOf({ host, picture }: StageScene, { type, facts }: Flight): string | null {
   const userType = userTypeOf(type, facts);
-  return userType === null || userType.endsWith('Response') ? null : pillLabel(userType, host.room);
+  if (userType === null || userType !== exchangeOf(type, facts)) return null;
+  return messageTypesOf(picture.live.events).get(userType) === true ? '' : pillLabel(userType, host.room);
 }
 
-/** Moves the labels of a module's messages apart if they share a link, because its phases follow within milliseconds. */
-export function stacked(tokens: readonly Token[]): Token[] {
-  const labelsByLink = new Map<string, Set<string>>();
+/** Moves each label off the `taken` areas and the labels before it. A message that finds no place loses its label. */
+export function apart(tokens: readonly Token[], taken: readonly Area[], room: Size): Token[] {
+  const areas = [...taken];
   return tokens.map((token) => {
-    const { flight, label } = token;
-    if (flight?.type !== 'custom' || label === '') return token;
-    const link = `${flight.from} ${flight.to}`;
-    const labels = (labelsByLink.get(link) ?? new Set()).add(label);
-    labelsByLink.set(link, labels);
-    return { ...token, y: token.y + STACK.stepEm * ([...labels].indexOf(label) % STACK.most) };
+    if (token.label === '') return token;
+    const label = token.look === 'write' ? pillLabel(token.label, room) : token.label;
+    const wide = label.match(/[^ -~]|[MWmw@]/g)?.length ?? 0;
+    const width = PILL.padding + PILL.character * (label.length - wide) + PILL.wideCharacter * wide;
+    const area = nudged({ x: token.x, y: token.y, width, height: PILL.height }, areas, room);
+    if (area === undefined) return { ...token, label: '' };
+    areas.push(area);
+    return { ...token, x: area.x, y: area.y };
   });
 }
 
@@ -278,7 +283,9 @@ export const tokenStyles = css`
   .chosen {
     outline: 2px solid var(--focus);
   }
-  .request {
+  /* Passes beneath the cards. */
+  .pill.request {
+    z-index: 1;
     pointer-events: none;
     opacity: 0;
     animation: request 450ms ease-in-out;

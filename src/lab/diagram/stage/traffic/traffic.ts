@@ -4,11 +4,12 @@ import { repeat } from '../../../common/look/repeat.ts';
 import { VisibilityObserver } from '../../../common/visibility.ts';
 import { isCalm } from '../../../common/look/reduced-motion.ts';
 import { FLIGHT_MS, algorithmOf, flightKind, isSameMessage, type Flight } from '../../../playback/flights.ts';
+import type { Area } from '../../layout/free-spot.ts';
 import { positionOf, edgeOf } from '../../layout/places.ts';
 import type { StageHost } from '../choice.ts';
 import type { StageScene } from '../scene.ts';
 import type { SlowMotion } from './slow-motion.ts';
-import { isTelling, keyOf, stacked, tokenOf, tokensOfWrite, pillLabel, type Token } from './tokens.ts';
+import { apart, isTelling, keyOf, tokenOf, tokensOfWrite, pillLabel, type Token } from './tokens.ts';
 import { hasLeader } from '../../../../harness/cluster/algorithms.ts';
 import type { TraceEvent } from '../../../../instruments/trace/events/event.ts';
 
@@ -30,6 +31,8 @@ export class Traffic implements ReactiveController {
   readonly layers = { beneath: createLayer('layer'), above: createLayer('layer raised') };
   /** The stage's most recently rendered state. */
   scene: StageScene | null = null;
+  /** The areas of the cards and the links' tags. */
+  taken: readonly Area[] = [];
   #frame: number | null = null;
   #renewedAt = 0;
   /** The keys of the messages drawn in the last frame. */
@@ -128,17 +131,18 @@ export class Traffic implements ReactiveController {
     const { scene, slowMotion } = this;
     if (scene === null) return;
     const tokens = [
-      ...stacked(this.#visible().flatMap((flight) => tokenOf(scene, flight))),
       ...(slowMotion.followed === null ? [] : tokensOfWrite(scene, slowMotion.followed, slowMotion.now())),
+      ...this.#visible().flatMap((flight) => tokenOf(scene, flight)),
     ];
     // Keep one token per key, because both copies of a duplicated message have the same key.
     const distinct = new Map(tokens.map((token) => [token.key, token]));
     this.#drawn = new Set(distinct.keys());
+    const placed = apart([...distinct.values()], this.taken, this.host.room);
     const { beneath, above } = this.layers;
     const layerOf = (token: Token): HTMLElement =>
       token.label === '' && !isChosen(scene, token) ? beneath : above;
     for (const layer of [beneath, above]) {
-      const own = [...distinct.values()].filter((token) => layerOf(token) === layer);
+      const own = placed.filter((token) => layerOf(token) === layer);
       render(
         repeat(
           own,
