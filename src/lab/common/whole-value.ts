@@ -1,9 +1,11 @@
 import { css, html, nothing } from 'lit';
+import { resultText } from '../texts/format.ts';
 import * as text from '../texts/common.ts';
 
 /** The value that a read has returned, if it is longer than `room` characters. */
 export function longValueOf(outcome: object | undefined, room: number): string | null {
-  const value = outcome !== undefined && 'value' in outcome ? outcome.value : null;
+  if (outcome === undefined) return null;
+  const value = 'result' in outcome ? resultText(outcome.result) : 'value' in outcome ? outcome.value : null;
   return typeof value === 'string' && value.length > room ? value : null;
 }
 

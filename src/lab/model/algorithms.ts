@@ -21,6 +21,14 @@ export function offersCas(algorithm: Algorithm, { live }: Pick<Picture, 'live'>)
   return live.nodes.some(({ detail }) => detail.custom?.hasCas === true);
 }
 
+/** The workload of the selected algorithm, or null if that has `get` and `put`. */
+export function workloadIn(algorithm: Algorithm, view: Pick<Picture, 'live'> | null): string | null {
+  if (isBuiltIn(algorithm)) return null;
+  const [workload = 'register'] =
+    view?.live.nodes.flatMap(({ detail }) => detail.custom?.workload ?? []) ?? [];
+  return workload === 'register' ? null : workload;
+}
+
 /** The algorithm of a simulation's background workload. Defaults to Raft. */
 export function busyAlgorithm(setup: Setup | undefined): Algorithm {
   const busyWith = setup?.kind === 'free' ? setup.load : setup?.kind === 'seed' ? setup.algorithm : null;

@@ -1,4 +1,5 @@
 import type { AlgorithmThat } from '../../harness/cluster/algorithms.ts';
+import type { InvokeResult } from '../../harness/workloads/workload.ts';
 import type { Written } from '../../tab/index.ts';
 import type { TraceStory } from '../../instruments/trace/story/telling.ts';
 import type { Algorithm, Consistency, LabInstruction, ReadResult, WriteResult } from './api.ts';
@@ -24,6 +25,8 @@ export type PageOperation =
       value: string | null;
     }
   | { kind: 'delete'; algorithm: Algorithm; key: string }
+  /** Calls a method of a module's workload. */
+  | { kind: 'invoke'; algorithm: 'custom'; f: string; args: readonly unknown[] }
   | { kind: 'transaction'; instructions: LabInstruction[] };
 
 /** The algorithm that runs an operation. Those that name none use Raft. */
@@ -31,7 +34,7 @@ export function algorithmOfOperation(operation: PageOperation): Algorithm {
   return 'algorithm' in operation ? operation.algorithm : 'raft';
 }
 
-export type PageOutcome = ReadResult | WriteResult | ({ readonly outcome: 'ok' } & Written);
+export type PageOutcome = ReadResult | WriteResult | InvokeResult | ({ readonly outcome: 'ok' } & Written);
 
 /** An operation by this page's user. It is in flight while `result` is null. */
 export interface OperationRecord {

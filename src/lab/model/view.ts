@@ -268,8 +268,8 @@ export interface ClientCall {
   /** The name of the node that received the call, or null if it is unknown. */
   readonly at: string | null;
   readonly algorithm: Algorithm;
-  /** `local-read`: the node answers from its own replica. */
-  readonly kind: 'write' | 'read' | 'local-read';
+  /** `local-read`: the node answers from its own replica. `invoke`: `key` is a whole call, and `value` its result. */
+  readonly kind: 'write' | 'read' | 'local-read' | 'invoke';
   readonly key: string;
   /** The value written or read. Null if the key is absent, or if the read has not returned yet. */
   readonly value: string | null;

@@ -3,6 +3,7 @@ import { customElement, property } from 'lit/decorators.js';
 import { live } from 'lit/directives/live.js';
 import { NODES, type Act, type Setup } from '../../sim/steered/script.ts';
 import type { Algorithm } from '../model/api.ts';
+import { workloadIn } from '../model/algorithms.ts';
 import { controls } from '../common/look/controls.ts';
 import * as views from '../texts/views.ts';
 import type { OperationRecord } from '../model/operation.ts';
@@ -143,6 +144,7 @@ export class FreePlay extends LitElement {
         .records=${this.records}
         .hasLeader=${hasLeader(view)}
         .algorithm=${this.algorithm}
+        .workload=${workloadIn(this.algorithm, view)}
       ></tabraft-client>
       ${this.#setup(view, simulated)} ${ruleThatIsOff(simulated.setup)}
       <div class="part">

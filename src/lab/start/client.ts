@@ -6,6 +6,8 @@ import type { Algorithm } from '../model/api.ts';
 import { ActionEvent } from '../common/action.ts';
 import { endOf } from '../common/entry-label.ts';
 import { controls } from '../common/look/controls.ts';
+import { plainInputs } from '../common/look/plain-inputs.ts';
+import '../use/method-form.ts';
 import { algorithmOfOperation, type PageOperation, type OperationRecord } from '../model/operation.ts';
 import { storeOfRead, TONES } from '../use/outcome.ts';
 import { TabMemory } from '../common/tab-memory.ts';
@@ -31,6 +33,8 @@ export class ClientPanel extends LitElement {
   /** The user's operations, newest first. */
   @property({ attribute: false }) records: readonly OperationRecord[] = [];
   @property({ attribute: false }) algorithm: Algorithm = 'raft';
+  /** A module's workload, whose methods replace Put and Get. */
+  @property({ attribute: false }) workload: string | null = null;
   @property({ attribute: false }) hasLeader = true;
   @property({ attribute: false }) heading = text.client;
   @query('.key') private readonly keyField?: HTMLInputElement;
@@ -41,30 +45,13 @@ export class ClientPanel extends LitElement {
   static override readonly styles = [
     controls,
     startStyles,
+    plainInputs,
     wholeValueStyles,
     css`
-      form {
+      form:not([hidden]) {
         display: grid;
         grid-template-columns: minmax(0, 1fr) minmax(0, 2fr) auto auto;
         gap: 0.375rem;
-      }
-      input {
-        min-inline-size: 0;
-        padding: 0 0.625rem;
-        border: 1px solid var(--line-strong);
-        border-radius: var(--radius-small);
-        background: var(--surface);
-        color: inherit;
-        font: 0.875rem var(--mono);
-      }
-      input::placeholder {
-        color: var(--ink-soft);
-      }
-      /* Phones zoom in on a focused field if its font is smaller than this. */
-      @media (pointer: coarse) {
-        input {
-          font-size: 1rem;
-        }
       }
       /* Reserves space for three calls, so that the tour stays in place. */
       .calls {
@@ -120,7 +107,14 @@ export class ClientPanel extends LitElement {
     const shown = this.records.slice(0, reason === null && long === null ? lines : 1);
     return html`<section aria-labelledby="heading">
       <h2 id="heading">${this.heading}</h2>
-      <form autocomplete="off" autocapitalize="off" spellcheck="false" @submit=${this.#submit}>
+      ${this.workload === null ? nothing : html`<tabraft-method-form .workload=${this.workload}></tabraft-method-form>`}
+      <form
+        ?hidden=${this.workload !== null}
+        autocomplete="off"
+        autocapitalize="off"
+        spellcheck="false"
+        @submit=${this.#submit}
+      >
         <input class="key" aria-label=${form.key} placeholder=${form.key} required value=${key} />
         <input class="value" aria-label=${form.value} placeholder=${form.value} value=${value} />
         <wa-button type="submit" variant="brand" value="put">${form.put}</wa-button>
@@ -161,8 +155,7 @@ export class ClientPanel extends LitElement {
 function callRow({ operation, result }: OperationRecord, showsValue: boolean, hasLeader: boolean): unknown {
   const needsLeader = !hasLeader && ALGORITHMS[algorithmOfOperation(operation)].hasLeader;
   const outcome = result?.outcome;
-  const found =
-    showsValue && outcome !== undefined && 'value' in outcome ? text.found(outcome.value) : nothing;
+  const found = showsValue && outcome !== undefined ? text.found(outcome) : nothing;
   return html`<li aria-atomic="true">
     <span class="call" title=${describeOperation(operation)}>${briefly(operation)} ${found}</span>
     ${result === null ? html`<span class="soft">${needsLeader ? text.waitsForLeader : text.waits}</span>` : resultView(result)}

@@ -1,6 +1,7 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import type { Algorithm } from '../model/api.ts';
+import { workloadIn } from '../model/algorithms.ts';
 import { controls } from '../common/look/controls.ts';
 import { openingLink } from '../learn/opening-link.ts';
 import { welcome, whyConsensus } from '../texts/learn.ts';
@@ -34,6 +35,10 @@ export class Start extends LitElement {
         justify-items: start;
         margin-block-end: var(--gap-2);
       }
+      /* The tour writes and reads keys. */
+      tabraft-tour[hidden] {
+        display: none;
+      }
       h2 {
         font-size: 1.25rem;
       }
@@ -50,6 +55,7 @@ export class Start extends LitElement {
   ];
 
   override render(): unknown {
+    const workload = workloadIn(this.algorithm, this.view);
     return html`
       <section aria-labelledby="welcome">
         <h2 id="welcome">${welcome}</h2>
@@ -58,11 +64,13 @@ export class Start extends LitElement {
       </section>
       <tabraft-client
         .algorithm=${this.algorithm}
+        .workload=${workload}
         .records=${this.records}
         .hasLeader=${this.view !== null && hasLeader(this.view)}
       ></tabraft-client>
       <p class="soft">${aboutSwitch}</p>
       <tabraft-tour
+        ?hidden=${workload !== null}
         .algorithm=${this.algorithm}
         .view=${this.view}
         .progress=${this.progress ?? NO_PROGRESS}

@@ -44,3 +44,13 @@ export function sentence(text: string): string {
 export function capitalized(text: string): string {
   return text.charAt(0).toUpperCase() + text.slice(1);
 }
+
+/** A call to a module, such as `add(1)`. */
+export function callText({ f, args }: { readonly f: string; readonly args: readonly unknown[] }): string {
+  return `${f}(${JSON.stringify(args).slice(1, -1)})`;
+}
+
+/** The result of such a call. A method without one returns null. */
+export function resultText(result: unknown): string {
+  return result === null ? '' : JSON.stringify(result);
+}

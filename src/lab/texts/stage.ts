@@ -32,7 +32,7 @@ export const waits = 'waiting…';
 export const absent = 'nothing';
 
 const OWNERS = { raft: 'Raft', abd: 'ABD', custom: 'Your' };
-const VERBS = { write: 'write', read: 'read', 'local-read': 'local read' };
+const VERBS = { write: 'write', read: 'read', 'local-read': 'local read', invoke: 'call' };
 
 /** Describes a client's call. `what` is the write, such as `x=1`, or the key being read. */
 export function asked({ kind, at }: ClientCall, what: string): string {

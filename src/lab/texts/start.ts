@@ -1,4 +1,5 @@
-import { plural, formatValue } from './format.ts';
+import type { PageOutcome } from '../model/operation.ts';
+import { plural, formatValue, resultText } from './format.ts';
 
 // Check
 
@@ -41,8 +42,9 @@ export const noCalls = 'Press Put to write, or Get to read.';
 export const waits = 'waiting for a majority…';
 export const waitsForLeader = 'waiting for a leader…';
 
-export function found(value: string | null): string {
-  return `→ ${formatValue(value)}`;
+export function found(outcome: PageOutcome): string {
+  if ('value' in outcome) return `→ ${formatValue(outcome.value)}`;
+  return 'result' in outcome && outcome.result !== null ? `→ ${resultText(outcome.result)}` : '';
 }
 
 // Tour

@@ -1,4 +1,4 @@
-import { formatCount, plural, formatValue } from './format.ts';
+import { callText, formatCount, plural, formatValue, resultText, SHOWN_CHARACTERS } from './format.ts';
 import type { PageOperation, PageOutcome } from '../model/operation.ts';
 
 export { absent } from './format.ts';
@@ -48,6 +48,14 @@ export const hints = {
   abd: 'ABD registers need no leader. Their keys are separate from Raft’s.',
   custom: 'Your algorithm handles these requests. Its keys are separate from Raft’s.',
 };
+
+export function argumentOf(method: string, name: string): string {
+  return `${name} of ${method}`;
+}
+
+export function aboutWorkload(workload: string): string {
+  return `Your algorithm implements the workload “${workload}”.`;
+}
 
 // Locks
 
@@ -102,6 +110,8 @@ function describeRequest(operation: PageOperation): string {
       return `cas ${operation.key}: ${formatValue(operation.expected)} → ${formatValue(operation.value)}`;
     case 'delete':
       return `delete ${operation.key}`;
+    case 'invoke':
+      return callText(operation);
     case 'transaction':
       return `transaction of ${plural(operation.instructions.length, 'row')}: ${operation.instructions
         .map(({ op, key, val }) => `${op} ${key} ${formatValue(val)}`)
@@ -112,6 +122,10 @@ function describeRequest(operation: PageOperation): string {
 /** The details shown after `ok`, `failed` or `unknown`. */
 export function describeOutcome(outcome: PageOutcome): string {
   if (outcome.outcome !== 'ok') return outcome.reason;
+  if ('result' in outcome) {
+    const json = resultText(outcome.result);
+    return json.length <= SHOWN_CHARACTERS ? json : shortened(json.slice(0, SHOWN_CHARACTERS), json.length);
+  }
   if ('revision' in outcome) return `index ${formatCount(outcome.revision)}`;
   return 'index' in outcome
     ? `index ${formatCount(outcome.index)}, term ${formatCount(outcome.term)}`

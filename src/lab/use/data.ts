@@ -161,6 +161,7 @@ export class Data extends LitElement {
   @property({ attribute: false }) records: readonly OperationRecord[] = [];
   @property({ attribute: false }) algorithm: Algorithm = 'raft';
   @property({ attribute: false }) hasCas = true;
+  @property({ attribute: false }) workload: string | null = null;
   @property({ attribute: false }) states: StatesView = { kind: 'empty' };
   /** The cluster's locks, or null if this kind of cluster does not support them. */
   @property({ attribute: false }) locks: LocksView | null = { rows: [], notice: null };
@@ -206,6 +207,7 @@ export class Data extends LitElement {
         <tabraft-key-value-form
           .algorithm=${this.algorithm}
           .hasCas=${this.hasCas}
+          .workload=${this.workload}
           .latest=${latestOf(false)}
         ></tabraft-key-value-form>
         <div class="views">

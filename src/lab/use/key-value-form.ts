@@ -1,6 +1,6 @@
 import type WaButton from '@awesome.me/webawesome/dist/components/button/button.js';
 import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
-import { LitElement, css, html } from 'lit';
+import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import { ALGORITHMS } from '../model/algorithms.ts';
 import { isBuiltIn } from '../../harness/cluster/algorithms.ts';
@@ -8,6 +8,7 @@ import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import type { PageOperation, OperationRecord } from '../model/operation.ts';
 import type { Algorithm } from './operation.ts';
+import './method-form.ts';
 import { latestOutcome } from './outcome.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import { SHOWN_CHARACTERS } from '../texts/format.ts';
@@ -112,6 +113,8 @@ export class KeyValueForm extends LitElement {
   @property({ attribute: false }) latest: OperationRecord | null = null;
   @property({ attribute: false }) algorithm: Algorithm = 'raft';
   @property({ attribute: false }) hasCas = true;
+  /** A module's workload, whose methods replace the form. */
+  @property({ attribute: false }) workload: string | null = null;
 
   readonly #memory = new TabMemory(this, 'key-value', () => ({
     key: this.key?.value ?? '',
@@ -129,7 +132,7 @@ export class KeyValueForm extends LitElement {
     controls,
     wholeValueStyles,
     css`
-      form {
+      form:not([hidden]) {
         display: grid;
         grid-template-columns: repeat(2, minmax(0, 1fr));
         gap: var(--gap-3);
@@ -174,7 +177,8 @@ export class KeyValueForm extends LitElement {
     const { hasLog } = ALGORITHMS[this.algorithm];
     const { key = '', value = '', expected = '', consistency } = this.#memory.before;
     return html`
-      <form @submit=${this.#submit}>
+      ${this.workload === null ? nothing : html`<tabraft-method-form .workload=${this.workload}></tabraft-method-form>`}
+      <form ?hidden=${this.workload !== null} @submit=${this.#submit}>
         <wa-input
           id="key"
           class="key"
@@ -230,7 +234,7 @@ export class KeyValueForm extends LitElement {
           </div>
         </details>
       </form>
-      ${latestOutcome(this.latest, text.hints[this.algorithm])}
+      ${latestOutcome(this.latest, this.workload === null ? text.hints[this.algorithm] : text.aboutWorkload(this.workload))}
       ${wholeValue(longValueOf(this.latest?.result?.outcome, SHOWN_CHARACTERS))}
     `;
   }

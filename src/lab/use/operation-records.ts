@@ -1,13 +1,19 @@
 import type { ReactiveControllerHost } from 'lit';
 import { hasLog } from '../../harness/cluster/algorithms.ts';
-import { algorithmOfOperation, type PageOperation, type OperationRecord } from '../model/operation.ts';
+import {
+  algorithmOfOperation,
+  type PageOperation,
+  type PageOutcome,
+  type OperationRecord,
+} from '../model/operation.ts';
 import type { PageController } from '../model/page-controller.ts';
 import { pageTime } from '../model/page-time.ts';
 import { timeOf, type ClientCall, type PageView } from '../model/view.ts';
 import { runOperation, type Algorithms } from './operation.ts';
 import { TabMemory } from '../common/tab-memory.ts';
+import { callText, resultText } from '../texts/format.ts';
 import * as text from '../texts/shell.ts';
-import type { LabInstruction, ReadResult, WriteResult } from '../model/api.ts';
+import type { LabInstruction, WriteResult } from '../model/api.ts';
 import type { Method } from '../../harness/cluster/endpoint.ts';
 
 /** The node that handles the user's operation. */
@@ -28,7 +34,7 @@ function clientFor(operation: PageOperation, { view, api, callMember }: PageCont
   if (at === null || callMember === undefined) return { at: view.status.name, api };
   // Call this tab's API first, to validate the input. Because the node has crashed, a valid call fails as `not-running`
   // without side effects, and is then forwarded to the running member.
-  const orThere = async <R extends ReadResult | WriteResult>(
+  const orThere = async <R extends PageOutcome>(
     here: Promise<R>,
     method: Method,
     args: readonly unknown[],
@@ -56,6 +62,7 @@ function clientFor(operation: PageOperation, { view, api, callMember }: PageCont
   };
   const custom: Algorithms['custom'] = {
     ...api.custom,
+    invoke: (...args) => orThere(api.custom.invoke(...args), 'custom.invoke', args),
     get: (...args) => orThere(api.custom.get(...args), 'custom.get', args),
     put: (...args) => orThere(api.custom.put(...args), 'custom.put', args),
     cas: (...args) => orThere(api.custom.cas(...args), 'custom.cas', args),
@@ -117,7 +124,7 @@ export class OperationRecords {
     const start = now();
     const onResult = controller.follow?.({ at, ...askedBy(operation) });
     const outcome = await runOperation(operation, api);
-    onResult?.(outcome);
+    onResult?.('result' in outcome ? { ...outcome, value: resultText(outcome.result) } : outcome);
     const result = { outcome, durationMs: Math.max(0, now() - start) };
     this.#change(this.list.map((other) => (other.id === record.id ? { ...other, result } : other)));
   }
@@ -151,6 +158,8 @@ function askedBy(operation: PageOperation): Pick<ClientCall, 'algorithm' | 'kind
     const { key = '', val = null } = operation.instructions.findLast(({ op }) => op === 'SET') ?? {};
     return { algorithm: 'raft', kind: 'write', key, value: val };
   }
+  if (operation.kind === 'invoke')
+    return { algorithm: 'custom', kind: 'invoke', key: callText(operation), value: null };
   const { key } = operation;
   const algorithm = algorithmOfOperation(operation);
   if (operation.kind !== 'get')

@@ -41,6 +41,8 @@ async function request(operation: PageOperation, api: Algorithms): Promise<PageO
       return api[operation.algorithm ?? 'raft'].cas(operation.key, operation.expected, operation.value);
     case 'delete':
       return api[operation.algorithm].put(operation.key, null);
+    case 'invoke':
+      return api.custom.invoke(operation.f, operation.args);
     case 'transaction':
       return raft.transact(operation.instructions);
   }

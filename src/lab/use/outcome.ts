@@ -74,7 +74,9 @@ export function latestOutcome(record: OperationRecord | null, hint: string): Tem
     ${record === null ? html`<span class="soft">${hint}</span>` : outcomeView(record)}
     ${store === null ? nothing : html`<span class="soft">${store}</span>`}
     ${
-      record?.result?.outcome.outcome === 'unknown' && record.operation.kind !== 'get'
+      record?.result?.outcome.outcome === 'unknown' &&
+      record.operation.kind !== 'get' &&
+      record.operation.kind !== 'invoke'
         ? html`<span class="soft">${text.readKeys}</span>`
         : nothing
     }

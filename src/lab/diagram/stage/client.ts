@@ -56,10 +56,15 @@ export function client({ calls, named, picture, isSlowed, host }: StageScene): u
 /** Renders one call. If `usesBoth` is true, another algorithm is in use, so Raft reads are labelled with their algorithm. */
 function lineOf(call: ClientCall, room: number, usesBoth: boolean): unknown {
   const { kind, key, value, answer } = call;
-  const what = kind === 'write' ? fitLabel(writeLabel(key, value), room) : shortKey(key);
+  const what =
+    kind === 'write'
+      ? fitLabel(writeLabel(key, value), room)
+      : kind === 'invoke'
+        ? fitLabel(key, room)
+        : shortKey(key);
   const asked = text.asked(call, what);
   const isLabelled = !hasLog(call.algorithm) || (usesBoth && kind !== 'write');
-  const isValue = kind !== 'write' && answer?.outcome === 'ok';
+  const isValue = kind !== 'write' && answer?.outcome === 'ok' && !(kind === 'invoke' && value === '');
   const told =
     answer === null
       ? text.waits
@@ -82,7 +87,9 @@ export function request({ calls, figures, host }: StageScene): unknown {
   const label =
     call.kind === 'write'
       ? pillLabel(writeLabel(call.key, call.value), host.room)
-      : asksFor(shortKey(call.key));
+      : call.kind === 'invoke'
+        ? pillLabel(call.key, host.room)
+        : asksFor(shortKey(call.key));
   const style = `${positionOf(edgeOf(place, CLIENT))}; --from-x: ${CLIENT.x}; --from-y: ${CLIENT.y}`;
   return keyed(
     call.askedAt,

@@ -1,5 +1,5 @@
 import { html, nothing } from 'lit';
-import { offersCas } from '../../model/algorithms.ts';
+import { offersCas, workloadIn } from '../../model/algorithms.ts';
 import * as text from '../../texts/views.ts';
 import { canStartAnew } from '../../model/view.ts';
 import type { FilterKeysEvent } from '../../use/states-table.ts';
@@ -52,6 +52,7 @@ export const SECTIONS = [
         .states=${states.view}
         .algorithm=${algorithm}
         .hasCas=${offersCas(algorithm, current)}
+        .workload=${workloadIn(algorithm, current)}
         .locks=${current.simulated ? null : locks.view}
         .keeping=${current.simulated ? null : current.keeping}
         @tabraft-filter-keys=${({ detail }: FilterKeysEvent) => states.setFilter(detail)}
