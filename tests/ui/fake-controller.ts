@@ -28,7 +28,7 @@ import type {
   TestView,
 } from '../../src/lab/model/view.ts';
 import type { StatesExcerpt } from '../../src/lab/node/contract.ts';
-import { excerptOf } from '../../src/lab/node/excerpt.ts';
+import { excerptOf, storageExcerpt } from '../../src/lab/node/excerpt.ts';
 import { machineWith } from '../support/machine-with.ts';
 import { id } from '../support/core-cluster.ts';
 
@@ -81,13 +81,22 @@ export class FakeController implements PageController {
     this.change({ status: { ...this.view.status, ...change } });
   }
 
+  /** What the user's module has stored. */
+  readonly storage = new Map<string, string>();
+
   /** The names of the calls so far, without those that the page makes on its own. */
   get asked(): string[] {
     return this.calls.map(({ name }) => name).filter((name) => name !== 'excerpt');
   }
 
-  async excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt> {
+  async excerpt(
+    filter: string,
+    limit: number,
+    valueLength: number,
+    isOfModule = false,
+  ): Promise<StatesExcerpt> {
     await this.#called('excerpt', filter);
+    if (isOfModule) return storageExcerpt(this.storage, filter, limit, valueLength);
     return excerptOf(machineWith(this.store), filter, limit, valueLength);
   }
 
@@ -177,7 +186,10 @@ export class FakeController implements PageController {
         },
       },
       custom: {
-        invoke: () => Promise.resolve({ outcome: 'ok', result: null }),
+        invoke: async (f, args) => {
+          await this.#called('custom.invoke', f, args);
+          return { outcome: 'ok', result: [[0, 'a']] };
+        },
         get: async (key, options) => {
           await this.#called('custom.get', key, options);
           return { outcome: 'ok', value: this.store.get(key) ?? null };

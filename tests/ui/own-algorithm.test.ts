@@ -1,11 +1,12 @@
 import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
-import type { TraceEvent } from '../../src/instruments/trace/events/event.ts';
+import type { TraceDetail, TraceEvent } from '../../src/instruments/trace/events/event.ts';
 import { pageTime } from '../../src/lab/model/page-time.ts';
 import type { PageView } from '../../src/lab/model/view.ts';
 import type { CustomDetail } from '../../src/lab/node/contract.ts';
 import { id } from '../support/core-cluster.ts';
 import { clusterOf, withReport } from './cluster-of.ts';
+import { labelFlaws } from './labels.ts';
 import {
   all,
   button,
@@ -16,6 +17,7 @@ import {
   openPageForEachTest,
   resize,
   show,
+  stage,
   textsOf,
   toggleDetails,
 } from './stage-page.ts';
@@ -52,6 +54,31 @@ const banners = (): string[] =>
       ?.shadowRoot?.querySelector('tabraft-banner-list')
       ?.shadowRoot?.querySelectorAll('.banner') ?? []),
   ].map(({ textContent }) => textContent.replace(/\s+/g, ' ').trim());
+
+function eventAt(name: string, seq: number, time: number, detail: TraceDetail): TraceEvent {
+  return { ...detail, seq, node: id(name), name, time, clock: {} };
+}
+
+/** A message from A to B that arrives at `time`. */
+function message(type: string, seq: number, time: number, body = '"x"', sentAt = time): TraceEvent {
+  const facts = { type, body };
+  return eventAt('B', seq, time, {
+    kind: 'receive',
+    from: id('A'),
+    message: 'custom',
+    facts,
+    sent: seq,
+    sentAt,
+  });
+}
+
+/** Each type is in flight at any time, but none repeats constantly. */
+function slowMessages(types: readonly string[]): TraceEvent[] {
+  return Array.from({ length: 100 }, (_, round) => {
+    const time = pageTime() + 1000 * round;
+    return types.map((type, at) => message(type, round * types.length + at, time, '"x"', time - 1500));
+  }).flat();
+}
 
 test('the switch offers Yours only with a module, and selects it by default', async () => {
   expect(textsOf('.algorithms button')).toEqual(['Raft', 'ABD']);
@@ -109,19 +136,7 @@ test.each([390, 1280])('long keys, values and errors stay text, and fit at %i px
 test('a message is labelled with its type, and its panel drops only that type', async () => {
   const view = running();
   // A query and a store are in flight whenever the stage draws.
-  const events = Array.from({ length: 2000 }, (_, seq): TraceEvent => {
-    const time = pageTime() + 100 * (seq - 10);
-    const facts = { type: seq % 2 === 0 ? 'query' : 'store', body: '"x"' };
-    const message = {
-      kind: 'receive',
-      from: id('A'),
-      message: 'custom',
-      facts,
-      sent: seq,
-      sentAt: time,
-    } as const;
-    return { ...message, seq, node: id('B'), name: 'B', time, clock: {} };
-  });
+  const events = slowMessages(['query', 'store']);
   await show({ ...view, live: { ...view.live, events } });
   await toggleDetails();
   await button('Messages').click();
@@ -195,4 +210,83 @@ test.each([
 test('a banner names the members that run another instance, and omits their errors', async () => {
   await show(running({}, {}, { instance: 'older', error: 'register.js:1:1: Error: fixed since' }));
   await expect.poll(banners, { timeout: 10_000 }).toEqual([expect.stringContaining('no messages with C.')]);
+});
+
+test('a card shows the state as text, and takes its colour from the first field', async () => {
+  const inRole = (role: string) => ({ state: { role, term: '2', note: '<img src=x>' } });
+  await show(running(inRole('follower'), inRole('leader'), inRole('follower')));
+  expect(textsOf('[data-name="B"] .field')).toEqual(['role leader', 'term 2', 'note <img src=x>']);
+  const [a, b, c] = all('.card').map(({ style }) => style.getPropertyValue('--state-hue'));
+  expect([a === b, a === c]).toEqual([false, true]);
+  await expect.element(card('B')).toHaveAccessibleName(/role: leader, term: 2/);
+  expect(document.title).toBe('A · tabraft');
+  await card('B').click();
+  await button('More').click();
+  expect(textsOf('.menu button').join()).not.toMatch(/leader|election/i);
+});
+
+test.each([390, 1280])('labels in flight cover no card and no other label at %i px', async (width) => {
+  const view = running();
+  await resize(width, 800);
+  const events = slowMessages(['prepare', 'accept', 'WWWWWWWWWW', 'a_rather_long_type']);
+  await show({ ...view, live: { ...view.live, events } });
+  await toggleDetails();
+  await button('Messages').click();
+  await expect.poll(() => all('.token.pill').length).toBeGreaterThan(0);
+  expect(labelFlaws(stage()).filter((flaw) => /prepare|accept|WWW|a_rather/.test(flaw))).toEqual([]);
+});
+
+test('the timeline shows only the module, hides constant messages at first, and shows a whole body', async () => {
+  const view = running();
+  const start = pageTime() - 5000;
+  const body = JSON.stringify({ padding: 'x'.repeat(300), end: '<b>last</b>' });
+  const events = [
+    ...Array.from({ length: 20 }, (_, seq) => message('beat', seq, start + seq)),
+    message('vote', 20, start + 20, body),
+    eventAt('B', 21, start + 21, { kind: 'state', fields: { role: 'leader' } }),
+    eventAt('B', 22, start + 22, { kind: 'log', line: 'B leads' }),
+    eventAt('A', 23, start + 23, { kind: 'role', role: 'leader', term: 9 }),
+  ];
+  const row = (words: string) => page.getByRole('option', { name: words });
+  const type = (name: string) => page.getByRole('checkbox', { name, exact: true });
+  await goTo('timeline');
+  await show({ ...view, live: { ...view.live, events } });
+  await expect.element(row('has the state role: leader')).toBeVisible();
+  await expect.element(row('logs: B leads')).toBeVisible();
+  expect([row('custom:beat').query(), row('leads in term 9').query()]).toEqual([null, null]);
+  await row('custom:vote').click();
+  await expect.element(page.getByText(body, { exact: true })).toBeVisible();
+  await type('vote').click();
+  await expect.element(row('custom:vote')).not.toBeInTheDocument();
+  await type('beat').click();
+  await expect.element(row('custom:beat').first()).toBeInTheDocument();
+  await button('Raft').click();
+  await expect.element(row('leads in term 9')).toBeVisible();
+  expect(row('logs: B leads').query()).toBeNull();
+});
+
+test('Use finds every stored key, and shows no result of another algorithm', async () => {
+  for (let index = 1; index <= 300; index += 1) controller.storage.set(`log/${index}`, `{"term":${index}}`);
+  await show(running());
+  await goTo('data');
+  await expect.element(page.getByText('Showing 100 of 300 keys.')).toBeVisible();
+  await page.getByRole('searchbox', { name: 'Filter keys' }).fill('log/7');
+  await expect.element(page.getByRole('cell', { name: '{"term":7}' })).toBeVisible();
+  const latest = page.getByRole('status', { name: 'Latest outcome' });
+  await page.getByRole('textbox', { name: 'Key', exact: true }).fill('x');
+  await button('Get').click();
+  await expect.element(latest).toHaveTextContent('Read from your algorithm.');
+  await button('Raft').click();
+  await expect.element(latest).toHaveTextContent(/^Any tab accepts requests/);
+});
+
+test.each(['start', 'data'])('the section %s offers the methods of the workload', async (section) => {
+  await show(running({ workload: 'log' }));
+  await goTo(section);
+  await page.getByRole('textbox', { name: 'key of poll' }).fill('7');
+  await page.getByRole('textbox', { name: 'from of poll' }).fill('7');
+  await userEvent.keyboard('{Enter}');
+  await expect.poll(() => callsOf('custom.invoke')).toMatchObject([{ args: ['poll', ['7', 7]] }]);
+  await expect.element(page.getByText('[[0,"a"]]').first()).toBeInTheDocument();
+  expect(button('Put').query()).toBeNull();
 });
