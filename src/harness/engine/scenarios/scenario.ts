@@ -32,7 +32,7 @@ class ScenarioLog {
     term: number,
   ): (TraceEvent & { kind: Kind })[] {
     return this.of(member, kind).filter(
-      (event: TraceEvent) => 'facts' in event && event.message === type && event.facts['term'] === term,
+      (event: TraceEvent) => 'facts' in event && event.message === type && event.facts?.['term'] === term,
     );
   }
 
