@@ -281,6 +281,7 @@ test('Use finds every stored key, and shows no result of another algorithm', asy
 });
 
 test.each(['start', 'data'])('the section %s offers the methods of the workload', async (section) => {
+  await resize(390, 800);
   await show(running({ workload: 'log' }));
   await goTo(section);
   await page.getByRole('textbox', { name: 'key of poll' }).fill('7');
@@ -289,4 +290,5 @@ test.each(['start', 'data'])('the section %s offers the methods of the workload'
   await expect.poll(() => callsOf('custom.invoke')).toMatchObject([{ args: ['poll', ['7', 7]] }]);
   await expect.element(page.getByText('[[0,"a"]]').first()).toBeInTheDocument();
   expect(button('Put').query()).toBeNull();
+  expect(document.documentElement.scrollWidth).toBe(390);
 });

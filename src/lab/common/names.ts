@@ -12,3 +12,8 @@ export function hueOf(name: string | null): number {
 export function chromaOf(name: string | null): number {
   return name === null ? 0.02 : 0.1;
 }
+
+/** The hue for a value in a module's state. It is never red, which marks faults. */
+export function stateHueOf(value: string): number {
+  return 70 + 0.7 * hueOf(value);
+}

@@ -1,5 +1,6 @@
 import { LitElement, css, html } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
+import { isBuiltIn } from '../../harness/cluster/algorithms.ts';
 import type { Algorithm } from '../model/api.ts';
 import { workloadIn } from '../model/algorithms.ts';
 import { controls } from '../common/look/controls.ts';
@@ -68,7 +69,7 @@ export class Start extends LitElement {
         .records=${this.records}
         .hasLeader=${this.view !== null && hasLeader(this.view)}
       ></tabraft-client>
-      <p class="soft">${aboutSwitch}</p>
+      <p class="soft" ?hidden=${!isBuiltIn(this.algorithm)}>${aboutSwitch}</p>
       <tabraft-tour
         ?hidden=${workload !== null}
         .algorithm=${this.algorithm}

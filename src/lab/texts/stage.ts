@@ -143,7 +143,7 @@ export function secondPhase({ storing, stored, outcome }: Phases, isLong: boolea
 /** The rows of a user's module. */
 export const stored = 'Storage';
 export const allStored = 'All keys in node.storage.';
-export const newestStored = 'The newest keys. Use lists them all.';
+export const newestStored = 'The newest keys. The Use view has all.';
 export const nothingStored = 'Values in node.storage will appear here.';
 
 export function storedKeys(count: number, hasMore: boolean): string {

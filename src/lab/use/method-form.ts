@@ -30,6 +30,7 @@ export class MethodForm extends LitElement {
       }
       input {
         flex: 1;
+        inline-size: 0;
       }
     `,
   ];

@@ -110,7 +110,7 @@ export class StatesTable extends LitElement {
             ? html`<p class="nothing soft">${this.#emptyText(total)}</p>`
             : nothing
         }
-        ${rows.length === 0 ? nothing : tableOf(rows, this.isOfModule)}
+        ${rows.length === 0 ? nothing : tableOf(rows, this.isOfModule ? formatJson : formatValue)}
       </div>
     `;
   }
@@ -127,7 +127,7 @@ export class StatesTable extends LitElement {
 
 const NOTHING: StatesExcerpt = { rows: [], matching: 0, total: 0 };
 
-function tableOf(rows: StatesExcerpt['rows'], isJson: boolean): unknown {
+function tableOf(rows: StatesExcerpt['rows'], format: (begin: string, length: number) => string): unknown {
   return html`<table>
     <thead>
       <tr>
@@ -142,13 +142,15 @@ function tableOf(rows: StatesExcerpt['rows'], isJson: boolean): unknown {
         ({ key, begin, length }) =>
           html`<tr>
             <th scope="row" class="mono">${shorten(key)}</th>
-            <td class="mono">
-              ${isJson ? begin + (length > begin.length ? '…' : '') : formatValue(begin, length)}
-            </td>
+            <td class="mono">${format(begin, length)}</td>
           </tr>`,
       )}
     </tbody>
   </table>`;
+}
+
+function formatJson(begin: string, length: number): string {
+  return length > begin.length ? text.shortened(begin, length) : begin;
 }
 
 /** Puts a key in quotes if it would be unclear without them. */

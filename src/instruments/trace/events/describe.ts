@@ -126,7 +126,8 @@ function periodText({ mergedMs = 0 }: TraceEvent): string {
 
 function factsText({ message, facts }: TraceEvent & { kind: 'send' | 'receive' }, nameOf: NameOf): string {
   if (message === 'custom') {
-    const body = String(facts['body'] ?? '');
+    const { body } = facts;
+    if (typeof body !== 'string') return '';
     return `: ${oneLine(startOf(body, SHOWN_BODY_LENGTH))}${body.length > SHOWN_BODY_LENGTH ? '…' : ''}`;
   }
   const said = Object.entries(facts).map(

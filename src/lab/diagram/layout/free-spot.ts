@@ -11,6 +11,8 @@ const SHIFTS = [0, -1.1, 1.1, -2.2, 2.2, -3.3, 3.3, -4.4, 4.4, -6.6, 6.6]
   .sort((one, other) => Math.hypot(one.x, one.y) - Math.hypot(other.x, other.y));
 /** The gap between a card and its recovery button, in em. */
 const CARD_GAP = 0.3;
+/** How far a message's label may be from its place, and its gap to anything else, in em. */
+const NUDGE = { reach: 5, gap: 0.1 };
 
 /** Candidate positions for the tag of the link from `a` to `b`. */
 export function alongLink(a: Point, b: Point): Point[] {
@@ -49,12 +51,23 @@ export function freeSpot(points: readonly Point[], tag: Size, taken: readonly Ar
   return best.area;
 }
 
-/** The nearest place to `wanted` in which it overlaps nothing. Undefined if there is none within a few em. */
+/** The nearest place within reach of `wanted` that overlaps nothing, if any. A moving label slides along what it meets. */
 export function nudged(wanted: Area, taken: readonly Area[], room: Size): Area | undefined {
-  const isFree = (area: Area): boolean =>
-    Math.abs(area.x - room.width / 2) <= (room.width - area.width) / 2 &&
-    taken.every((other) => overlapOf(area, other) === 0);
-  return SHIFTS.map(({ x, y }) => ({ ...wanted, x: wanted.x + x, y: wanted.y + y })).find(isFree);
+  const { width, height } = wanted;
+  const reach = { ...wanted, width: width + 2 * NUDGE.reach, height: height + 2 * NUDGE.reach };
+  const near = taken.filter((other) => overlapOf(reach, other) > 0);
+  const sides = (centre: 'x' | 'y', extent: 'width' | 'height'): number[] =>
+    near.flatMap((other) =>
+      [-1, 1].map((side) => other[centre] + side * ((other[extent] + wanted[extent]) / 2 + NUDGE.gap)),
+    );
+  const distanceOf = ({ x, y }: Point): number => Math.hypot(x - wanted.x, y - wanted.y);
+  const ys = [wanted.y, ...sides('y', 'height')];
+  return [wanted.x, ...sides('x', 'width')]
+    .map((x) => Math.max(width / 2, Math.min(x, room.width - width / 2)))
+    .flatMap((x) => ys.map((y) => ({ x, y, width, height })))
+    .filter((area) => distanceOf(area) <= NUDGE.reach)
+    .sort((one, other) => distanceOf(one) - distanceOf(other))
+    .find((area) => near.every((other) => overlapOf(area, other) === 0));
 }
 
 function overlapOf(one: Area, other: Area): number {

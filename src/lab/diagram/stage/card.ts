@@ -3,7 +3,7 @@ import { keyed } from 'lit/directives/keyed.js';
 import { isAway, isInPreVote } from '../../model/view.ts';
 import { icon, type IconName } from '../../common/look/icons.ts';
 import { hueOf } from '../../common/names.ts';
-import { positionOf, type Figure, type Place } from '../layout/places.ts';
+import { positionOf, type Figure, type Place, type Point, type Size } from '../layout/places.ts';
 import { preVote, roles } from '../../texts/model.ts';
 import { thisTab } from '../../texts/diagram.ts';
 import * as text from '../../texts/diagram.ts';
@@ -62,6 +62,11 @@ export function cardOf(figure: Figure, { hasRoles, isSelf, isChosen, facts, onCh
 /** The style of a card, or of an empty place. */
 export function boxOf(place: Place): string {
   return `${positionOf(place)}; --width: ${place.width}; --height: ${place.height}`;
+}
+
+/** The area of the tag "this tab" on a card's upper edge. */
+export function selfTagOf({ x, y, width, height }: Place): Point & Size {
+  return { x: x + width / 2 - 2.8, y: y - height / 2, width: 4.2, height: 1.4 };
 }
 
 /** Returns null for ordinary roles, such as follower, which have no icon. */

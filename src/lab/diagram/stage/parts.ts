@@ -5,6 +5,7 @@ import { isCalm } from '../../common/look/reduced-motion.ts';
 import { timeOf, type Picture } from '../../model/view.ts';
 import { withoutAbsentLearners } from '../layout/places.ts';
 import { algorithmSwitch, client, request, clientStyles } from './client.ts';
+import { selfTagOf } from './card.ts';
 import { below, belowStyles } from './below.ts';
 import { factsOf, cardFactsStyles } from './rows/card-facts.ts';
 import { moduleStateStyles } from './rows/module-state.ts';
@@ -98,7 +99,8 @@ export class Parts {
     const sent = this.#slowMotion.isOn ? nothing : request(scene);
     const { beneath, above } = this.#traffic.layers;
     const { drawn, taken } = handles(scene);
-    this.#traffic.taken = taken;
+    const own = scene.figures.filter(({ id }) => id === this.host.self);
+    this.#traffic.taken = [...taken, ...own.map(({ place }) => selfTagOf(place))];
     return html`${this.#pulse.layer}${drawn}${beneath}${above}${sent}`;
   }
 }

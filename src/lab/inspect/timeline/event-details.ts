@@ -25,8 +25,8 @@ export function eventDetails(
   const story = storyOfResult(events, chosen, { nameOf, clock: (time) => timeLabel(time, 1) });
   const entry = chosen.kind === 'append' ? firstOf(chosen) : (story?.entry ?? null);
   return html`
-    <p><strong>${nameOf(chosen.node)}</strong> ${describeTraceEvent(chosen, nameOf)}</p>
-    ${bodyOf(chosen)} ${story === null ? nothing : html`<p class="small">${story.sentences.join(' ')}</p>`}
+    ${headOf(chosen, nameOf)}
+    ${story === null ? nothing : html`<p class="small">${story.sentences.join(' ')}</p>`}
     ${
       entry === null
         ? nothing
@@ -43,12 +43,14 @@ export function eventDetails(
   `;
 }
 
-/** The body of a module's message. */
-function bodyOf(event: TraceEvent): unknown {
-  const { body, length } = ('facts' in event && event.message === 'custom' && event.facts) || {};
-  if (typeof body !== 'string') return nothing;
-  return html`${wholeValue(body)}
-  ${typeof length === 'number' ? html`<p class="small soft">${text.cutBody(body.length, length)}</p>` : nothing}`;
+/** The event in words. The body of a module's message follows on its own. */
+function headOf(event: TraceEvent, nameOf: NameOf): unknown {
+  const { body, length, ...facts } = ('facts' in event && event.message === 'custom' && event.facts) || {};
+  const hasBody = 'facts' in event && typeof body === 'string';
+  const words = describeTraceEvent(hasBody ? { ...event, facts } : event, nameOf);
+  return html`<p><strong>${nameOf(event.node)}</strong> ${words}</p>
+    ${wholeValue(hasBody ? body : null)}
+    ${hasBody && typeof length === 'number' ? html`<p class="small soft">${text.cutBody(body.length, length)}</p>` : nothing}`;
 }
 
 function firstOf({ first, terms }: TraceEvent & { kind: 'append' }): TraceStory['entry'] {

@@ -2,7 +2,7 @@ import type { Span } from '../../model/api.ts';
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import { firstAt } from '../../../shared/base/first-at.ts';
 import type { ColourOf } from '../../common/look/palette.ts';
-import { hueOf } from '../../common/names.ts';
+import { stateHueOf } from '../../common/names.ts';
 import { groupOf, relationTo, type Group } from './rows.ts';
 import type { FaultSpan, LaneRole, Arrow, Lane, TimelineModel } from './model.ts';
 import { markOf } from './marks.ts';
@@ -216,7 +216,7 @@ function paintLane(
   for (const { from, to, label } of states) {
     if (to < shown.from || from > shown.to) continue;
     const left = layout.left(from);
-    context.fillStyle = `oklch(0.72 0.11 ${hueOf(label)})`;
+    context.fillStyle = `oklch(0.72 0.11 ${stateHueOf(label)})`;
     context.fillRect(left, y - STATE_HEIGHT / 2, Math.max(2, layout.right(to) - left), STATE_HEIGHT);
   }
 }

@@ -1,7 +1,7 @@
 import { html, css } from 'lit';
 import type { ModuleState } from '../../../../instruments/trace/events/event.ts';
 import { stateText } from '../../../../instruments/trace/events/describe.ts';
-import { hueOf } from '../../../common/names.ts';
+import { stateHueOf } from '../../../common/names.ts';
 import { isAway } from '../../../model/view.ts';
 import { isLarge, type Figure } from '../../layout/places.ts';
 import type { CardFacts } from '../card.ts';
@@ -21,7 +21,7 @@ export function stateFacts(figure: Figure, state: ModuleState): Pick<CardFacts, 
   const body = html`<span class="term">${fields.shift()}</span
     ><span class="fields" title=${stateText(state)}>${fields}</span>`;
   return {
-    headline: first === null ? undefined : { content: first, hue: hueOf(Object.values(state)[0] ?? '') },
+    headline: first === null ? undefined : { content: first, hue: stateHueOf(Object.values(state)[0] ?? '') },
     body: isLarge(figure.place) ? body : null,
   };
 }

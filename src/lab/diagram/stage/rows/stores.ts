@@ -66,7 +66,7 @@ function storedCells(scene: StageScene, room: number): Cells {
     // Skip tint 1, which is red and would look like an error.
     const tint = 2 + ([...values].indexOf(value) % 3);
     return html`<i class="box write committed" style="--term: ${tint}" title=${value}
-      ><bdi>${value}</bdi></i
+      ><bdi>${compact(value)}</bdi></i
     >`;
   };
   return {
@@ -81,6 +81,11 @@ function storedCells(scene: StageScene, room: number): Cells {
       return custom && html`<div class="track">${keys.map((key, at) => place(boxOf(custom, key), at))}</div>`;
     },
   };
+}
+
+/** Leaves out an object's opening brace and the quotes of its names, so that a narrow cell shows a value. */
+function compact(json: string): string {
+  return json.startsWith('{"') ? json.replace(/"(\w+)":/g, '$1:').replace(/^\{|\}$/g, '') : json;
 }
 
 /** The stored keys: first those that this page's client has used, and then the others, each newest first. */
