@@ -29,8 +29,8 @@ export class ModuleTrace {
   /** Records a result of `state()` if it differs from the last one. A simulator calls this after every event. */
   note(state: unknown): void {
     const isRecord = Object.prototype.toString.call(state) === '[object Object]';
-    const all = isRecord ? Object.entries(state as object) : state === undefined ? [] : [['state', state]];
-    const texts = all.slice(0, MAX_FIELDS).map(([name, value]) => [String(name), textOf(value)] as const);
+    const all = state === undefined ? [] : Object.entries(isRecord ? (state as object) : { state });
+    const texts = all.slice(0, MAX_FIELDS).map(([name, value]) => [name, textOf(value)] as const);
     const fields = Object.fromEntries(
       texts.map(([name, text]) => [shortened(name, MAX_NAME_LENGTH), shortened(text, MAX_VALUE_LENGTH)]),
     );

@@ -43,7 +43,7 @@ export function messageName(message: MessageType, facts: MessageFacts | undefine
 export function stateText(state: ModuleState): string {
   return oneLine(
     Object.entries(state)
-      .map(([name, value]) => `${name}: ${String(value)}`)
+      .map(([name, value]) => `${name}: ${value}`)
       .join(', '),
   );
 }

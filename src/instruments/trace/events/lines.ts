@@ -99,6 +99,8 @@ function listProblem(value: Record<string, unknown>): string | null {
       return areAlike(event.terms, event.digests)
         ? null
         : 'an append must have as many digests as terms, and at least one';
+    case 'state':
+      return Object.values(event.fields).every(isText) ? null : 'the fields of a state must be strings';
     case 'invoke':
     case 'result':
       return event.operations >= Math.max(1, event.keys.length)

@@ -45,7 +45,8 @@ export function eventDetails(
 
 /** The event in words. The body of a module's message follows on its own. */
 function headOf(event: TraceEvent, nameOf: NameOf): unknown {
-  const { body, length, ...facts } = ('facts' in event && event.message === 'custom' && event.facts) || {};
+  const all = 'facts' in event && event.message === 'custom' ? event.facts : undefined;
+  const { body, length, ...facts } = all ?? {};
   const hasBody = 'facts' in event && typeof body === 'string';
   const words = describeTraceEvent(hasBody ? { ...event, facts } : event, nameOf);
   return html`<p><strong>${nameOf(event.node)}</strong> ${words}</p>

@@ -121,7 +121,7 @@ class LaneSpans {
     const [label] = Object.values(state);
     if (label === this.#open.get('state')?.label) return;
     this.#close('state', at);
-    if (label !== undefined) this.#open.set('state', { from: at, label: String(label) });
+    if (label !== undefined) this.#open.set('state', { from: at, label });
   }
 
   #closeAll(to: number): void {
