@@ -166,6 +166,12 @@ describe('a trace block', () => {
     expect(bytes.length).toBeLessThan(lines.length / 5);
   });
 
+  it('of 2.0.0 opens, because its kinds keep their codes', () => {
+    expect(EVENT_KINDS.indexOf('error')).toBe(27);
+    expect(readBlock(written().with(0, 4))).toEqual(events);
+    expect(() => readBlock(written().with(0, 3))).toThrow(DecodeError);
+  });
+
   it('that is corrupt either decodes or throws a DecodeError', () => {
     const bytes = written();
     fc.assert(

@@ -83,3 +83,20 @@ it('a node that reported as a learner becomes a follower when it is promoted', (
   const [lane] = timelineModel(events, new Map([[A, 'learner']]), 30).lanes;
   expect(lane?.roles.map(({ role }) => role)).toEqual(['learner', 'follower']);
 });
+
+it('a lane follows the first field of a module’s state, through a gap and until a stop', () => {
+  const events = [
+    at(10, { kind: 'state', fields: { role: 'follower', term: '1' } }),
+    at(12, { kind: 'state', fields: { role: 'follower', term: '2' } }),
+    at(15, { kind: 'state', fields: { role: 'candidate', term: '3' } }),
+    at(90, { kind: 'stop', reason: 'closed' }),
+  ];
+  const gap = { memberId: A, from: 20, to: 80, seq: 80, role: 'follower', ...HEALTHY } as const;
+  const gaps = [{ ...gap, state: { role: 'leader' } }];
+  const [lane] = timelineModel(events, new Map(), 100, new Map(), new Set(), gaps).lanes;
+  expect(lane?.states.map(({ label, from, to }) => `${label} ${from}-${to}`)).toEqual([
+    'follower 10-15',
+    'candidate 15-20',
+    'leader 80-90',
+  ]);
+});
