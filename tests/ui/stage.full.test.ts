@@ -142,6 +142,7 @@ describe('the Details toggle', () => {
     expect(textsOf('[data-row="A"] .box')).toEqual(['setup', '†colour=blue', 'x=1', '⋯', 'y=2']);
     expect(textsOf('.footnotes > *')).toContain('setup the cluster’s own first entries');
     expect(textsOf('.footnotes > *')).toContain('⋯ collapsed entries');
+    expect(textsOf('.footnotes > *')).toContain('† a lesson key, separate from yours');
     expect(boxAt('A', '1–4').title).toBe('Entries 1 to 4: internal, shown under Details. Committed.');
     await resize(1920, 1080);
     await toggleDetails();
@@ -251,9 +252,11 @@ describe('a log', () => {
     await expect.element(card('B')).toHaveAccessibleName(/Entry 6 from term 2: x=1, not on disk yet\./);
   });
 
-  test('draws a collapsed in-memory entry differently from a stored one', async () => {
+  test('draws a collapsed in-memory entry apart from the stored ones', async () => {
     await show(withLog(clusterOf(3), 2, { last: 4, durableIndex: 3, commitIndex: 4, appliedIndex: 4 }));
-    const [stored, inMemory] = ['A', 'C'].map((name) => lookOf(boxAt(name, '1–4')));
+    const boxes = row('C', '[data-index="1–4"] .box');
+    expect(boxes.map(({ title }) => title.split(':')[0])).toEqual(['Entries 1 to 3', 'Entry 4']);
+    const [stored, inMemory] = boxes.map(lookOf);
     expect(inMemory?.border).not.toBe(stored?.border);
     expect(inMemory?.pattern).not.toBe(stored?.pattern);
   });

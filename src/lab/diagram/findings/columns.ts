@@ -1,8 +1,8 @@
 import type { EntryLabel, LabelOf } from '../../common/entry-label.ts';
-import type { ScriptKind } from '../../../shared/base/script-keys.ts';
+import { scriptOf, type ScriptKind } from '../../../shared/base/script-keys.ts';
 import { cellAt, type Cell } from '../../model/cells.ts';
 import { committedUpTo } from '../../model/seen-commits.ts';
-import type { LogSummary, Copy } from '../../node/contract.ts';
+import type { LogSummary, Copy, KnownEntry } from '../../node/contract.ts';
 import type { LiveNodesView } from '../../model/view.ts';
 import type { Figure } from '../layout/places.ts';
 
@@ -180,6 +180,15 @@ function foldWidth(from: number, to: number, { scripts }: Folded): number {
   );
 }
 
+/** Splits the entries that a log has in a range, so that each part is wholly committed or not, and on disk or not. */
+export function partsOf({ from, to }: Span, log: LogSummary): Pick<Span, 'from' | 'to'>[] {
+  const last = Math.min(to, log.last);
+  const ends = [...new Set([committedUpTo(log), log.durableIndex, last])]
+    .filter((end) => end >= from && end <= last)
+    .sort((one, other) => one - other);
+  return ends.map((end, at) => ({ from: (ends[at - 1] ?? from - 1) + 1, to: end }));
+}
+
 export function rangeOf({ from, to }: Pick<Span, 'from' | 'to'>): string {
   return from === to ? String(from) : `${from}–${to}`;
 }
@@ -281,7 +290,18 @@ export function writeClaimOf(
 ): WriteClaim | null {
   const logs = figures.map(({ live }) => live?.detail.log ?? null);
   const entries = [source, ...logs].flatMap((holder) => holder?.entries ?? []);
-  const ofUsers = entries.filter((entry) => entry.kind === 'transaction' && !('run' in entry && entry.run));
+  const last = Math.max(0, ...logs.map((log) => log?.last ?? 0));
+  // A lesson is over once its cleanup or a test follows it in the log.
+  const lastScripted = Math.max(
+    0,
+    ...entries.map((one) => (isScripted(one) && one.index <= last ? one.index : 0)),
+  );
+  const ofUsers = entries.filter(
+    (entry) =>
+      entry.kind === 'transaction' &&
+      !isScripted(entry) &&
+      !(entry.index < lastScripted && isOfLesson(entry)),
+  );
   for (const { index } of ofUsers.sort((one, other) => other.index - one.index)) {
     const writes = logs
       .map((log) => boxAt(log, index, labelOf))
@@ -290,6 +310,14 @@ export function writeClaimOf(
     if (newest !== undefined) return claimAbout({ ...newest, index }, figures, source, labelOf);
   }
   return null;
+}
+
+function isScripted({ run }: KnownEntry): boolean {
+  return run !== undefined;
+}
+
+function isOfLesson({ data }: KnownEntry): boolean {
+  return Array.isArray(data) && data.some(({ key = '' }: { key?: string }) => scriptOf(key) === 'lesson');
 }
 
 function claimAbout(

@@ -101,6 +101,8 @@ export function factsOfRows(
 export interface Cells {
   /** One sentence about what the rows show. */
   readonly note: string;
+  /** Whether the note or a cell shows a lesson's key. */
+  readonly hasLessonKey?: boolean;
   /** The words and symbols to explain below the rows, each with its meaning. */
   readonly signs: readonly (readonly [sign: string, meaning: string])[];
   readonly heading: unknown;

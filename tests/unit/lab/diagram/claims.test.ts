@@ -68,6 +68,15 @@ test.each<[string, Record<string, Member>, string, string[], string[]]>([
   expect(claim).toEqual({ index: 3, changedNothing: false, term: 2, label: 'x=new', commit, stored, unseen });
 });
 
+test('the caption names a lesson’s write only until the log has the lesson’s cleanup', () => {
+  const cleanup = { ...written(4, 'lesson:x', ''), run: { by: 'lesson', from: 3 } } as const;
+  const known = [written(2, 'x', 'mine'), written(3, 'lesson:x', '1'), cleanup];
+  const labelAt = (last: number): string | undefined =>
+    writeClaimOf(drawn(momentWith({ A: { log: logOf(last) } })).figures, { entries: known }, labelsOf(known))
+      ?.label;
+  expect([3, 4].map(labelAt)).toEqual(['†x=1', 'x=mine']);
+});
+
 test('the simulator shows a stopped node’s stored state', () => {
   const { figures } = drawn(momentWith({ A: uncommitted, B: gone }));
   expect(writeClaimOf(figures, { entries }, labelsOf(entries))).toMatchObject({

@@ -11,10 +11,11 @@ import * as text from '../../../texts/stage.ts';
 type Remark = readonly [label: string, fact: string, reason: string];
 
 /** The line below the rows. It explains any surprising behaviour currently shown, and then the symbols. */
-export function footnotes(scene: StageScene, signs: Cells['signs']): unknown {
+export function footnotes(scene: StageScene, cells: Cells): unknown {
+  const { signs } = cells;
   const { figures, calls, links, moment } = scene;
   const shown = [...calls.slice(-1), ...figures.flatMap(({ live }) => live?.detail.copy ?? [])];
-  const hasLessonKey = shown.some(({ key }) => scriptOf(key) === 'lesson');
+  const hasLessonKey = cells.hasLessonKey === true || shown.some(({ key }) => scriptOf(key) === 'lesson');
   const transport = transportOf(links, moment.states);
   const remark = aboutPaper(scene) ?? aboutTransport(transport);
   return keyed(

@@ -1,7 +1,7 @@
 import { html, nothing, css } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { repeat } from '../../../common/look/repeat.ts';
-import { fitLabel, isAmong, type EntryLabel } from '../../../common/entry-label.ts';
+import { fitLabel, isAmong, LESSON_MARK, type EntryLabel } from '../../../common/entry-label.ts';
 import { internal } from '../../../texts/common.ts';
 import type { LogSummary, ProgressView } from '../../../node/contract.ts';
 import { committedUpTo } from '../../../model/seen-commits.ts';
@@ -15,6 +15,7 @@ import {
   charactersIn,
   columnsOf,
   conflict,
+  partsOf,
   rangeOf,
   termOf,
   widthOf,
@@ -75,11 +76,14 @@ export function logCells(scene: RowScene, figures: readonly Figure[], room: numb
         >${termText(term)}</span
       >`,
   );
+  const isUnobserved = figures.every((figure) => figure.isUnobserved === true) && scene.isPast;
+  const note = isUnobserved ? '' : noteOf(scene, figures, room);
+  const labels = columns.flatMap((column) =>
+    column.kind === 'entry' ? column.boxes.map((box) => boxLabelOf(scene, column, box)) : [],
+  );
   return {
-    note:
-      figures.every(({ isUnobserved }) => isUnobserved === true) && scene.isPast
-        ? ''
-        : noteOf(scene, figures, room),
+    note,
+    hasLessonKey: [note, ...labels].some((shown) => shown.includes(LESSON_MARK)),
     signs: [
       ...(columns.some(isSetup) ? [[text.setup, text.aboutSetup] as const] : []),
       ...(columns.some(hasFoldedSign) ? [[FOLDED, text.folded] as const] : []),
@@ -96,7 +100,7 @@ export function logCells(scene: RowScene, figures: readonly Figure[], room: numb
       const progress = progressOf(scene, figure);
       const cell = (column: LogColumn): unknown =>
         column.kind === 'fold'
-          ? foldOf(column, log, termOf(column, logs), isCommitKnown(figure, picture.live, column.to))
+          ? foldOf(column, log, termOf(column, logs), (to) => isCommitKnown(figure, picture.live, to))
           : boxOf(scene, figure, log, column, at);
       return html`<div class="track">
         ${placed(columns, cell)}${endNote(log, sourceOf(scene, figure), columns, room - 3 * numberWidth)}${numbers(log.commitIndex, progress?.matchIndex, progress?.nextIndex)}
@@ -167,23 +171,37 @@ function foldLabelOf(column: LogColumn & { kind: 'fold' }, { last }: LogSummary)
   return last < column.to && !column.isOwn ? text.upTo(last) : (wordOf(column) ?? FOLDED);
 }
 
-/** Draws a collapsed range, solid once this log has committed all of it. `term` is null if it spans several terms. */
+/**
+ * Draws a collapsed range, with one box for each state in this log. The first box has the label. `term` is null if the
+ * range spans several terms.
+ */
 function foldOf(
   column: LogColumn & { kind: 'fold' },
   log: LogSummary,
   term: number | null,
-  isKnown: boolean,
+  isKnownUpTo: (index: number) => boolean,
 ): unknown {
   const label = foldLabelOf(column, log);
   if (label === null) return nothing;
-  const isCommitted = committedUpTo(log) >= column.to;
-  const isInMemory = log.durableIndex < Math.min(log.last, column.to);
-  return html`<i
-    class="box fold ${wordOf(column) === null ? '' : 'worded'} ${isInMemory ? 'volatile' : ''} ${isCommitted ? 'committed' : ''} ${term === null ? 'termless' : ''}"
-    style="--term: ${term ?? 0}"
-    title=${isCommitted || isKnown ? text.fold(column, log.last, isCommitted) : text.unconfirmedFold(column)}
-    >${label}</i
-  >`;
+  const parts = partsOf(column, log);
+  return parts.map((part, at) => {
+    const isCommitted = committedUpTo(log) >= part.to;
+    const looks = [
+      wordOf(column) === null ? '' : 'worded',
+      log.durableIndex < part.to ? 'volatile' : '',
+      isCommitted ? 'committed' : '',
+      term === null ? 'termless' : '',
+    ];
+    // The last box also stands for the indexes after the end of the log.
+    const range = { ...column, ...part, ...(at === parts.length - 1 && { to: column.to }) };
+    const isKnown = isCommitted || isKnownUpTo(range.to);
+    return html`<i
+      class="box fold ${looks.join(' ')}"
+      style="--term: ${term ?? 0}"
+      title=${isKnown ? text.fold(range, log.last, isCommitted) : text.unconfirmedFold(range)}
+      >${at === 0 ? label : nothing}</i
+    >`;
+  });
 }
 
 function isDrawn({ picture }: RowScene, column: LogColumn, box: Box): boolean {
@@ -327,6 +345,13 @@ export const boxStyles = css`
   .box.internal,
   .box.fold {
     font-weight: 400;
+  }
+  .box.fold + .fold {
+    inline-size: 0.6em;
+  }
+  .box.fold:has(+ .fold) {
+    overflow: visible;
+    letter-spacing: -0.05em;
   }
   .box.worded {
     font-family: var(--font);

@@ -60,7 +60,7 @@ export function rows(scene: StageScene): unknown {
         : nothing
     }
     ${picture.observers && html`<p class="note">${icon('observer')} ${text.observers(picture.observers.count)}</p>`}
-    ${footnotes(scene, cells.signs)}`;
+    ${footnotes(scene, cells)}`;
 }
 
 /** Draws a row for each of these members. `width` and the `room` that remains for the cells are in em. */
@@ -229,6 +229,8 @@ export const rowStyles = css`
     translate: calc(var(--left) * var(--em));
   }
   .place {
+    grid-auto-flow: column;
+    grid-template-columns: minmax(0, 1fr);
     inline-size: calc(var(--width) * var(--em));
     padding: 0.17em;
     text-align: center;
