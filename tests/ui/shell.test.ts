@@ -83,6 +83,15 @@ test.each([
   expectReachable();
 });
 
+test('an export ends at the present, although the visible range extends beyond it', async () => {
+  const controller = new FakeController(readyView());
+  await open('timeline', controller);
+  await page.getByText('Export', { exact: true }).click();
+  await button('Export visible range').click();
+  const span = controller.calls.find(({ name }) => name === 'trace.export')?.args[2] as { to: number };
+  expect(span.to).toBeLessThanOrEqual(Date.now());
+});
+
 test('the news that a trace was saved disappears by itself', async () => {
   await open('timeline');
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true });

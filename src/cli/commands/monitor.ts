@@ -31,11 +31,11 @@ Exit status: 0 the trace shows no violated invariant; 1 it shows one; 2 bad usag
 Missing and damaged events do not change the exit status.`;
 
 const COMMAND = toolCommand('monitor', DESCRIPTION, NOTES)
-  .option(
-    '--log-dir <dir>',
-    `the directory with each node's NAME.trace.jsonl and optional NAME.log; ${HOME.command('client')} and ${HOME.command('sim', '--record DIR')} write such files; traces that the page has exported as jsonl are read too`,
-    'logs',
+  .argument(
+    '[dir]',
+    `the directory with each node's NAME.trace.jsonl and optional NAME.log (default: logs); ${HOME.command('client')} and ${HOME.command('sim', '--record DIR')} write such files; traces that the page has exported as jsonl are read too`,
   )
+  .option('--log-dir <dir>', 'another way to name the directory')
   .option('--output <file>', 'the file for the merged trace (default: standard output)')
   .option('--format <name>', 'one of the formats below (default: text)', oneOf(FORMATS))
   .option('--json', 'print the report as one JSON object; needs --output');
@@ -63,22 +63,27 @@ export async function runMonitor(assets: ToolAssets): Promise<void> {
 }
 
 async function main(assets: ToolAssets): Promise<number> {
-  const { logDir, output = null, format, json = false } = parse(COMMAND).opts();
+  const command = parse(COMMAND);
+  const { logDir, output = null, format, json = false } = command.opts();
+  const [given] = command.processedArgs;
+  if (given !== undefined && logDir !== undefined)
+    throw new UsageError('Name the directory as an argument or with --log-dir, but not both');
+  const directory = given ?? logDir ?? 'logs';
   if (json && output === null) throw new UsageError('--json requires --output');
   // On a terminal, print only the report by default, because thousands of events would bury it.
   const isReportOnly = output === null && format === undefined && process.stdout.isTTY;
-  return monitor({ directory: logDir, output, format: format ?? 'text', json, isReportOnly }, assets);
+  return monitor({ directory, output, format: format ?? 'text', json, isReportOnly }, assets);
 }
 
 async function monitor(options: Options, assets: ToolAssets): Promise<number> {
   const { directory, output, format, isReportOnly } = options;
   if (statSync(directory, { throwIfNoEntry: false })?.isDirectory() !== true)
-    throw new UsageError(`--log-dir: there is no directory ${directory}`);
+    throw new UsageError(`There is no directory ${directory}`);
   const files = findTraceFiles(directory, output);
   for (const line of files.skipped) printError(oneLine(line));
   if (files.traces.length === 0)
     throw new UsageError(
-      `--log-dir: ${directory} has no NAME.trace.jsonl or exported trace; create traces with ${HOME.command('client')}, or export them from the page as jsonl`,
+      `${directory} has no NAME.trace.jsonl or exported trace; create traces with ${HOME.command('client')}, or export them from the page as jsonl`,
     );
   const target = output === null ? null : openOutput(output);
   const write = (text: string): void => {

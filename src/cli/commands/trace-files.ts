@@ -93,7 +93,7 @@ export function findTraceFiles(directory: string, output: string | null): FoundF
   const unrelated = unrelatedExports(traces);
   if (!hasNodeTraces && unrelated.length > 0)
     throw new UsageError(
-      `--log-dir: ${traces[0] ?? ''} has no node in common with ${unrelated.join(', ')}; put each cluster's traces in a separate directory`,
+      `${traces[0] ?? ''} has no node in common with ${unrelated.join(', ')}; put each cluster's traces in a separate directory`,
     );
   for (const file of unrelated)
     skipped.push(`Skipped ${file}: it has no node in common with the NAME.trace.jsonl files.`);

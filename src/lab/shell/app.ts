@@ -449,7 +449,11 @@ export class LabApp extends LitElement {
     const { controller } = this;
     if (controller === null || this.#isExporting) return;
     this.#isExporting = true;
-    const span = { from: deviceTime(shown.from), to: deviceTime(shown.to) };
+    // The nodes' traces are read at different moments, so later events could lack their causes.
+    const span = {
+      from: deviceTime(shown.from),
+      to: deviceTime(Math.max(shown.from, Math.min(shown.to, pageTime()))),
+    };
     this.#actions.tell({ level: 'running', text: text.reading });
     try {
       const trace = await controller.api.trace.export(format, 'cluster', span);

@@ -52,6 +52,15 @@ describe('npm run monitor', () => {
     expect(status).toBe(0);
   });
 
+  it('the directory can be an argument, but cannot be named twice', LIMIT, async () => {
+    writeTraces(events);
+    expect((await runCommand('monitor', [directory])).err).toContain('200 events from 3 nodes');
+    expect(await monitor(directory)).toMatchObject({
+      status: 2,
+      err: expect.stringContaining('not both') as unknown,
+    });
+  });
+
   it('the report uses the singular for a count of one', LIMIT, async () => {
     writeTraces(events.slice(0, 1));
     const { err } = await monitor();
@@ -303,7 +312,7 @@ describe('npm run monitor', () => {
   it.each([
     [['--format', 'pdf'], "'pdf' is invalid. Expected one of text, jsonl, shiviz, html"],
     [['--json'], '--json requires --output'],
-    [['--log-dir', 'no-such-directory'], 'there is no directory'],
+    [['--log-dir', 'no-such-directory'], 'There is no directory'],
   ])('the command rejects %j', LIMIT, async (args, reason) => {
     expect((await monitor(...args)).err).toContain(reason);
   });
