@@ -7,12 +7,15 @@ import type { CheckResult, KeyResult } from './linearizability.ts';
 /** The maximum number of operations in each list of an explanation. */
 const MAX_LINES = 5;
 
+/** Names the call that caused a violation, so that the reader can find it. */
+type Cite = (operation: HistoryOperation) => string;
+
 /** Indented lines that explain each key that is not linearizable. */
-export function explanationOf({ keys }: CheckResult): string[] {
-  return keys.filter(({ verdict }) => verdict !== 'linearizable').flatMap(explain);
+export function explanationOf({ keys }: CheckResult, cite: Cite = citeInFile): string[] {
+  return keys.filter(({ verdict }) => verdict !== 'linearizable').flatMap((key) => explain(key, cite));
 }
 
-function explain({ key, title, verdict, limit, operations, failure }: KeyResult): string[] {
+function explain({ key, title, verdict, limit, operations, failure }: KeyResult, cite: Cite): string[] {
   if (limit !== undefined) return [`  ${title}: ${verdict}, because the search ran out of ${limit}`];
   if (failure === null) return [`  ${title}: ${verdict}`];
   const { error, isFirst, prefix, longest } = failure;
@@ -25,7 +28,7 @@ function explain({ key, title, verdict, limit, operations, failure }: KeyResult)
   const lines = (some: readonly HistoryOperation[]): string[] =>
     some.map((operation) => `    ${operation.process}: ${describe(operation)}`);
   const explained = [
-    `  ${title}: no valid order exists for the first ${plural(countOf(prefix), 'operation')}, once the call at ${placeOf(error)} returns:`,
+    `  ${title}: no valid order exists for the first ${plural(countOf(prefix), 'operation')}, once ${cite(error)} returns:`,
     ...lines([error]),
   ];
   if (!isFirst) explained.push('  an earlier violation may exist: the search for it timed out');
@@ -48,9 +51,9 @@ function countOf(operations: readonly HistoryOperation[]): number {
 }
 
 /**
- * Formats an operation's position in the file. It includes the column, unless that is 1, because events may share a
+ * Cites a call by its position in the file. It includes the column, unless that is 1, because events may share a
  * line.
  */
-function placeOf({ line, column }: HistoryOperation): string {
-  return column === 1 ? `line ${line}` : `line ${line}, column ${column}`;
+function citeInFile({ line, column }: HistoryOperation): string {
+  return column === 1 ? `the call at line ${line}` : `the call at line ${line}, column ${column}`;
 }

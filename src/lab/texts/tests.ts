@@ -76,6 +76,8 @@ export const save = 'Save the history';
 export const history = 'Operations and their order';
 export const restored = 'This test ran before the reload. Run it again to inspect or save its history.';
 export const invitation = 'Tests check that the tabs behave like a single server.';
+export const appLogic =
+  'A linearizable history does not make an app’s logic right: two tabs that get a counter and then put the next number can issue the same ticket. Use cas for that.';
 export const noBrokenGuarantee = 'No violations were found.';
 
 export const sweep = 'Report';

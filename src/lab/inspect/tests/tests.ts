@@ -148,6 +148,7 @@ export class TestsPanel extends LitElement {
         </header>
         ${test === null ? nothing : this.#renderRun(view, test)}
         ${testTable({ test: view.test, shown: test, openTabs, algorithms: algorithmsIn(view), module, open: (run) => this.#open(run), run: (choices) => this.#run(choices) })}
+        <p class="small soft">${text.appLogic}</p>
         <div>
           ${this.#renderOptions()} ${scripts(test, openTabs, view.algorithmFile)}
           ${test === null || test.name === 'simulation' ? nothing : steps(test)}

@@ -169,7 +169,8 @@ function createRaft(deps: OperationDeps, withNode: WithNode): Tabraft['raft'] {
       const problem = checkKey(key, limits.keyBytes);
       if (problem !== null) return { outcome: 'failed', code: 'invalid', reason: problem };
       const consistency = consistencyOf(options, typeError);
-      return record({ f: 'get', algorithm: 'raft', key }, async (): Promise<ReadResult> => {
+      const isLocal = consistency === 'local';
+      return record({ f: 'get', algorithm: 'raft', key, isLocal }, async (): Promise<ReadResult> => {
         const result = await calls.call({ method: 'items', of: [key], consistency }, timeoutMs);
         return result.outcome === 'ok' ? { outcome: 'ok', value: result.items[0]?.value ?? null } : result;
       });
@@ -192,7 +193,8 @@ function createRaft(deps: OperationDeps, withNode: WithNode): Tabraft['raft'] {
       const consistency = consistencyOf(options, typeError);
       const problem = keys === undefined ? null : checkKeys(keys, limits.keyBytes);
       if (problem !== null) throw new TypeError(problem);
-      return record({ f: 'states', algorithm: 'raft', keys: keys ?? null }, (call) =>
+      const isLocal = consistency === 'local';
+      return record({ f: 'states', algorithm: 'raft', keys: keys ?? null, isLocal }, (call) =>
         readStates(call.keys, consistency),
       );
     },

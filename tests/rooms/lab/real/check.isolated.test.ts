@@ -122,8 +122,10 @@ describe('a check', () => {
       await A((api) => api.faults.preset('isolate', 'C'));
       await A((api) => api.raft.put('x', '1'));
       await C(read);
-      const { verdict, explanation } = await A(finish);
+      const { verdict, explanation, history } = await A(finish);
       expect(verdict).toBe('not linearizable');
+      const index = history.findIndex(({ process }) => process === 'C');
+      expect(explanation[0]).toContain(`once the local read at history[${index}] returns`);
       expect(explanation[1]?.trim()).toBe(line);
     }),
   );

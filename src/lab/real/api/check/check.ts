@@ -104,7 +104,16 @@ export function judge(entries: readonly Entry[]): CheckReport {
   refuse(earlierValueIn(result, keys, options));
   const html = renderHtml([{ file: 'History', result, faults: faultsOf(entries, positions) }]);
   const { verdict, operations } = result;
-  return { verdict, operations, explanation: explanationOf(result), history, html };
+  const explanation = explanationOf(result, ({ line }) =>
+    citeCall(entries[positions.lastIndexOf(line - 1)], line - 1),
+  );
+  return { verdict, operations, explanation, history, html };
+}
+
+/** The report has no file, so it cites the call's index in its `history`. */
+function citeCall(entry: Entry | undefined, index: number): string {
+  const isLocal = entry?.kind === 'call' && entry.call.f !== 'write' && entry.call.isLocal === true;
+  return `${isLocal ? 'the local read' : 'the call'} at history[${index}]`;
 }
 
 function refuse(reason: string | null): void {

@@ -9,9 +9,14 @@ import type {
 
 /** A validated call. A `put` or `cas` is a `write` with the instructions that it stands for. */
 export type Call =
-  | { readonly f: 'get'; readonly algorithm: Algorithm; readonly key: string }
+  | { readonly f: 'get'; readonly algorithm: Algorithm; readonly key: string; readonly isLocal?: boolean }
   /** `keys` is null for a read of all keys. */
-  | { readonly f: 'states'; readonly algorithm: 'raft'; readonly keys: readonly string[] | null }
+  | {
+      readonly f: 'states';
+      readonly algorithm: 'raft';
+      readonly keys: readonly string[] | null;
+      readonly isLocal?: boolean;
+    }
   | {
       readonly f: 'write';
       readonly algorithm: Algorithm;
