@@ -704,8 +704,9 @@ describe('actions', () => {
   test('a rule can be edited, and keeps its id', async () => {
     await goTo('faults');
     await page.getByText('Add or edit a rule').click();
-    controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'A', to: 'B', probability: 0.4 }] });
+    controller.change({ rules: [{ id: 'mine', kind: 'drop', from: 'A', to: 'B', probability: 0.07 }] });
     await button('Edit rule mine').click();
+    await expect.element(field('Probability (%)')).toHaveValue(7);
     await field('Kind').selectOptions('hold');
     await field('Probability (%)').fill('70');
     await button('Update rule').click();

@@ -48,6 +48,9 @@ export class PresentView extends LitElement {
   @state() private problem: string | null = null;
   @query('dialog') private readonly dialog!: HTMLDialogElement;
   #written = 0;
+  #situation = '';
+  /** The write whose result is older than the last change of the leader, the nodes or the faults. */
+  #outdated: number | null = null;
 
   static override readonly styles = [
     controls,
@@ -141,7 +144,8 @@ export class PresentView extends LitElement {
     if (view === null) return nothing;
     const scan = text.scan(classroom?.followers ?? 0);
     const screen = lessonScreenOf(view);
-    const told = this.problem ?? (this.isCodeShown ? scan : (screen?.text ?? answerOf(this.latest)));
+    const answer = this.latest?.id === this.#outdated ? null : answerOf(this.latest);
+    const told = this.problem ?? (this.isCodeShown ? scan : (screen?.text ?? answer));
     return html`<dialog
       tabindex="-1"
       aria-label=${text.presentation}
@@ -208,6 +212,10 @@ export class PresentView extends LitElement {
   }
 
   override willUpdate(changed: Map<PropertyKey, unknown>): void {
+    const situation = this.view === null ? '' : situationOf(this.view);
+    if (situation !== this.#situation && this.latest?.result && !changed.has('latest'))
+      this.#outdated = this.latest.id;
+    this.#situation = situation;
     const before = changed.get('classroom') as ClassView | null | undefined;
     if (this.classroom !== null && this.classroom.link !== before?.link && this.code === null)
       void this.#draw(this.classroom.link);
@@ -236,6 +244,11 @@ function heightOf(view: PageView, hasLesson: boolean): number {
 /** The latest screen of the running lesson, or null if no lesson is running. */
 function lessonScreenOf({ lesson }: PageView): Pick<Screen, 'text' | 'shows'> | null {
   return lesson === null || lesson.now.kind === 'over' ? null : (screensOf(lesson).at(-1) ?? { text: '' });
+}
+
+/** Changes when the stage has newer news than a write's result. */
+function situationOf({ status, nodes, rules }: PageView): string {
+  return String([status.leader, nodes.map(({ state }) => state), rules.map(({ id }) => id)]);
 }
 
 /** The status of the last write. Null after `ANSWER_MS`, so that the stage shows its own summary again. */

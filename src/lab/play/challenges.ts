@@ -25,14 +25,18 @@ export class Challenges extends LitElement {
       .part {
         gap: var(--gap-3);
       }
-      .part,
+      .part {
+        display: flex;
+        flex-direction: column;
+      }
+      /* Keeps the verdict in view when a solution's link opens on a phone. */
+      .solved {
+        position: sticky;
+        inset-block-end: 0;
+        background: var(--surface);
+      }
       .node {
         display: grid;
-      }
-      .part {
-        grid-template-columns: minmax(0, 1fr);
-      }
-      .node {
         grid-template-columns: auto minmax(0, 1fr);
         align-items: center;
         gap: var(--gap-1);
@@ -140,7 +144,7 @@ function challengeIn(
           </li>`,
       )}
     </ul>
-    <p class="goal good" role="status">${grade.isSolved ? text.solved : ''}</p>
+    <p class="goal good solved" role="status">${grade.isSolved ? text.solved : ''}</p>
     ${grade.isSolved ? html`<tabraft-share-link .link=${link}></tabraft-share-link>` : nothing}
   </div>`;
 }

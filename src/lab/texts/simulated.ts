@@ -206,7 +206,7 @@ export const rules = {
     rule: 'A leader confirms its leadership before a read',
     without: 'Otherwise a deposed leader could return a stale value.',
     recipe:
-      'Make A the leader. Put a value at A. Pause the run. Isolate A. Pause A. Press Run. Wait for a new leader. Put another value at B. Pause the run. Resume A. Get the value at A. Press Run.',
+      'Make A the leader. Put a value at A. Pause the run. Isolate A. Pause A. Press Run. Wait for a new leader. Put another value at B. Pause the run. Resume A. Get the value at A.',
     source: '(§8)',
   },
 };

@@ -42,7 +42,6 @@ export class Locks extends LitElement {
   override render(): unknown {
     const { rows, notice } = this.locks;
     return html`
-      <h3>${text.locks}</h3>
       <p class="small soft">${text.about}</p>
       <form @submit=${this.#request}>
         <wa-input

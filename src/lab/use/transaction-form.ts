@@ -63,8 +63,7 @@ export class TransactionForm extends LitElement {
 
   override render(): unknown {
     return html`
-      <form @submit=${this.#submit} aria-labelledby="heading">
-        <h3 id="heading">${text.transaction}</h3>
+      <form @submit=${this.#submit} aria-label=${text.transaction}>
         <ol>
           ${repeat(
             this.rows,

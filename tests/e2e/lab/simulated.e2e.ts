@@ -130,8 +130,9 @@ test('a reload preserves a challenge, including the steps taken after opening it
 
   const teacher = await context.newPage();
   const graded = teacher.locator('tabraft-challenges');
+  await teacher.setViewportSize({ width: 390, height: 844 });
   await teacher.goto(link);
-  await expect(teacher.getByText(/^Solved/)).toBeVisible();
+  await expect(teacher.getByText(/^Solved/)).toBeInViewport({ ratio: 0.95 });
   await graded.getByRole('button', { name: 'Crash: C' }).click();
   await expect(graded.getByRole('button', { name: 'Restart: C' })).toBeVisible();
   await teacher.reload();

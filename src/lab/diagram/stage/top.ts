@@ -200,13 +200,18 @@ export const topStyles = css`
       font-size: 1.12em;
     }
     .top {
-      grid-template-columns: minmax(0, 1fr) 5.6em;
+      grid-template-columns: minmax(0, 1fr) minmax(5.6em, auto);
       gap: 0.2em;
     }
     .offers {
       flex-direction: column-reverse;
       align-items: end;
       gap: 0.15em;
+    }
+  }
+  @container (width < 26rem) {
+    .top {
+      grid-template-columns: minmax(0, 1fr) 5.6em;
     }
     .offers .replay {
       padding-inline: 0.3em;

@@ -104,7 +104,8 @@ export class FaultForm extends LitElement {
     this.from = [edited.from ?? []].flat();
     this.to = [edited.to ?? []].flat();
     this.messages = edited.messages ?? [];
-    this.percent = 100 * (edited.probability ?? 1);
+    // Round away the error of the multiplication: 100 * 0.07 is 7.000000000000001.
+    this.percent = Number((100 * (edited.probability ?? 1)).toPrecision(12));
     [this.minMs, this.maxMs] = edited.delayMs ?? suggestedMs(edited.kind);
     this.isOpen = true;
   }

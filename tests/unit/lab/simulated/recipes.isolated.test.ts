@@ -76,7 +76,10 @@ class User {
     await this.#start({ mutant });
     for (const sentence of recipe.slice(0, -1).split('. ')) {
       await this.#wait(this.paceMs);
-      if (this.controller.player.run.violation !== null) return;
+      if (this.controller.player.run.violation !== null) {
+        expect(sentence, 'a step that would leave the violation behind').not.toBe('Press Run');
+        return;
+      }
       const [pattern, perform] = this.#steps.find(([one]) => one.test(sentence)) ?? [];
       if (pattern === undefined || perform === undefined) throw new Error(`Unknown step: ${sentence}`);
       await perform(...(pattern.exec(sentence)?.slice(1) ?? []));
@@ -167,7 +170,7 @@ describe.for(SAFETY_RULES)('the recipe for $mutant', ({ mutant, recipe }) => {
 
   test.for(PACES_MS)('violates nothing with the rule on, at %i ms a step', async (paceMs) => {
     const user = new User(paceMs);
-    await user.follow(recipe, null);
+    await user.follow(`${recipe} Press Run.`, null);
     expect(user.controller.view.simulated).toMatchObject({ isPaused: false, notice: null });
   });
 });
