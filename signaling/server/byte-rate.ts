@@ -16,7 +16,7 @@ export class ByteRate<Key = string> {
   /** The time at which a key's bucket is full again. A key with a full bucket needs no entry. */
   readonly #fullAtMs = new Map<Key, number>();
 
-  constructor(readonly bytesPerSecond: number) {}
+  constructor(private readonly bytesPerSecond: number) {}
 
   /** Counts the bytes. Returns how many milliseconds their sender must wait for them. */
   take(key: Key, bytes: number, nowMs: number): number {

@@ -1,5 +1,4 @@
 import type { JoinRejection } from '../requests/admission.ts';
-import { ByteRate } from './byte-rate.ts';
 import { MAX_CIRCUIT_FRAME_BYTES, writeCircuitFrame } from '../protocol/circuit-frames.ts';
 import type { ClientConnection } from './connection.ts';
 import type { RelayCounts, RelayRate } from './counts.ts';
@@ -10,6 +9,7 @@ import type { SignalingLimits } from '../options/options.ts';
 import { FRAME_COST_BYTES } from './queue-total.ts';
 import type { RelayQueues } from './relay-queues.ts';
 import type { Rooms } from './rooms.ts';
+import { SenderRates } from './sender-rates.ts';
 
 const TOO_LARGE: JoinRejection = {
   code: 'too-large',
@@ -21,7 +21,7 @@ const TOO_LARGE: JoinRejection = {
  * circuit. A sender over a byte rate is read more slowly. A frame that cannot be queued is dropped, and its sender is told.
  */
 export class Relay implements OwnRelay {
-  readonly #rates: Readonly<Record<RelayRate, ByteRate>>;
+  readonly #rates: SenderRates<RelayRate>;
   /** The cost of the frames that Redis has not confirmed yet. */
   #redisBytes = 0;
 
@@ -31,11 +31,11 @@ export class Relay implements OwnRelay {
     private readonly queues: RelayQueues,
     private readonly counts: RelayCounts,
   ) {
-    this.#rates = {
-      room: new ByteRate(limits.relayRoomBytesPerSecond),
-      address: new ByteRate(limits.relayAddressBytesPerSecond),
-      server: new ByteRate(limits.relayServerBytesPerSecond),
-    };
+    this.#rates = new SenderRates({
+      room: limits.relayRoomBytesPerSecond,
+      address: limits.relayAddressBytesPerSecond,
+      server: limits.relayServerBytesPerSecond,
+    });
   }
 
   get redisBytes(): number {
@@ -47,7 +47,7 @@ export class Relay implements OwnRelay {
     if (frame.length > MAX_CIRCUIT_FRAME_BYTES) return TOO_LARGE;
     this.counts.frames += 1;
     this.counts.bytes += frame.length;
-    this.#holdRates(sender, room, frame.length + FRAME_COST_BYTES);
+    this.#holdRates(sender, room, frame.length);
 
     const route = { room, sender: from, to: frame.toString('latin1', 1, 1 + (frame[0] ?? 0)) };
     const { fleet } = this.rooms;
@@ -78,20 +78,16 @@ export class Relay implements OwnRelay {
 
   /** Discards the rate-limit state of idle rooms and addresses. */
   sweep(): void {
-    for (const rate of Object.values(this.#rates)) rate.sweep(performance.now());
+    this.#rates.sweep();
   }
 
-  #holdRates(sender: ClientConnection, room: string, cost: number): void {
-    const nowMs = performance.now();
-    const roomMs = this.#rates.room.take(room, cost, nowMs);
-    const addressMs = this.#rates.address.take(sender.address ?? '', cost, nowMs);
-    const waitMs = Math.max(roomMs, addressMs, this.#rates.server.take('', cost, nowMs));
-    if (waitMs === 0 || !sender.throttle.delay(waitMs, nowMs)) return;
-    const rate = waitMs === roomMs ? 'room' : waitMs === addressMs ? 'address' : 'server';
+  #holdRates(sender: ClientConnection, room: string, bytes: number): void {
+    const rate = this.#rates.charge(sender, bytes, { room, address: sender.address, server: null });
+    if (rate === null) return;
     this.counts.pauses[rate] += 1;
     sender.notify({
       code: `relay-${rate}-rate`,
-      reason: `the relay carries at most ${this.#rates[rate].bytesPerSecond} bytes a second for one ${rate}`,
+      reason: `the relay carries at most ${this.#rates.bytesPerSecond[rate]} bytes a second for one ${rate}`,
     });
   }
 
