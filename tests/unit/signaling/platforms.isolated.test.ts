@@ -12,20 +12,18 @@ import { sendJoin } from '../../support/signaling-site.ts';
 
 const TUTORIAL = 'docs/tutorial.md';
 
-function settingOf(pattern: RegExp, page = TUTORIAL): string {
-  const [, setting] = pattern.exec(readFileSync(page, 'utf8')) ?? [];
-  if (setting === undefined) throw new Error(`${page} has no ${pattern.source}`);
+function settingOf(pattern: RegExp): string {
+  const [, setting] = pattern.exec(readFileSync(TUTORIAL, 'utf8')) ?? [];
+  if (setting === undefined) throw new Error(`${TUTORIAL} has no ${pattern.source}`);
   return setting;
 }
 
 const START_OPTIONS = settingOf(/"start": "tabraft (.+)"/);
-const flagFor = (platform: string): string =>
-  settingOf(new RegExp(`${platform} needs \`(.+?)\``), 'docs/deploying.md');
+const RENDER_FLAG = settingOf(/`npm start -- (.+?)` on Render/);
 
 test.each([
   ['the start command', 'Railway', START_OPTIONS, []],
-  ['the documented flag', 'Railway', flagFor('Railway'), []],
-  ['the documented flag', 'Render', `${START_OPTIONS} ${flagFor('Render')}`, ['10.0.0.9']],
+  ['the documented flag', 'Render', `${START_OPTIONS} ${RENDER_FLAG}`, ['10.0.0.9']],
 ])('%s gives each visitor on %s their own limits', async (_source, _platform, args, innerProxies) => {
   const { trustProxy } = readStartOptions(args.split(' '), {});
   const site = await serveFolder('an app', {}, { trustProxy, limits: { connectionsPerAddress: 1 } });

@@ -1,3 +1,4 @@
+import ts from 'typescript';
 import { describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { codeBlocksOf } from '../../../../scripts/testing/code-blocks.mjs';
@@ -12,6 +13,7 @@ const blocks = await codeBlocksOf('docs/recipes.md');
 const [fields] = blocks.filter(({ heading }) => heading === 'Add, require or remove a field');
 const [bothShapes, migration] = blocks.filter(({ heading }) => heading === 'Migrate data');
 const [saving, restoring] = blocks.filter(({ heading }) => heading === 'Move to another domain');
+const [, retrying] = await codeBlocksOf('docs/actions.md');
 
 /** Opens a member with JSON values, and with the schemas of a code block if one is given. */
 async function openMember(tabs: SimTabs, invitation = '', block?: { code: string }, tab = tabs.openTab()) {
@@ -21,6 +23,32 @@ async function openMember(tabs: SimTabs, invitation = '', block?: { code: string
 }
 
 describe('the manual’s recipes', () => {
+  it(
+    'apply an action once, although a new page retries it',
+    inTabs(async (tabs) => {
+      const block = {
+        code: ts.transpile(retrying?.code ?? '', {
+          target: ts.ScriptTarget.ESNext,
+          verbatimModuleSyntax: true,
+        }),
+      };
+      const stored = new Map<string, string>();
+      const sessionStorage = {
+        getItem: (key: string) => stored.get(key) ?? null,
+        setItem: (key: string, value: string) => stored.set(key, value),
+        // The first page ends before it learns the outcome.
+        removeItem: vi.fn((key: string) => stored.delete(key)).mockImplementationOnce(() => false),
+      };
+      const first = await openMember(tabs);
+      await play(block, { room: first, withActions, sessionStorage }, 'tip(5)');
+      expect(stored.size).toBe(1);
+      const room = await openMember(tabs, first.invitation);
+      await play(block, { room, withActions, sessionStorage }, 'tip(2)');
+      expect((await room.get('total'))?.value).toBe('7');
+      expect(stored.size).toBe(0);
+    }),
+  );
+
   it(
     'show and edit old values after a field was added, required and removed',
     inTabs(async (tabs) => {
