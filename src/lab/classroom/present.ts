@@ -263,9 +263,3 @@ function answerOf(latest: OperationRecord | null): string | null {
 function leadOf({ status }: PageView): string {
   return status.leader === null ? text.noLeader : text.leads(status.leader);
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-present': PresentView;
-  }
-}

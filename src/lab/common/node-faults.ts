@@ -80,9 +80,3 @@ function nodeButtons(
       >`,
   );
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-node-faults': NodeFaults;
-  }
-}

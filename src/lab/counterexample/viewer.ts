@@ -312,9 +312,3 @@ export class CounterexampleViewer extends LitElement {
     this.#player.perform((show) => show.goTo(step));
   }
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-counterexample': CounterexampleViewer;
-  }
-}

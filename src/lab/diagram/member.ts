@@ -195,9 +195,3 @@ function wayOf(channel: NonNullable<PeerStatus['channel']>, path: PeerStatus['pa
   if (path === null || path === 'local') return text.channels[channel];
   return path === 'server' ? text.paths.server : `${text.paths[path]}, ${text.channels[channel]}`;
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-member': MemberCard;
-  }
-}

@@ -60,12 +60,6 @@ function fact(label: string, value: string): unknown {
   </div>`;
 }
 
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-facts': Facts;
-  }
-}
-
 /** The controls for this tab's node. */
 @customElement('tabraft-node-actions')
 export class NodeActions extends LitElement {
@@ -133,12 +127,6 @@ export class NodeActions extends LitElement {
 
   #ask(action: Action): void {
     this.dispatchEvent(new ActionEvent(action));
-  }
-}
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-node-actions': NodeActions;
   }
 }
 
@@ -220,10 +208,4 @@ export class Members extends LitElement {
 
 function strangerRow(peer: PeerStatus, isFull: boolean): unknown {
   return html`<li class="stranger small soft">${text.stranger(peer.state, isFull)}</li>`;
-}
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-members': Members;
-  }
 }

@@ -231,9 +231,3 @@ function nextAfter(events: readonly TraceEvent[], at: number): number | null {
 function lastBefore(events: readonly TraceEvent[], at: number): number | null {
   return events[firstAt(events, ({ time }) => time, at) - 1]?.time ?? null;
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-playback-bar': PlaybackBar;
-  }
-}

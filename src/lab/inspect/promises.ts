@@ -160,9 +160,3 @@ function eventButton(event: EventReference): unknown {
 function placeOf({ name, node, seq, time }: EventReference): string {
   return text.event(timeOfDay(time), name ?? node, `${runOf(seq)}:${countOf(seq)}`);
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-promises': Promises;
-  }
-}

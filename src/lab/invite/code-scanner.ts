@@ -139,7 +139,4 @@ declare global {
   interface HTMLElementEventMap {
     'tabraft-scanned': ScannedEvent;
   }
-  interface HTMLElementTagNameMap {
-    'tabraft-code-scanner': CodeScanner;
-  }
 }

@@ -245,10 +245,4 @@ export class ClassPanel extends LitElement {
   }
 }
 
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-class-panel': ClassPanel;
-  }
-}
-
 /** The Invite view, loaded on demand. */

@@ -106,12 +106,6 @@ function selectAll({ target }: Event): void {
   if (target instanceof HTMLTextAreaElement) target.select();
 }
 
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-shown-code': CodeDisplay;
-  }
-}
-
 /** A code on the screen. An offer is shown as a link, so that a phone's camera opens the page with it. */
 interface Shown {
   readonly kind: 'offer' | 'answer';
@@ -396,10 +390,4 @@ export class PairingDialog extends LitElement {
 
 function timeOf({ endsAtMs }: ShownCode): string {
   return new Date(endsAtMs).toLocaleTimeString([], { hour: '2-digit', minute: '2-digit' });
-}
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-pairing-dialog': PairingDialog;
-  }
 }

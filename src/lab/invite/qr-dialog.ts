@@ -102,9 +102,3 @@ export class QrDialog extends LitElement {
 }
 
 const HERE_ONLY = html`<p class="doubt small">${icon('warning')} ${text.qrIsHereOnly}</p>`;
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-qr-dialog': QrDialog;
-  }
-}

@@ -400,9 +400,6 @@ function placeOf(lesson: LessonView | null): string {
 }
 
 declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-lesson': Lesson;
-  }
   interface HTMLElementEventMap {
     'tabraft-close-lesson': CloseLessonEvent;
     'tabraft-show-again': ShowAgainEvent;

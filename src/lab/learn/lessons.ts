@@ -274,10 +274,4 @@ export class Lessons extends LitElement {
   }
 }
 
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-lessons': Lessons;
-  }
-}
-
 /** The Learn view, loaded after the first paint. */

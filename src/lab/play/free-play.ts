@@ -94,12 +94,6 @@ function recipeOf({ kind, mutant }: Setup): unknown {
   </p>`;
 }
 
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-rule-switches': RuleSwitches;
-  }
-}
-
 const MAX_SEED = 1_000_000;
 const SIZES = Array.from({ length: NODES.most - NODES.least + 1 }, (_, at) => NODES.least + at);
 const LOADS = ['none', 'raft', 'abd'] as const;

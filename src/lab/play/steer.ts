@@ -90,9 +90,3 @@ export class ShareLink extends LitElement {
     </div>`;
   }
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-share-link': ShareLink;
-  }
-}

@@ -109,9 +109,3 @@ function nextButtons(isOver: boolean): unknown {
   );
   return html`<span class="small soft" aria-hidden="true">${text.next}</span> ${buttons}`;
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-time-bar': TimeBar;
-  }
-}

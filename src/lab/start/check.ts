@@ -267,9 +267,3 @@ function verdictView(verdict: EvidenceVerdict, view: PageView): unknown {
   return html`<strong class=${VERDICT_TONES[end]}>${text.ends[end]}</strong>
     ${error === null ? passed : sentence(capitalized(error))}`;
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-check': Check;
-  }
-}

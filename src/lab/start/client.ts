@@ -175,9 +175,3 @@ function resultView({ outcome, durationMs }: NonNullable<OperationRecord['result
     ><strong>${word}</strong> · ${formatMs(durationMs)}</span
   >`;
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-client': ClientPanel;
-  }
-}

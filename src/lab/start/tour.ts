@@ -175,9 +175,3 @@ function numberOf(step: TourStep, isCurrent: boolean): unknown {
     >${STEPS.indexOf(step) + 1}</span
   >`;
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-tour': Tour;
-  }
-}

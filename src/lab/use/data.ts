@@ -83,12 +83,6 @@ function recordRow(record: OperationRecord): unknown {
   </li>`;
 }
 
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-operation-history': OperationHistory;
-  }
-}
-
 /** Shows whether the browser may evict this tab's replica, and lets the user request persistent storage. */
 @customElement('tabraft-keeping')
 export class PersistenceNotice extends LitElement {
@@ -145,12 +139,6 @@ export class PersistenceNotice extends LitElement {
         >${state === 'refused' ? text.askAgain : text.ask}</wa-button
       >
     </div>`;
-  }
-}
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-keeping': PersistenceNotice;
   }
 }
 

@@ -99,12 +99,6 @@ class ValueField extends LitElement {
   };
 }
 
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-value-field': ValueField;
-  }
-}
-
 type Kind = 'get' | 'put' | 'put-cut-off' | 'put-ephemeral' | 'cas' | 'delete';
 
 /** A form for single-key operations. Incoming data never overwrites the user's input. */

@@ -104,9 +104,3 @@ function describe({ token, isAsked, isShared, held, waiting }: LockRow): string 
   const queue = [...(own ? [text.waitsHere] : []), ...(others > 0 ? [text.waiting(others)] : [])];
   return [holder, ...queue].join(' · ');
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-locks': Locks;
-  }
-}

@@ -175,9 +175,3 @@ function emptyRow(id: number, op: Row['op']): Row {
 function valueOf(event: Event): string {
   return (event.currentTarget as HTMLSelectElement | WaInput).value ?? '';
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-transaction-form': TransactionForm;
-  }
-}

@@ -176,9 +176,3 @@ function fateText(view: Picture, message: Flight, { hasArrived, exchange }: Mess
   const arrived = exchange === null ? text.arrived : text.unanswered;
   return `${decided ?? (hasArrived ? arrived : '')} ${way}`;
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-message-panel': MessagePanel;
-  }
-}

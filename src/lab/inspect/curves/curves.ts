@@ -208,9 +208,3 @@ function valuesOf({ lines, unit }: Curve, data: CurveData, place: number): strin
   });
   return values.length === 0 ? null : values.join(', ');
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-curves': Curves;
-  }
-}

@@ -118,9 +118,3 @@ export class ActiveFaults extends LitElement {
     for (const command of commands) this.dispatchEvent(new ActionEvent(command));
   }
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-active-faults': ActiveFaults;
-  }
-}

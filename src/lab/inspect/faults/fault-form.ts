@@ -264,9 +264,3 @@ function one(names: string[]): string | string[] {
 function valueOf(event: Event): string {
   return (event.currentTarget as HTMLSelectElement | WaInput).value ?? '';
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-fault-form': FaultForm;
-  }
-}

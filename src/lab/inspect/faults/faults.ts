@@ -105,12 +105,6 @@ function amountIn(event: Event): number {
   return (event.currentTarget as HTMLInputElement).valueAsNumber;
 }
 
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-fault-slider': FaultSlider;
-  }
-}
-
 const FOLDED_PRESETS = PRESETS.filter(({ name }) => name === 'majorities-ring' || name === 'swizzle');
 const MAIN_PRESETS = PRESETS.filter((preset) => !FOLDED_PRESETS.includes(preset));
 
@@ -281,10 +275,4 @@ function messageTypesIn({ algorithmFile, live }: PageView): string[] {
     ...[...handled].flatMap((type) => [`custom:${type}`, `custom:${type}Response`]),
     ...builtIn,
   ];
-}
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-faults': FaultsPanel;
-  }
 }

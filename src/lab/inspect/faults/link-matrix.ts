@@ -198,9 +198,3 @@ export class LinkMatrix extends LitElement {
     this.renderRoot.querySelector<HTMLElement>(`[data-place='${place.join()}']`)?.focus();
   };
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-link-matrix': LinkMatrix;
-  }
-}

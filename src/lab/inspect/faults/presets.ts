@@ -219,9 +219,3 @@ export class Presets extends LitElement {
       for (const { id } of offer.rules) this.dispatchEvent(new ActionEvent({ kind: 'clear-rule', id }));
   }
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-presets': Presets;
-  }
-}

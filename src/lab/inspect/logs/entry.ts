@@ -62,9 +62,3 @@ export class EventEntry extends LitElement {
     this.entry = entry ?? null;
   }
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-event-entry': EventEntry;
-  }
-}

@@ -184,9 +184,3 @@ function memberText(scene: RowScene, figure: Figure, index: number | null): unkn
   return html`<b>${figure.name}: ${role}.</b> ${entry}
     <span class="soft number">${log === undefined ? text.unknown : indexesText(scene, figure, log)}</span>`;
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-logs': Logs;
-  }
-}

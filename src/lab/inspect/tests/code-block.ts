@@ -64,9 +64,3 @@ export class CodeBlock extends LitElement {
     }
   };
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-code-block': CodeBlock;
-  }
-}

@@ -245,12 +245,6 @@ function barOf(target: EventTarget | null): SVGElement | null {
   return target instanceof Element ? target.closest<SVGElement>('.bar') : null;
 }
 
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-history-picture': HistoryPicture;
-  }
-}
-
 interface FoundOperation {
   readonly key: string;
   readonly operation: HistoryOperation;

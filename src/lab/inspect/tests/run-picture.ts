@@ -281,9 +281,3 @@ function lane({ member, slices }: ChartLane): unknown {
     )}
   </div>`;
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-run-picture': RunPicture;
-  }
-}

@@ -139,9 +139,3 @@ function figuresTable(figures: readonly TestFigure[]): unknown {
     </table>
   </div>`;
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-test-result': TestResultCard;
-  }
-}

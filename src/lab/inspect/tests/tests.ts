@@ -295,9 +295,3 @@ function steps(test: TestView): unknown {
     </ol>
   </details>`;
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-tests': TestsPanel;
-  }
-}

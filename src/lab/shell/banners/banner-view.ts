@@ -115,9 +115,3 @@ export class StatusMark extends LitElement {
     `;
   }
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-status-mark': StatusMark;
-  }
-}

@@ -54,12 +54,6 @@ export class LiveAnnouncer extends LitElement {
   }
 }
 
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-announcer': LiveAnnouncer;
-  }
-}
-
 /** Shows the node's name in the browser's tab strip: in the title and as the icon. */
 export function showInTabStrip(view: PageView, showsModule: boolean): void {
   const title = documentTitle(view, showsModule);

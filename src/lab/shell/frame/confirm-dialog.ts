@@ -61,9 +61,3 @@ export class ConfirmDialog extends LitElement {
     if (this.dialog) this.dialog.returnValue = '';
   };
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-confirm-dialog': ConfirmDialog;
-  }
-}

@@ -79,9 +79,3 @@ function hasAddressDetails(): boolean {
 function adviceFor(): string {
   return hasAddressDetails() ? text.correctLink : text.correct;
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-fatal-error': FatalError;
-  }
-}

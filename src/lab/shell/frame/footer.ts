@@ -70,9 +70,3 @@ function lossCounters(status: PageView['status']): unknown {
       > `,
   );
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-footer': Footer;
-  }
-}

@@ -70,9 +70,3 @@ export class ReportBar extends LitElement {
     </wa-callout>`;
   }
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-report-bar': ReportBar;
-  }
-}

@@ -124,9 +124,3 @@ export class ThemeSwitch extends LitElement {
     chooseTheme(theme);
   }
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-theme-switch': ThemeSwitch;
-  }
-}

@@ -68,9 +68,3 @@ export class SectionNav extends LitElement {
     </nav>`;
   }
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-section-nav': SectionNav;
-  }
-}
