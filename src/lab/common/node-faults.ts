@@ -1,36 +1,13 @@
 import { LitElement, html } from 'lit';
 import { customElement, property, state } from 'lit/decorators.js';
 import type { NodeAction } from '../model/api.ts';
-import { ActionEvent, type Action } from './action.ts';
 import { controls } from './look/controls.ts';
-import { label } from './look/label.ts';
-import type { ShownNodeState, PageView } from '../model/view.ts';
-import * as actions from '../texts/actions.ts';
+import { offerButton } from './offer-button.ts';
+import { NODE_ACTION_LABELS, nodeOffer } from './offers.ts';
+import type { PageView } from '../model/view.ts';
 import * as text from '../texts/common.ts';
 
-export const NODE_ACTION_LABELS: Record<NodeAction, string> = {
-  pause: actions.pause,
-  resume: actions.resume,
-  crash: actions.crash,
-  restart: actions.restart,
-  campaign: actions.forceElection,
-  wipe: actions.wipe,
-};
-
 const ACTIONS = Object.keys(NODE_ACTION_LABELS) as NodeAction[];
-
-/** The actions that make sense for a node in each state. */
-const POSSIBLE: Record<ShownNodeState, readonly NodeAction[]> = {
-  running: ['pause', 'crash', 'restart', 'campaign', 'wipe'],
-  paused: ['resume', 'crash', 'restart', 'wipe'],
-  stopped: ['restart'],
-  asleep: [],
-  gone: [],
-};
-
-export function isPossible(action: NodeAction, now: ShownNodeState): boolean {
-  return POSSIBLE[now].includes(action);
-}
 
 /** Controls for injecting faults into any tab's node. */
 @customElement('tabraft-node-faults')
@@ -58,25 +35,11 @@ export class NodeFaults extends LitElement {
               </option>`,
           )}
         </select>
-        ${nodeButtons(node, (action) => this.dispatchEvent(new ActionEvent(action)))}
+        ${ACTIONS.map((kind) => {
+          const offer = nodeOffer(kind, node.name, node.state);
+          return offerButton(this, offer, text.actOn(offer.label, node.name));
+        })}
       </div>
     `;
   }
-}
-
-function nodeButtons(
-  { name, state: now }: PageView['nodes'][number],
-  ask: (action: Action) => void,
-): unknown {
-  return ACTIONS.map(
-    (kind) =>
-      html`<wa-button
-        variant=${kind === 'wipe' ? 'danger' : 'neutral'}
-        appearance="outlined"
-        size="s"
-        ?disabled=${!isPossible(kind, now)}
-        @click=${() => ask({ kind, name })}
-        >${label(NODE_ACTION_LABELS[kind], text.actOn(NODE_ACTION_LABELS[kind], name))}</wa-button
-      >`,
-  );
 }

@@ -1,14 +1,13 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import type { MemberStatus, PeerStatus } from '../model/api.ts';
-import { ActionEvent, type Action } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import { formatMs } from '../texts/format.ts';
 import { icon } from '../common/look/icons.ts';
-import { label } from '../common/look/label.ts';
+import { offerButton } from '../common/offer-button.ts';
+import { isolationOffer, promotionOffer, removalOffer } from '../common/offers.ts';
 import { hueOf } from '../common/names.ts';
 import type { ShownNodeState, PageView } from '../model/view.ts';
-import * as actions from '../texts/actions.ts';
 import * as text from '../texts/diagram.ts';
 import { roles } from '../texts/model.ts';
 
@@ -124,45 +123,16 @@ export class MemberCard extends LitElement {
     return html`<span class="mark">${icon(kind === 'voter' ? 'follower' : 'learner')}${word}</span>`;
   }
 
-  /** The leader keeps a disabled "Make leader" button, so that an election does not shift the other buttons. */
-  #actions({ name, kind }: MemberStatus): unknown {
+  #actions(member: MemberStatus): unknown {
+    const { name, kind } = member;
+    const { isIsolated } = this;
+    const promotion = kind === 'learner' ? text.makeVoter(name) : text.makeLeader(name);
+    const isolation = isIsolated ? text.heal(name) : text.isolate(name);
     return html`<div class="row actions">
-      ${
-        kind === 'learner'
-          ? html`<wa-button
-              appearance="outlined"
-              size="s"
-              @click=${() => this.#ask({ kind: 'promote', name })}
-              >${label(actions.makeVoter, text.makeVoter(name))}</wa-button
-            >`
-          : html`<wa-button
-              appearance="outlined"
-              size="s"
-              ?disabled=${this.isLeader}
-              @click=${() => this.#ask({ kind: 'lead', name })}
-              >${label(actions.makeLeader, text.makeLeader(name))}</wa-button
-            >`
-      }
-      <wa-button
-        class="toggle"
-        appearance="outlined"
-        size="s"
-        @click=${() => this.#ask({ kind: this.isIsolated ? 'heal' : 'isolate', name })}
-        >${this.isIsolated ? label(actions.heal, text.heal(name)) : label(actions.isolate, text.isolate(name))}</wa-button
-      >
-      <wa-button
-        variant="danger"
-        appearance="outlined"
-        size="s"
-        ?disabled=${this.isOnly}
-        @click=${() => this.#ask({ kind: 'remove', name })}
-        >${label(actions.remove, text.remove(name))}</wa-button
-      >
+      ${offerButton(this, promotionOffer(member, this.isLeader), promotion)}
+      ${offerButton(this, isolationOffer(name, isIsolated), isolation, 'toggle')}
+      ${offerButton(this, removalOffer(name, this.isOnly), text.remove(name))}
     </div>`;
-  }
-
-  #ask(action: Action): void {
-    this.dispatchEvent(new ActionEvent(action));
   }
 }
 

@@ -12,7 +12,8 @@ import type { DrawnLink } from '../../layout/links.ts';
 import { positionOf, type Size } from '../../layout/places.ts';
 import { alongLink, freeSpot, partitionOf, type Area, type Partition } from '../../layout/free-spot.ts';
 import { faultOf } from '../../findings/link-faults.ts';
-import { remedyAreas, buttonOf, menuOf, type Offer } from './menu.ts';
+import { remedyAreas, buttonOf, menuOf } from './menu.ts';
+import type { Offer } from '../../../common/offers.ts';
 import type { StageScene } from '../scene.ts';
 import {
   linkText,

@@ -1,6 +1,6 @@
 import { html, nothing, css } from 'lit';
 import { isBuiltIn } from '../../../../harness/cluster/algorithms.ts';
-import { isolationRules, type Action } from '../../../common/action.ts';
+import { isolationRules } from '../../../common/action.ts';
 import { label } from '../../../common/look/label.ts';
 import { positionOf, type Figure } from '../../layout/places.ts';
 import type { Chosen } from '../choice.ts';
@@ -9,22 +9,16 @@ import type { StageScene } from '../scene.ts';
 import { actOnMember } from '../../../texts/stage.ts';
 import * as text from '../../../texts/stage.ts';
 import type { NodeAction } from '../../../model/api.ts';
-import { NODE_ACTION_LABELS, isPossible } from '../../../common/node-faults.ts';
-import * as actions from '../../../texts/actions.ts';
+import {
+  isolationOffer,
+  nodeOffer,
+  promotionOffer,
+  removalOffer,
+  type Offer,
+} from '../../../common/offers.ts';
 import { isHeldByLesson } from '../../../model/script-rules.ts';
 import { stateOf, type Picture } from '../../../model/view.ts';
 import { openTab } from '../../../texts/diagram.ts';
-
-/** A button that acts on a member or link. */
-export interface Offer {
-  readonly label: string;
-  /** The screen reader text, if the label does not name the target. */
-  readonly spoken?: string;
-  readonly actions: readonly Action[];
-  readonly isDisabled?: boolean;
-  /** Whether the action destroys data or removes a member. */
-  readonly isDangerous?: boolean;
-}
 
 export interface Menu {
   readonly about: Chosen;
@@ -201,40 +195,22 @@ export function remedyAreas(scene: StageScene): Map<string, Area> {
   return areas;
 }
 
-function offersOf(
-  view: Picture,
-  { name, kind }: Figure,
-  isOfRaft: boolean,
-): { first: Offer[]; more: Offer[] } {
+function offersOf(view: Picture, figure: Figure, isOfRaft: boolean): { first: Offer[]; more: Offer[] } {
+  const { name, kind } = figure;
   const state = stateOf(view.nodes, name);
-  const onNode = (action: NodeAction): Offer => ({
-    ...nodeOffer(action, name),
-    isDisabled: !isPossible(action, state),
-  });
-  const promote: Offer = { label: actions.makeVoter, actions: [{ kind: 'promote', name }] };
-  const lead: Offer = {
-    label: actions.makeLeader,
-    actions: [{ kind: 'lead', name }],
-    isDisabled: name === view.status.leader,
-  };
-  const isolate: Offer = { label: actions.isolate, actions: [{ kind: 'isolate', name }] };
+  const onNode = (action: NodeAction): Offer => nodeOffer(action, name, state);
   return {
     first: [
       onNode(state === 'stopped' ? 'restart' : 'crash'),
-      healOffer(view, name) ?? isolate,
+      isolationOffer(name, isIsolated(view, name)),
       onNode(state === 'paused' ? 'resume' : 'pause'),
     ],
     more: [
-      ...(kind === 'learner' ? [promote] : isOfRaft ? [lead] : []),
+      ...(kind === 'learner' || isOfRaft ? [promotionOffer(figure, name === view.status.leader)] : []),
       ...(isOfRaft ? [onNode('campaign')] : []),
       ...(state === 'stopped' ? [] : [onNode('restart')]),
-      { ...onNode('wipe'), isDangerous: true },
-      {
-        label: actions.remove,
-        actions: [{ kind: 'remove', name }],
-        isDisabled: view.status.members.length === 1,
-        isDangerous: true,
-      },
+      onNode('wipe'),
+      removalOffer(name, view.status.members.length === 1),
     ],
   };
 }
@@ -243,20 +219,14 @@ function offersOf(
 function remedyOf({ host, picture, isPast }: StageScene, { name, state, place }: Figure): Offer | null {
   if (host.isFixed || isPast || place.card === 'dot') return null;
   if (isHeldByLesson(picture) || host.sentence !== '') return null;
-  if (state === 'stopped') return nodeOffer('restart', name);
-  if (state === 'paused') return nodeOffer('resume', name);
+  if (state === 'stopped') return nodeOffer('restart', name, state);
+  if (state === 'paused') return nodeOffer('resume', name, state);
   // Offer to open a tab, because a new tab resumes one of the members stored in this browser.
   if (state === 'gone' && host.self !== null)
     return { label: openTab, spoken: openTab, actions: [{ kind: 'open-tab' }] };
-  return healOffer(picture, name);
+  return isIsolated(picture, name) ? isolationOffer(name, true) : null;
 }
 
-function nodeOffer(kind: NodeAction, name: string): Offer {
-  return { label: NODE_ACTION_LABELS[kind], actions: [{ kind, name }] };
-}
-
-/** Returns the member's Heal button, or null if the member is not isolated. */
-function healOffer({ rules }: Picture, name: string): Offer | null {
-  if (isolationRules(rules, name).length === 0) return null;
-  return { label: actions.heal, actions: [{ kind: 'heal', name }] };
+function isIsolated({ rules }: Picture, name: string): boolean {
+  return isolationRules(rules, name).length > 0;
 }
