@@ -122,6 +122,12 @@ const BUNDLES = [
     'A translation copies the texts. A move or a change of the code must not break that copy.',
   ),
   never(
+    'texts-are-below-the-views',
+    { path: TEXTS },
+    { path: '^src/lab/(common|diagram|inspect)/' },
+    'The views import the texts, so the types that the texts need are in the model.',
+  ),
+  never(
     'protocol-is-for-both-ends',
     { path: PROTOCOL },
     { path: '^(src|signaling)/', pathNot: PROTOCOL },

@@ -1,26 +1,10 @@
 import type { Instruction } from '../../core/kv/instruction.ts';
 import { isChange, isKnownOp } from '../../core/kv/ops.ts';
 import type { LogEntryView } from '../model/api.ts';
-import { LESSON_KEY, type ScriptRun } from '../../shared/base/script-keys.ts';
+import { LESSON_KEY } from '../../shared/base/script-keys.ts';
 import type { KnownEntry } from '../node/contract.ts';
+import type { EntryLabel } from '../model/findings.ts';
 import * as text from '../texts/common.ts';
-
-/**
- * The label of a log entry. `kind` says where the entry came from:
- *
- * - `write`: a client asked for it.
- * - `scripted`: a test wrote it, or a lesson wrote it during cleanup.
- * - `internal`: the cluster wrote it for itself, such as a no-op or a configuration.
- * - `unknown`: this page does not know its content.
- */
-export interface EntryLabel {
-  readonly kind: 'write' | 'scripted' | 'internal' | 'unknown';
-  readonly text: string;
-  /** The run of consecutive scripted entries that ends with this entry. */
-  readonly run?: ScriptRun;
-  /** A member has applied the entry, and none of its keys changed. */
-  readonly changedNothing?: true;
-}
 
 /**
  * Returns the label of the entry at `index`. `term` is null if it is unknown. `own` lists the entries of the log being

@@ -1,7 +1,8 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
 import type { TestRunOptions } from '../model/api.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import { isAsked, type Action, type PageCommand } from '../common/action.ts';
+import type { Action } from '../common/action.ts';
+import { isAsked, type PageCommand } from '../model/commands.ts';
 import type { ClassHost } from '../classroom/class-host.ts';
 import { NEWS_MS } from '../model/news.ts';
 import type { PageController } from '../model/page-controller.ts';

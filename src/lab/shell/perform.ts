@@ -1,4 +1,5 @@
-import { isolationRules, type PageCommand } from '../common/action.ts';
+import { isolationRules } from '../common/action.ts';
+import type { PageCommand } from '../model/commands.ts';
 import { saveText } from '../common/save.ts';
 import * as text from '../texts/common.ts';
 import type { PageController } from '../model/page-controller.ts';

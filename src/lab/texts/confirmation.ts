@@ -1,4 +1,4 @@
-import type { Asked, PageCommand } from '../common/action.ts';
+import type { Asked, PageCommand } from '../model/commands.ts';
 
 export interface Confirmation {
   title: string;

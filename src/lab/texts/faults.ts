@@ -1,7 +1,7 @@
 import { html, type TemplateResult } from 'lit';
 import type { FaultKind, LinkCounters } from '../model/api.ts';
 import { formatCount, plural } from './format.ts';
-import type { FaultEffect, FaultPart } from '../inspect/findings.ts';
+import type { FaultEffect, FaultPart } from '../model/findings.ts';
 import * as actions from './actions.ts';
 
 // Active faults

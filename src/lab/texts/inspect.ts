@@ -1,7 +1,7 @@
 // The curves, the logs and the promises.
 
 import { formatMs, plural, formatCount } from './format.ts';
-import type { Latency, Comparison } from '../inspect/findings.ts';
+import type { Latency, Comparison } from '../model/findings.ts';
 
 // Curves
 

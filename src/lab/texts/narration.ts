@@ -1,9 +1,8 @@
 // What the stage says about the cluster and its messages, and the controls for playing them back.
 
 import type { MessageType } from '../../core/message.ts';
-import type { Decision, Exchange } from '../diagram/findings/exchange.ts';
+import type { Decision, Exchange, Damage, Lead, Outlook, SilentMajority } from '../model/findings.ts';
 import type { Algorithm } from '../model/api.ts';
-import type { Damage, Lead, Outlook, SilentMajority } from '../diagram/findings/summary.ts';
 
 // Playback bar
 

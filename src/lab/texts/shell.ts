@@ -1,7 +1,7 @@
 // The frame of the page. The first paint loads this file, so the banners have their own.
 
 import { plural, capitalized } from './format.ts';
-import type { PageCommand } from '../common/action.ts';
+import type { PageCommand } from '../model/commands.ts';
 import { roles } from './model.ts';
 import type { PageView } from '../model/view.ts';
 

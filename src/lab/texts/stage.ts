@@ -5,8 +5,7 @@ import type { FaultRule } from '../model/api.ts';
 import type { LinkFaultState } from '../../instruments/proxy/rules.ts';
 import type { Phases, Tagged, Campaign, LogSummary, ProgressView, NodeDetail } from '../node/contract.ts';
 import { plural, formatCount } from './format.ts';
-import type { Box } from '../diagram/findings/columns.ts';
-import type { LinkFault } from '../diagram/findings/link-faults.ts';
+import type { Box, LinkFault } from '../model/findings.ts';
 import type { ScriptKind } from '../../shared/base/script-keys.ts';
 
 // Legend

@@ -1,5 +1,5 @@
 import { formatCount, plural } from './format.ts';
-import type { SpanSummary, Landmark } from '../inspect/findings.ts';
+import type { SpanSummary, Landmark } from '../model/findings.ts';
 
 export { timeline } from './views.ts';
 

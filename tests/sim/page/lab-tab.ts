@@ -1,6 +1,6 @@
 import json from '../../../config.json' with { type: 'json' };
 import { applyUrlOverrides, parseConfig, type PageConfig } from '../../../src/shared/config/schema.ts';
-import type { PageCommand } from '../../../src/lab/common/action.ts';
+import type { PageCommand } from '../../../src/lab/model/commands.ts';
 import type { PageOperation, PageOutcome } from '../../../src/lab/model/operation.ts';
 import { LabController } from '../../../src/lab/real/controller.ts';
 import type { LabNodeApi, LabStatus } from '../../../src/lab/node/contract.ts';

@@ -1,6 +1,7 @@
-import type { EntryLabel, LabelOf } from '../../common/entry-label.ts';
+import type { LabelOf } from '../../common/entry-label.ts';
+import type { EntryLabel, Box } from '../../model/findings.ts';
 import { scriptOf, type ScriptKind } from '../../../shared/base/script-keys.ts';
-import { cellAt, type Cell } from '../../model/cells.ts';
+import { cellAt } from '../../model/cells.ts';
 import { committedUpTo } from '../../model/seen-commits.ts';
 import type { LogSummary, Copy, KnownEntry } from '../../node/contract.ts';
 import type { LiveNodesView } from '../../model/view.ts';
@@ -17,13 +18,6 @@ const LEAST_WIDTH = { entry: 3.9, fold: 3.3, script: 7 };
 const WIDEST = { share: 0.45, least: 8.4 };
 /** Limits the backward scan, because the page does not know the contents of older entries. */
 const MAX_SCANNED = 256;
-
-/** One cell of a log: an entry, or an empty slot. */
-export interface Box extends Cell {
-  readonly label: EntryLabel;
-  /** The entry is committed in this log, and applying it changes nothing. */
-  readonly changedNothing: boolean;
-}
 
 /** `left` and `width` are in em. */
 interface Span {

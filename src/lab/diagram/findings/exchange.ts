@@ -5,6 +5,7 @@ import { momentAt } from '../../playback/moment-at.ts';
 import type { Moments } from '../../playback/moments.ts';
 import type { LiveNode } from '../../model/view.ts';
 import type { Flight } from '../../playback/flights.ts';
+import type { Decision, Exchange } from '../../model/findings.ts';
 
 type Received = TraceEvent & { kind: 'receive' };
 type Answer = TraceEvent & { kind: 'send' | 'refused' };
@@ -18,23 +19,6 @@ const RESPONSES: Readonly<Partial<Record<MessageType, readonly MessageType[]>>> 
 };
 /** How many recent requests to search for the one that a response answers. */
 const MAX_OPEN_REQUESTS = 20;
-
-/** The receiver's decision on a request, and the reason. The decision is read from the actual response. */
-export type Decision =
-  | { readonly kind: 'refused'; readonly reason: string }
-  | { readonly kind: 'older-term'; readonly term: number }
-  /** `isByRules` is true if Raft's rules allow the vote. It can be false when a safety rule is disabled. */
-  | { readonly kind: 'granted'; readonly isByRules: boolean }
-  | { readonly kind: 'voted'; readonly votedFor: string }
-  | { readonly kind: 'newer-log'; readonly lastIndex: number; readonly lastTerm: number }
-  | { readonly kind: 'stored'; readonly matchIndex: number }
-  | { readonly kind: 'has-leader' | 'denied' | 'no-match' | 'follows' };
-
-/** A request that has arrived. `decision` is null while its receiver has not answered. */
-export interface Exchange {
-  readonly request: Received;
-  readonly decision: Decision | null;
-}
 
 /** What the trace records about one message. */
 export interface MessageFate {

@@ -1,14 +1,7 @@
 import type { FaultRule } from '../../model/api.ts';
 import { linkState } from '../../../instruments/proxy/rules.ts';
 import { FAULTS, isBlocking } from '../../../shared/config/fault-rule.ts';
-
-/** The combined effect of the fault rules on one direction of a link. */
-export type LinkFault =
-  | { readonly kind: 'cut' | 'holding' | 'shuffled' }
-  /** Every message of these types is dropped, and no other. */
-  | { readonly kind: 'filtered'; readonly messages: readonly string[] }
-  | { readonly kind: 'lossy'; readonly share: number }
-  | { readonly kind: 'slow'; readonly meanMs: number };
+import type { LinkFault } from '../../model/findings.ts';
 
 /** Returns the most severe fault on the link from `from` to `to`, or null if there is none. */
 export function faultOf(rules: readonly FaultRule[], from: string, to: string): LinkFault | null {

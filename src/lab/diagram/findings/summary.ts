@@ -6,47 +6,8 @@ import type { LiveNode } from '../../model/view.ts';
 import { leadersAmong } from '../../playback/members.ts';
 import type { Figure } from '../layout/places.ts';
 import type { DrawnLink } from '../layout/links.ts';
-import { faultOf, passes, type LinkFault } from './link-faults.ts';
-
-interface BrokenLink extends Pick<DrawnLink, 'ends'> {
-  /** `mixed` if the two directions have different faults. */
-  readonly fault: LinkFault['kind'] | 'mixed';
-}
-
-/** The current faults. Members are identified by name. */
-export interface Damage {
-  readonly crashed: readonly string[];
-  readonly paused: readonly string[];
-  /** Members whose tabs are closed, asleep or unreachable. */
-  readonly silent: readonly string[];
-  /** Running members whose links to all other running members are cut. */
-  readonly cutOff: readonly string[];
-  /** The broken links between members that are in none of the lists above. */
-  readonly links: readonly BrokenLink[];
-}
-
-export type Lead =
-  /** The leader of the highest term comes first. */
-  | { readonly kind: 'leaders'; readonly names: readonly string[] }
-  | { readonly kind: 'candidates'; readonly names: readonly string[] }
-  /** `stranded`: the only leader cannot replicate to a majority. */
-  | { readonly kind: 'alone' | 'stranded'; readonly name: string }
-  /** `unknown`: a user's module runs, and the page cannot tell whether it has a leader. */
-  | { readonly kind: 'nobody' | 'not-needed' | 'unknown' };
-
-/** Whether the cluster can accept writes, and whether its replicas agree. */
-export type Outlook =
-  /** The cluster has only one voter. `seats` is its target size. */
-  | { readonly kind: 'few-tabs'; readonly seats: number; readonly members: number }
-  | { readonly kind: 'agree'; readonly members: number }
-  | { readonly kind: 'catching-up' | 'differ' | 'writable' }
-  /** A majority of the voters can take part in a write. `able` is their number. */
-  | { readonly kind: 'majority'; readonly able: number; readonly voters: number }
-  /** A user's module runs, and the page cannot tell how many voters it needs. */
-  | { readonly kind: 'running'; readonly running: number; readonly voters: number }
-  /** No leader can reach a majority, but a majority is connected and can elect one. */
-  | { readonly kind: 'electable' }
-  | { readonly kind: 'no-majority'; readonly needed: number; readonly voters: number };
+import { faultOf, passes } from './link-faults.ts';
+import type { BrokenLink, Damage, Lead, Outlook, SilentMajority } from '../../model/findings.ts';
 
 export interface Summary {
   readonly damage: Damage;
@@ -56,13 +17,6 @@ export interface Summary {
   readonly learners: readonly string[];
   /** The unreachable voters, if they prevent the page from knowing the cluster's status. Otherwise null. */
   readonly awaited: SilentMajority | null;
-}
-
-/** A majority of voters that this page cannot reach. They may still be working among themselves. */
-export interface SilentMajority {
-  readonly names: readonly string[];
-  /** How many of them must return for the reachable voters to form a majority. */
-  readonly needed: number;
 }
 
 interface Cluster {

@@ -6,7 +6,7 @@ import { VisibilityObserver } from '../../common/visibility.ts';
 import { Palette } from '../../common/look/palette.ts';
 import { timeOfDay } from '../../common/time-labels.ts';
 import { pageTime } from '../../model/page-time.ts';
-import type { Latency } from '../findings.ts';
+import type { Latency } from '../../model/findings.ts';
 import * as text from '../../texts/inspect.ts';
 import * as views from '../../texts/views.ts';
 import type { LiveNodesView } from '../../model/view.ts';

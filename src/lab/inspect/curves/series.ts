@@ -1,6 +1,6 @@
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
 import type { LiveNode, LiveNodesView } from '../../model/view.ts';
-import type { Latency } from '../findings.ts';
+import type { Latency } from '../../model/findings.ts';
 
 /** The length of the time window that the charts show, in seconds. */
 const SHOWN_S = 120;

@@ -1,7 +1,8 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
 import { repeat } from '../../common/look/repeat.ts';
-import { ActionEvent, type PageCommand } from '../../common/action.ts';
+import { ActionEvent } from '../../common/action.ts';
+import type { PageCommand } from '../../model/commands.ts';
 import { controls } from '../../common/look/controls.ts';
 import { label } from '../../common/look/label.ts';
 import type { PageView } from '../../model/view.ts';

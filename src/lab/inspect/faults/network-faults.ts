@@ -2,7 +2,7 @@ import type { FaultRule, LinkCounters } from '../../model/api.ts';
 import { linkState } from '../../../instruments/proxy/rules.ts';
 import { FAULTS } from '../../../shared/config/fault-rule.ts';
 import { TRANSIENT } from '../../model/script-rules.ts';
-import type { FaultEffect, FaultPart } from '../findings.ts';
+import type { FaultEffect, FaultPart } from '../../model/findings.ts';
 
 /** The rules that one action has set, such as both directions of an isolation. */
 export interface NetworkFault {

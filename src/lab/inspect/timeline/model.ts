@@ -6,7 +6,7 @@ import { groupOf, placeAt, rowsOf, type Group, type Filter } from './rows.ts';
 import type { Span } from '../../model/api.ts';
 import type { EventGap } from '../../model/view.ts';
 import type { Crash, Moments } from '../../playback/moments.ts';
-import type { SpanSummary } from '../findings.ts';
+import type { SpanSummary } from '../../model/findings.ts';
 import { faultName } from '../../model/fault-notices.ts';
 import * as text from '../../texts/timeline.ts';
 

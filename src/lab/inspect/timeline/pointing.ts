@@ -1,7 +1,7 @@
 import type { Layout } from './paint.ts';
 import type { Span } from '../../model/api.ts';
 import type { TraceEvent } from '../../../instruments/trace/events/event.ts';
-import type { Landmark } from '../findings.ts';
+import type { Landmark } from '../../model/findings.ts';
 import { groupOf, LANDMARKS, type Filter } from './rows.ts';
 import type { Lane } from './model.ts';
 

@@ -3,7 +3,7 @@ import { firstAt } from '../../../shared/base/first-at.ts';
 import { exchangeOf } from '../../model/module-events.ts';
 import type { Notice } from '../../model/view.ts';
 import { flightKind } from '../../playback/flights.ts';
-import type { Landmark } from '../findings.ts';
+import type { Landmark } from '../../model/findings.ts';
 
 /** The event categories that the user can filter by. */
 export const GROUPS = [

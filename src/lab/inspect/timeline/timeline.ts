@@ -13,7 +13,7 @@ import { TRACE_FORMATS, type TraceFormatName } from '../../../instruments/trace/
 import { controls } from '../../common/look/controls.ts';
 import { label } from '../../common/look/label.ts';
 import { Palette } from '../../common/look/palette.ts';
-import type { Landmark } from '../findings.ts';
+import type { Landmark } from '../../model/findings.ts';
 import { causeOf, eventDetails } from './event-details.ts';
 import type { ReadEntry } from '../logs/entry.ts';
 import { answerStyles, panelAnswer } from '../../common/panel-answer.ts';

@@ -1,6 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { LogEntryView } from '../../../../src/lab/model/api.ts';
-import { labelsOf, type EntryLabel } from '../../../../src/lab/common/entry-label.ts';
+import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
+import type { EntryLabel } from '../../../../src/lab/model/findings.ts';
 import {
   bandsOf,
   columnsOf,

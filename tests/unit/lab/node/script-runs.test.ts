@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import { labelsOf, type EntryLabel } from '../../../../src/lab/common/entry-label.ts';
+import { labelsOf } from '../../../../src/lab/common/entry-label.ts';
+import type { EntryLabel } from '../../../../src/lab/model/findings.ts';
 import { columnsOf } from '../../../../src/lab/diagram/findings/columns.ts';
 import { contentOf } from '../../../../src/lab/node/restored.ts';
 import { detailOf } from '../../../../src/lab/node/detail.ts';

@@ -1,7 +1,8 @@
 import { html, nothing, css } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
 import { repeat } from '../../../common/look/repeat.ts';
-import { fitLabel, isAmong, LESSON_MARK, type EntryLabel } from '../../../common/entry-label.ts';
+import { fitLabel, isAmong, LESSON_MARK } from '../../../common/entry-label.ts';
+import type { EntryLabel, Box } from '../../../model/findings.ts';
 import { internal } from '../../../texts/common.ts';
 import type { LogSummary, ProgressView } from '../../../node/contract.ts';
 import { committedUpTo } from '../../../model/seen-commits.ts';
@@ -19,7 +20,6 @@ import {
   rangeOf,
   termOf,
   widthOf,
-  type Box,
   type LogColumn,
 } from '../../findings/columns.ts';
 import type { Cells, RowScene } from '../scene.ts';
