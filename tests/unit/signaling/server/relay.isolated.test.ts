@@ -89,11 +89,11 @@ test.each([
   expect(await alice.drain()).toMatchObject(responses);
 });
 
-test('the server removes idle senders from all seven of its rate limiters', async () => {
+test('the server removes idle senders from all eight of its rate limiters', async () => {
   const sweep = vi.spyOn(ByteRate.prototype, 'sweep');
   onTestFinished(() => sweep.mockRestore());
   await startSite({ limits: { heartbeatMs: 400 } });
-  await expect.poll(() => new Set(sweep.mock.contexts).size, { timeout: 30_000 }).toBe(7);
+  await expect.poll(() => new Set(sweep.mock.contexts).size, { timeout: 30_000 }).toBe(8);
 });
 
 describe('a sender over a rate limit', () => {
