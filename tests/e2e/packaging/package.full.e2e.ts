@@ -194,8 +194,7 @@ test.describe('the tools of the installed tarball', () => {
     await writeFile(join(folder, 'package.json'), '{"version":"1.59.1","type":"module","main":"index.js"}');
     await writeFile(join(folder, 'index.js'), 'export const test = {}, expect = {};');
     // A link would resolve Playwright from the package's real folder.
-    const own = 'node_modules/tabraft';
-    await cp(join(installed.fromTarball, own), join(profile, own), { recursive: true });
+    await cp(join(installed.fromTarball, 'node_modules'), join(profile, 'node_modules'), { recursive: true });
     const args = ['--input-type=module', '--eval', "import 'tabraft/playwright';"];
     await expect(run(process.execPath, args, { cwd: profile })).rejects.toThrow(
       /1\.60 or newer[^]*@playwright\/test@latest/,
