@@ -68,7 +68,7 @@ test('Present mode shows the cluster, and its shortcuts write, kill the leader, 
   await page.keyboard.press('c');
   await expect(says).toHaveText('The write is committed: a majority has stored it.');
   await page.keyboard.press('k');
-  // The result would stay for eight seconds, of which its replay has taken three.
+  // Without the crash, the result would stay for eight seconds.
   await expect(says).not.toContainText('The write is committed', { timeout: 3000 });
   await expect.poll(async () => (await doomed.status()).role).toBe('stopped');
   await agreedLeader(tabs.filter((other) => other !== doomed));
