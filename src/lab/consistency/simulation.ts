@@ -7,7 +7,7 @@ import { sumOf } from '../../sim/module/tally.ts';
 
 const MAX_WORKERS = 8;
 /** A sweep reports every seed, and the page renders every report. */
-const PROGRESS_EVERY_MS = 250;
+const PROGRESS_EVERY_MS = 500;
 
 /** The test `simulation`: the sweep of `tabraft sim`, in this page's workers. `path` is that of the module's bundle. */
 export async function simulate(
