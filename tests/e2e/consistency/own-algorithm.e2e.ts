@@ -183,7 +183,7 @@ test('the page simulates a module in workers, so that one which hangs can be can
   await goTo(page, 'Inspect', 'Tests');
   const result = page.getByRole('status', { name: 'Result' });
   await page.getByRole('button', { name: 'Run test' }).press('Enter');
-  await expect(result).toHaveText(/Failed\s+Simulation, with Yours\. Seed \d+ violates linearizability/);
+  await expect(result).toHaveText(/Failed\s+Simulation, with Yours\. Seed \d+ \(linearizability\)/);
   await expect(page.getByRole('region', { name: 'Repeat it in a terminal' })).toHaveText(
     /tabraft sim --algorithm 'my \(own\) register\.js' --from \d+ --seeds 1$/,
   );
