@@ -34,7 +34,7 @@ it('a write that has not begun when the disk closes is neither stored nor settle
   expect(settled).not.toHaveBeenCalled();
 });
 
-it('a commit that aborts, as on a full disk, fails all its writes and no later one', async () => {
+it('a commit that aborts, as on a full disk, fails all its writes, and the next commit includes them', async () => {
   const identity = newIdentity();
   const disk = await openDisk(identity, 'one');
   const transactions = vi.spyOn(IDBDatabase.prototype, 'transaction');
@@ -46,5 +46,5 @@ it('a commit that aborts, as on a full disk, fails all its writes and no later o
   expect((await aborted).map(({ status }) => status)).toEqual(['rejected', 'rejected']);
   await later;
   disk.close();
-  expect((await openDisk(identity, 'one')).rows).toEqual([['z', '3']]);
+  expect(Object.fromEntries((await openDisk(identity, 'one')).rows)).toEqual({ x: '1', y: '2', z: '3' });
 });

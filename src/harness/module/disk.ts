@@ -4,7 +4,7 @@ export interface Disk {
   readonly rows: readonly (readonly [string, string])[];
   /** The instance that this member ran before, if that is another one and has stored values. */
   readonly replaces: string | null;
-  /** Resolves once the value is durable. Writes take effect in order. */
+  /** Resolves once the value is durable. Writes take effect in order, including those that have failed. */
   write(key: string, json: string): Promise<void>;
   close(): void;
 }

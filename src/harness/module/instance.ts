@@ -17,6 +17,8 @@ const MAX_DELAY_MS = 2 ** 31 - 1;
 /** How many messages wait for a module that is starting or paused. Further ones are dropped. */
 const MAX_WAITING = 10_000;
 const MAX_TYPES = 64;
+/** How much a module may still store on a nearly full disk, so that its elections and reads keep working. */
+const MAX_GROWTH = 65_536;
 const TYPE = /^\w{1,32}$/;
 const RESPONSE = 'Response';
 const DISK_SHORT =
@@ -79,6 +81,10 @@ export class Instance {
   /** The stack of each type's first message. Capturing one for every message would be slow. */
   readonly #origins = new Map<string, Error>();
   readonly #running = new Set<(failure: Failure) => void>();
+  /** The characters that the stored values have gained since a disk became nearly full. */
+  #growth = 0;
+  /** A module may await only the last of several writes, so refused ones are stored before the next that is not. */
+  #refused = new Map<string, string>();
   #lastCall: number;
   readonly #opening: Promise<Disk>;
 
@@ -139,10 +145,13 @@ export class Instance {
   /** The result of the module's `state()`, which is not a copy. Undefined if it has none, or it throws. */
   state(): unknown {
     const operations = this.started?.operations;
+    if (typeof operations?.['state'] !== 'function') return undefined;
     try {
-      return operations?.['state']?.();
+      const state = operations['state']();
+      if (state instanceof Promise) throw new TypeError('state must not be async');
+      return state;
     } catch (error) {
-      this.deps.errors.reportUncaught(error, operations?.['state']);
+      this.deps.errors.reportUncaught(error, operations['state']);
       return undefined;
     }
   }
@@ -304,17 +313,24 @@ export class Instance {
   }
 
   async #set(disk: Disk, key: string, value: unknown): Promise<void> {
-    const json = this.#loudly(() => {
-      const text = toJson(value, 'the value of', checkedKey(key));
-      if (this.deps.isDiskShort?.() === true && text.length > (this.values.get(key)?.length ?? 0))
-        throw new RangeError(DISK_SHORT);
-      return text;
-    });
+    const json = this.#loudly(() => toJson(value, 'the value of', checkedKey(key)));
+    const growth = json.length - (this.values.get(key)?.length ?? -key.length);
+    this.#growth = this.deps.isDiskShort?.() === true ? this.#growth + growth : 0;
     this.values.delete(key);
     this.values.set(key, json);
     this.deps.onChange();
+    if (this.#growth > MAX_GROWTH) {
+      this.#refused.set(key, json);
+      this.#loudly(() => {
+        throw new RangeError(DISK_SHORT);
+      });
+    }
+    const earlier = this.#refused;
+    this.#refused = new Map();
     await this.writes.pass();
     try {
+      // If these fail, so does the write after them.
+      for (const row of earlier) disk.write(...row).catch(() => undefined);
       await disk.write(key, json);
     } catch (error) {
       this.deps.errors.report(error);

@@ -62,6 +62,8 @@ export async function openDisk(
 class Batches {
   #last: Promise<unknown> = Promise.resolve();
   #next: { readonly rows: Map<string, string>; readonly done: Promise<void> } | null = null;
+  /** The rows of a failed commit join the next, because a module may await only the last of several writes. */
+  readonly #unwritten = new Map<string, string>();
   #isClosed = false;
 
   constructor(private readonly commit: (rows: ReadonlyMap<string, string>) => Promise<void>) {}
@@ -69,9 +71,12 @@ class Batches {
   add(key: string, json: string): Promise<void> {
     if (this.#next === null) {
       const rows = new Map<string, string>();
-      const done = this.#last.then(() => {
+      const done = this.#last.then(async () => {
         this.#next = null;
-        return this.#isClosed ? new Promise<void>(() => undefined) : this.commit(rows);
+        if (this.#isClosed) await new Promise(() => undefined);
+        for (const row of rows) this.#unwritten.set(...row);
+        await this.commit(this.#unwritten);
+        this.#unwritten.clear();
       });
       // The writes of a failed batch get its error.
       this.#last = done.catch(() => undefined);

@@ -120,7 +120,7 @@ it('operations beyond the limit fail at once, until earlier ones have ended', as
   expect(await read(cluster)).toMatchObject({ outcome: 'ok' });
 });
 
-it('on a full disk, a write fails at once and no value grows, but reads and deletes work', async () => {
+it('on a full disk, a write fails at once, but reads and deletes work', async () => {
   const cluster = await ModuleCluster.of(REGISTER);
   const keys = cluster.keysAt('A');
   await settled(keys.put('key', 'a long value'));
@@ -128,13 +128,29 @@ it('on a full disk, a write fails at once and no value grows, but reads and dele
   expect(await keys.put('other', 'value')).toMatchObject({ outcome: 'failed', code: 'too-large' });
   expect(await read(cluster)).toEqual({ outcome: 'ok', value: 'a long value' });
   expect(await settled(keys.put('key', null))).toMatchObject({ outcome: 'ok' });
-  expect(cluster.warnings).toEqual([]);
   // This read stores the missing key.
-  await settled(keys.get('other'));
-  expect(cluster.at('A').detail()).toMatchObject({
-    held: [{ key: 'key' }],
-    error: expect.stringContaining('no stored value can grow') as unknown,
+  expect(await settled(keys.get('other'))).toEqual({ outcome: 'ok', value: null });
+  expect(cluster.warnings).toEqual([]);
+});
+
+it('on a full disk, a module cannot store much more, and no write overtakes one that was refused', async () => {
+  const body = `if (key === 'look') return String([node.storage.get('entry')?.length, node.storage.get('length')]);
+    if (key === 'append') node.storage.set('entry', 'x'.repeat(100_000)).catch(() => {});
+    await node.storage.set('length', 1); return null`;
+  const cluster = await clusterWith(body, "node.storage.set('length', node.storage.get('length') ?? 0)");
+  const get = (key: string) => settled(cluster.keysAt('A').get(key));
+  await get('look');
+  cluster.isDiskShort = true;
+  expect(await get('append')).toMatchObject({
+    reason: expect.stringContaining('hardly any space') as unknown,
   });
+  cluster.start('A');
+  expect(await get('look')).toEqual({ outcome: 'ok', value: ',0' });
+  await get('append');
+  cluster.isDiskShort = false;
+  expect(await get('retry')).toMatchObject({ outcome: 'ok' });
+  cluster.start('A');
+  expect(await get('look')).toEqual({ outcome: 'ok', value: '100000,1' });
 });
 
 it('a timeout or a sleep of Infinity does not end at once', async () => {
