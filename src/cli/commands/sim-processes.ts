@@ -21,6 +21,13 @@ const MAX_SHOWN_LENGTH = 1000;
 export class SimProcesses {
   readonly #children = new Map<Assignment, { readonly child: ChildProcess; errors: string }>();
 
+  constructor() {
+    // Node would warn of one listener for each of more than ten processes.
+    process.on('exit', () => {
+      for (const { child } of this.#children.values()) child.kill('SIGKILL');
+    });
+  }
+
   /** Returns a function that ends the process. */
   start(assignment: Assignment, onNews: (news: News) => void): () => void {
     const child = fork(HOME.simWorker, {
@@ -40,12 +47,7 @@ export class SimProcesses {
       if (!child.killed) onNews({ kind: 'unusable', reason: reason.trim() });
     });
     child.send(assignment);
-    const stop = (): void => {
-      process.off('exit', stop);
-      child.kill('SIGKILL');
-    };
-    process.on('exit', stop);
-    return stop;
+    return () => void child.kill('SIGKILL');
   }
 
   /** Ends a hanging process, and returns the place in the module at which it was. */
