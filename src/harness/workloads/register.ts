@@ -64,9 +64,12 @@ export const register: Workload = {
     return null;
   },
 
-  check(history) {
+  check(history, onWork) {
     let steps = 0;
-    const now = (): number => (steps += 1);
+    const now = (): number => {
+      onWork?.();
+      return (steps += 1);
+    };
     const { verdict, keys } = checkOperations(history.map(toRegisterCall), { timeLimitMs: CHECK_STEPS, now });
     if (verdict === 'linearizable') return null;
     const property = 'linearizability';

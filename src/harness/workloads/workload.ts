@@ -99,6 +99,6 @@ export interface Workload {
     members: readonly string[],
     insist: Insist,
   ): Promise<Finding | null>;
-  /** Judges a history, which may lack the final reads. */
-  check(history: readonly Operation[]): Finding | null;
+  /** Judges a history, which may lack the final reads. A long search calls `onWork` often. */
+  check(history: readonly Operation[], onWork?: () => void): Finding | null;
 }

@@ -2,7 +2,7 @@ import type { Finding, Operation } from '../../harness/workloads/workload.ts';
 import { textOf } from '../../harness/module/errors.ts';
 import { shrinkList } from '../../shared/base/shrink.ts';
 import { Diagram } from './diagram.ts';
-import { replay, type Run, type Script, type Step, type Subject } from './run.ts';
+import { FINAL_PREFIX, replay, type Run, type Script, type Step, type Subject } from './run.ts';
 
 /** A failing run, reduced to the faults and calls that it needs. */
 export interface ModuleFailure extends Finding {
@@ -96,7 +96,7 @@ async function shrink(subject: Subject, failed: Run, finding: Finding): Promise<
     .filter(({ callMs }) => callMs <= violationMs)
     .map(({ member, f, args, callMs }): Step => ({
       atMs: Math.floor(callMs),
-      act: { kind: 'call', member, f, args },
+      act: { kind: 'call', member, f, args: renamed(args) },
     }));
   if (finalCalls.length > 0)
     await fails({
@@ -111,6 +111,11 @@ async function shrink(subject: Subject, failed: Run, finding: Finding): Promise<
   );
   await endEarly();
   return smallest;
+}
+
+/** A replay makes its own final calls, whose values must differ from those of all steps. */
+function renamed(args: readonly unknown[]): unknown[] {
+  return JSON.parse(JSON.stringify(args).replaceAll(`"${FINAL_PREFIX}`, '"late-')) as unknown[];
 }
 
 /** The operation of the evidence that succeeded last. */

@@ -13,8 +13,9 @@ export function simulatedGlobals(
   now: () => number,
   log: (...values: unknown[]) => void,
 ): Globals {
-  const startMs = now();
+  // Timers count whole milliseconds, so a finer clock would see them fire early.
   const date = (): number => EPOCH_MS + Math.floor(now());
+  const timeOrigin = date();
   // One generator has only 32 bits of state, so random IDs would collide within a sweep.
   const high = new Dice(seed, `${name} high`);
   const low = new Dice(seed, `${name} low`);
@@ -32,7 +33,7 @@ export function simulatedGlobals(
         Reflect.construct(real, args.length > 0 ? args : [date()], target) as Date,
       get: (real, key) => (key === 'now' ? date : (Reflect.get(real, key) as unknown)),
     }),
-    performance: { timeOrigin: EPOCH_MS + startMs, now: () => now() - startMs },
+    performance: { timeOrigin, now: () => date() - timeOrigin },
     crypto: {
       // Node loads it on first use, which is slow.
       get subtle() {

@@ -1,5 +1,6 @@
 import { FaultPlan, type Link } from '../../harness/faults/plan.ts';
 import { WORKLOADS, type WorkloadName } from '../../harness/workloads/all.ts';
+import { PROGRESS_LIMIT_MS } from '../../harness/workloads/clients.ts';
 import type { Finding, Generator, Operation } from '../../harness/workloads/workload.ts';
 import { Dice } from './dice.ts';
 import {
@@ -48,6 +49,8 @@ const PACE_MS = { least: 500, most: 10_000 };
 /** Steps and the end of the faults have instants of their own, so a replay orders them as the first run did. */
 const STEP_OFFSET_MS = 0.5;
 const END_OFFSET_MS = 0.75;
+/** Starts the keys and values that the final calls write. */
+export const FINAL_PREFIX = 'last-';
 
 /** Returns the reason if the module cannot be tested. */
 export async function traitsOf(
@@ -62,9 +65,9 @@ export async function traitsOf(
   );
   await world.start();
   const instance = [...world.nodes.values()][0]?.instance;
-  const started = await settle(world, instance?.starting);
-  if (typeof started !== 'object')
-    return started ?? world.finding?.text ?? 'The module’s start never finished.';
+  const started = await settle(world, instance?.starting, PROGRESS_LIMIT_MS);
+  const endless = `The module’s start has not returned within ${PROGRESS_LIMIT_MS / 1000} simulated seconds. It must not await a background loop.`;
+  if (typeof started !== 'object') return started ?? world.finding?.text ?? endless;
   const { workload, methods, operations } = started;
   const { hasInvariant } = world;
   if (hasInvariant && typeof operations['state'] !== 'function')
@@ -133,7 +136,7 @@ async function complete(subject: Subject, world: ModuleWorld, script: Script): P
   const unmet = await settle(world, lack);
   // A wrong result says more than a lack of progress, which it may have caused.
   const history: readonly Operation[] = world.clients.history;
-  const judged = world.finding ?? WORKLOADS[subject.traits.workload].check(history);
+  const judged = world.finding ?? WORKLOADS[subject.traits.workload].check(history, subject.platform.onWork);
   return {
     world,
     script,
@@ -144,7 +147,7 @@ async function complete(subject: Subject, world: ModuleWorld, script: Script): P
 async function finalCalls(subject: Subject, world: ModuleWorld): Promise<Finding | null> {
   const { members, clients } = world;
   const workload = WORKLOADS[subject.traits.workload];
-  const generate = generatorOf(subject, world.setup, 'last-');
+  const generate = generatorOf(subject, world.setup, FINAL_PREFIX);
   world.heal();
   if (workload.isAvailable && world.setup.hasFaults) {
     const links = members.flatMap((from) =>
@@ -166,11 +169,15 @@ function generatorOf({ traits: { workload, methods } }: Subject, { seed }: Setup
   return WORKLOADS[workload].generator({ random: new Dice(seed, `${prefix}calls`).at(0), prefix, methods });
 }
 
-/** Runs the world until the promise has settled. Undefined if the world has ended first. */
-async function settle<T>(world: ModuleWorld, work: Promise<T> | undefined): Promise<T | undefined> {
+/** Runs the world until the promise has settled. Undefined if the world has ended or reached `untilMs` first. */
+async function settle<T>(
+  world: ModuleWorld,
+  work: Promise<T> | undefined,
+  untilMs?: number,
+): Promise<T | undefined> {
   let isSettled = false;
   const note = (): boolean => (isSettled = true);
   work?.then(note, note);
-  await world.advance(() => isSettled);
+  await world.advance(() => isSettled, untilMs);
   return (isSettled as boolean) ? work : undefined;
 }

@@ -30,7 +30,6 @@ export type News =
   | { readonly kind: 'explained'; readonly failure: ModuleFailure };
 
 const ALIVE_EVERY_MS = 250;
-const TASKS_PER_LOOK = 16;
 
 /** Runs in a worker of its own, because the module may never return. */
 export async function work(
@@ -63,16 +62,17 @@ export async function work(
 }
 
 function withHeartbeat(host: Platform, tell: (news: News) => void): Platform {
-  let tasks = 0;
   let toldAtMs = performance.now();
-  const nextTask = (callback: () => void): void => {
-    host.nextTask(callback);
-    tasks += 1;
-    if (tasks % TASKS_PER_LOOK !== 0 || performance.now() - toldAtMs < ALIVE_EVERY_MS) return;
+  const onWork = (): void => {
+    if (performance.now() - toldAtMs < ALIVE_EVERY_MS) return;
     toldAtMs = performance.now();
     tell({ kind: 'alive' });
   };
-  return { ...host, nextTask };
+  const nextTask = (callback: () => void): void => {
+    host.nextTask(callback);
+    onWork();
+  };
+  return { ...host, nextTask, onWork };
 }
 
 async function traceOf(subject: Subject, { world, script }: Run): Promise<string[]> {

@@ -45,6 +45,8 @@ export interface Platform {
   nextTask(callback: () => void): void;
   /** Sets the only listener for the errors that nothing has caught, and for unhandled rejections. */
   onUncaught(listener: (error: unknown) => void): void;
+  /** Called during a long check, which must not be taken for a module that hangs. */
+  readonly onWork?: () => void;
 }
 
 /** Errors of these types are mistakes in the code. Any other error may be the module's way to give up on a call. */

@@ -1,31 +1,8 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { afterAll, expect, test } from 'vitest';
-import { bundleModule } from '../../../../src/cli/common/bundle-module.ts';
-import type { Bundle } from '../../../../src/harness/module/bundle.ts';
+import { expect, test } from 'vitest';
 import { PROGRESS_LIMIT_MS } from '../../../../src/harness/workloads/clients.ts';
-import { replay, runSeed, traitsOf, type Run, type Subject } from '../../../../src/sim/module/run.ts';
-import { batchedImmediates } from '../../../../src/sim/threads/immediates.ts';
+import { replay, runSeed, type Run, type Subject } from '../../../../src/sim/module/run.ts';
 import { EXAMPLES, MISTAKES } from '../../../fixtures/algorithms/workloads.ts';
-
-const folder = mkdtempSync(join(tmpdir(), 'tabraft-workloads-'));
-afterAll(() => rmSync(folder, { recursive: true }));
-
-async function subjectOf(source: string): Promise<Subject> {
-  const file = join(folder, 'module.js');
-  writeFileSync(file, source);
-  const { path, text } = await bundleModule(file);
-  const module = {
-    path,
-    bundle: (await import(`data:text/javascript;base64,${Buffer.from(text).toString('base64')}`)) as Bundle,
-  };
-  // Vitest fails on any uncaught error.
-  const platform = { nextTask: batchedImmediates(), onUncaught: () => undefined };
-  const traits = await traitsOf(module, null, platform);
-  if (typeof traits === 'string') throw new Error(traits);
-  return { module, traits, platform };
-}
+import { subjectOf } from '../../sim/module/sweep.ts';
 
 async function firstFailure(subject: Subject, seeds: number): Promise<Run | null> {
   for (let seed = 1; seed <= seeds; seed += 1) {

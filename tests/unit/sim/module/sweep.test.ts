@@ -111,3 +111,25 @@ test('a cancelled sweep has no verdict', async () => {
   const report = await sweep(REGISTER, { signal: cancelling.signal, onProgress: () => cancelling.abort() });
   expect([report.verdict, report.tally.totals.seeds]).toEqual(['none', 1]);
 });
+
+test('a start that never returns gives no verdict, even while its timers run', async () => {
+  const report = await sweep('export default async (node) => { for (;;) await node.sleep(100); }');
+  expect([report.verdict, report.reason]).toEqual(['none', expect.stringMatching(/start .* within 60/)]);
+});
+
+test('a module may have a property `state` that is no function', async () => {
+  const text = edited(REGISTER, ['async get(key) {', 'state: "follower", async get(key) {']);
+  expect((await sweep(text, { seeds: 1 })).verdict).toBe('passed');
+});
+
+test('an async `state` fails, because an invariant would see only promises', async () => {
+  const text = edited(REGISTER, ['async get(key) {', 'async state() {}, async get(key) {']);
+  expect((await sweep(text, { seeds: 1 })).failure?.text).toMatch(/mine\.js:\d+:\d+: .* must not be async/);
+});
+
+test('a timer is never early by the module’s clocks', async () => {
+  const wait = `const [a, b] = [performance.now(), Date.now()]; await node.sleep(10);
+    if (performance.now() < a + 10 || Date.now() < b + 10) throw new RangeError('early');`;
+  const text = edited(REGISTER, ['async get(key) {', `async get(key) { ${wait}`]);
+  expect((await sweep(text, { seeds: 1 })).failure?.text).toBeUndefined();
+});
