@@ -5,6 +5,7 @@ import { chromium, type BrowserContext, type Locator, type Page } from 'playwrig
 import { BROWSER_ARGS, findOrInstallBrowser } from '../browser.mjs';
 import { build, ROOT } from '../setup/setup.mjs';
 import { exploreDoubleVoting } from './counterexample.ts';
+import { takeFailure } from './failure.ts';
 import { gifOf } from './gif.ts';
 import { filmTabs, untilSaid } from './tab-film.ts';
 import { startServer } from '../../src/cli/serve/http.ts';
@@ -13,7 +14,7 @@ import { exitStatusOf, toolCommand } from '../../src/cli/commands/usage.ts';
 import { parse } from '../../src/cli/common/flags.ts';
 
 const DESCRIPTION =
-  "Builds the page, and forms a cluster of three tabs. It films a write, a crash, a new leader and a reload as a GIF. Then it takes pictures of the first screen at widths of 390, 1280 and 1920 pixels, light and dark, and one each of Details, a lesson, Use, Timeline, Faults, Present, Figure 8's story, a counterexample and a user's algorithm.";
+  "Builds the page, and forms a cluster of three tabs. It films a write, a crash, a new leader and a reload as a GIF. Then it takes pictures of the first screen at widths of 390, 1280 and 1920 pixels, light and dark, and one each of Details, a lesson, Use, Timeline, Faults, Present, Figure 8's story, a counterexample and the failure of a user's algorithm.";
 
 const NOTES = `WebRTC needs a network interface besides loopback (docs/testing/consistency-tests.md).
 Exit status: 0 success; 1 failure; 2 bad usage.`;
@@ -44,10 +45,6 @@ async function main(): Promise<number> {
   const profile = await mkdtemp(join(tmpdir(), 'tabraft-screenshots-'));
   const site = { port: 0, host: null, distDir: join(ROOT, 'dist'), configFile: join(ROOT, 'config.json') };
   const server = await startServer(site);
-  const withModule = await startServer({
-    ...site,
-    algorithmFile: join(ROOT, 'examples/algorithms/register.js'),
-  });
   const context = await chromium.launchPersistentContext(profile, {
     executablePath: findOrInstallBrowser(),
     args: BROWSER_ARGS,
@@ -56,12 +53,13 @@ async function main(): Promise<number> {
     await mkdir(output, { recursive: true });
     const url = `http://localhost:${server.port}/`;
     await takeAll(context, url, output);
-    await takeOwnAlgorithm(context, `http://localhost:${withModule.port}/`, output);
+    const failure = join(output, 'own-algorithm.png');
+    await takeFailure(context, site, profile, failure);
+    console.log(failure);
     return 0;
   } finally {
     await context.close();
     await server.close();
-    await withModule.close();
     await rm(profile, { recursive: true, force: true, maxRetries: 5 });
   }
 }
@@ -91,33 +89,6 @@ async function takeAll(context: BrowserContext, url: string, directory: string):
   await save('intro.gif', gif);
   if (gif.length > MAX_GIF_BYTES)
     throw new Error(`The GIF has ${gif.length} bytes, more than ${MAX_GIF_BYTES}.`);
-}
-
-/** The stage alone, frozen while a write is in flight. One member has missed that write's store. */
-async function takeOwnAlgorithm(context: BrowserContext, url: string, directory: string): Promise<void> {
-  await openTab(context, url);
-  await openTab(context, url);
-  const page = await openTab(context, url);
-  await resize(page, 1280, 680);
-  await untilSaid(page, 'Three of its three voters');
-  await button(page, 'Put').click();
-  await page.locator('[data-row="B"]').getByText('hello').waitFor();
-  await page.evaluate(() =>
-    window.tabraft.faults.set({ id: 'lost', kind: 'drop', from: 'C', to: 'B', messages: ['custom:store'] }),
-  );
-  await page.locator('.ring:not(:has(.token))').waitFor();
-  // Freeze from within the page, because a message is in flight for less than half a second.
-  const freeze = await button(page, 'Freeze').elementHandle();
-  const frozen = page.locator('tabraft-stage').evaluate(async ({ shadowRoot }, target) => {
-    while (!shadowRoot?.querySelector('.token.dropped')) await new Promise(requestAnimationFrame);
-    (target as HTMLElement).click();
-  }, freeze);
-  await page.getByRole('textbox', { name: 'Value' }).fill('bye');
-  await button(page, 'Put').click();
-  await frozen;
-  const path = join(directory, 'own-algorithm.png');
-  await page.locator('tabraft-stage').screenshot({ path, animations: 'disabled' });
-  console.log(path);
 }
 
 async function openTab(context: BrowserContext, url: string): Promise<Page> {

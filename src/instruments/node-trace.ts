@@ -11,6 +11,7 @@ import { concerns } from './proxy/rules.ts';
 import type { DriverEvent } from '../node/driver/driver.ts';
 import type { Storage, WriteBatch } from '../node/storage/storage.ts';
 import { payloadDigest } from './trace/events/digest.ts';
+import type { TraceDetail } from './trace/events/event.ts';
 import { millis } from './trace/events/fields.ts';
 import type { OperationTrace } from './trace/events/operations.ts';
 import type { Stamp, Tracer } from './trace/log/tracer.ts';
@@ -116,9 +117,7 @@ export class NodeTrace {
     const ids = rules.map(({ id }) => id);
     if (ids.length === this.#rules.length && ids.every((id, at) => id === this.#rules[at])) return;
     this.#rules = ids;
-    const { name } = this.tracer;
-    const own = rules.filter((rule) => concerns(rule, name)).map(({ id }) => id);
-    this.tracer.record({ kind: 'faults', rules: ids, own });
+    this.tracer.record(faultsEvent(rules, this.tracer.name));
   }
 
   onLinks(linked: readonly MemberId[]): void {
@@ -211,4 +210,10 @@ export function timed(storage: Storage, trace: NodeTrace | null): Storage {
       trace.onWritten(batch, begun);
     },
   };
+}
+
+/** The event with which the member called `name` records its fault rules. */
+export function faultsEvent(rules: readonly FaultRule[], name: string | null): TraceDetail {
+  const own = rules.filter((rule) => concerns(rule, name));
+  return { kind: 'faults', rules: rules.map(({ id }) => id), own: own.map(({ id }) => id) };
 }

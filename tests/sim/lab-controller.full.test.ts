@@ -11,6 +11,7 @@ import { findMutant } from './catalog.ts';
 import { linkOf, scriptIn } from '../../src/sim/steered/link.ts';
 import type { Act, Script, Setup } from '../../src/sim/steered/script.ts';
 import {
+  runOf,
   elected,
   linkOfNow,
   opened,
@@ -201,7 +202,11 @@ describe('the Next button', () => {
     const seen = [];
     for (let presses = 0; presses < 10 && noticeOf(controller) === undefined; presses += 1) {
       await controller.perform({ do: 'next', until: 'election' });
-      seen.push(controller.player.run.world.members().map(({ raft }) => raft.role));
+      seen.push(
+        runOf(controller)
+          .world.members()
+          .map(({ raft }) => raft.role),
+      );
     }
     expect(seen.map((roles) => roles.find((role) => role !== 'follower'))).toEqual([
       'preCandidate',

@@ -30,7 +30,7 @@ interface Loaded {
 }
 
 /** Bundles the text as the file `mine.js`. It is evaluated as a script, because Vitest would rewrite an import. */
-async function load(text: string): Promise<Loaded> {
+export async function load(text: string): Promise<Loaded> {
   const folder = mkdtempSync(join(tmpdir(), 'tabraft-module-'));
   writeFileSync(join(folder, 'mine.js'), text);
   const bundled = await bundleModule(join(folder, 'mine.js')).finally(() =>

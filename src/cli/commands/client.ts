@@ -27,7 +27,7 @@ import { duration, integer, oneOf, parse, repeated } from '../common/flags.ts';
 import { print, printError } from '../common/print.mjs';
 import { HOME } from './home/checkout.ts';
 import type { ToolAssets } from './home/home.ts';
-import { NodeLogs, ProgressLine } from './output.ts';
+import { LAB_URL, NodeLogs, ProgressLine } from './output.ts';
 import { exitStatusOf, toolCommand, UsageError } from './usage.ts';
 
 const FAULTS = FAULT_KINDS.map(({ name }) => name);
@@ -416,6 +416,7 @@ async function runOne(
   if (report.passed) tell(`  passed in ${(report.durationMs / 1000).toFixed(1)} s`);
   else
     tell(`  ${ENDS[endOf(report)]}: ${report.error}\n  again: ${repeating(options, planned, report.seed)}`);
+  if (report.link !== undefined) tell(`  in a lab with this --algorithm: ${LAB_URL}${report.link}`);
   return report;
 }
 

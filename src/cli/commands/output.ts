@@ -103,3 +103,6 @@ export class ProgressLine {
     if (process.stderr.isTTY) process.stderr.write('\r\x1b[K');
   }
 }
+
+/** The lab's default URL, used in printed links. The links also work with any other host that serves the lab. */
+export const LAB_URL = 'http://localhost:5173/';

@@ -2,12 +2,13 @@ import { availableParallelism } from 'node:os';
 import { messageOf } from '../../core/common/error-text.ts';
 import { PROGRESS_LIMIT_MS } from '../../harness/workloads/clients.ts';
 import { shellOption } from '../../shared/text/shell.mjs';
+import { linkOfFailure } from '../../sim/module/link.ts';
 import { describeSweep } from '../../sim/module/report.ts';
 import { DEFAULT_SEEDS, sweepModule } from '../../sim/module/sweep.ts';
 import { bundleModule } from '../common/bundle-module.ts';
 import { print, printError } from '../common/print.mjs';
 import { HOME } from './home/checkout.ts';
-import { ProgressLine } from './output.ts';
+import { LAB_URL, ProgressLine } from './output.ts';
 import { SimProcesses } from './sim-processes.ts';
 
 export interface ModuleFlags {
@@ -56,11 +57,14 @@ export async function simulateModule(file: string, flags: ModuleFlags, signal: A
   });
   progress.clear();
   const command = report.seed === null ? null : commandFor(file, report.seed, flags);
-  if (json) print(JSON.stringify({ ...report, command }));
+  const link = report.failure && LAB_URL + linkOfFailure(report.failure, bundled.path);
+  if (json) print(JSON.stringify({ ...report, command, link }));
   else {
     print(describeSweep(report).join('\n').trimStart());
     if (command !== null) print(`To repeat it: ${command}`);
     if (report.failure !== null && !trace) print(`To see every event: ${command} --trace`);
+    if (link !== null)
+      print(`To step through it, start the lab with ${shellOption('--algorithm', file)} and open ${link}`);
   }
   return signal.aborted ? 130 : STATUSES[report.verdict];
 }

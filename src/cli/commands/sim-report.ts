@@ -8,10 +8,9 @@ import { linkOf } from '../../sim/steered/link.ts';
 import { shrink } from '../../sim/sweep.ts';
 import type { Workloads } from '../../sim/workloads.ts';
 import { HOME } from './home/checkout.ts';
+import { LAB_URL } from './output.ts';
 
 const LAST_EVENTS = 40;
-/** The lab's default URL, used in printed links. The links also work with any other host that serves the lab. */
-const LAB_URL = 'http://localhost:5173/';
 
 /** Every field describes the same run: the seed with only the faults in `keep`. */
 export interface FailureReport extends Violation {

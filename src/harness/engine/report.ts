@@ -47,6 +47,8 @@ export interface TestReport {
   traceEvents?: number;
   /** Absent if the test found no violations. */
   violations?: TestViolation[];
+  /** For a failed `simulation`: the fragment of the lab's address that replays the run. */
+  link?: string;
   seed: number;
   /** The number of operations that succeeded. */
   completed: number;

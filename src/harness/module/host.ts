@@ -173,11 +173,7 @@ export class CustomHost {
       methods: started?.methods ?? [],
       hasCas: started?.methods.includes('cas') === true,
       types: [...handlers.keys()],
-      held: [...values].slice(-MAX_SHOWN).map(([key, value]) => ({
-        key: shortened(key, SHOWN_KEY_LENGTH),
-        value: shortened(value, SHOWN_VALUE_LENGTH),
-      })),
-      hasMore: values.size > MAX_SHOWN,
+      ...shownValues(values),
       emptiedBy: replaces === null ? null : cause,
       error: this.errors.newest,
     };
@@ -187,9 +183,7 @@ export class CustomHost {
   async status(timeoutMs: number): Promise<CustomStatus | Failure> {
     const describe = (): Promise<CustomStatus | Failure> => {
       const detail = this.detail();
-      if (detail === undefined) return Promise.resolve(NOT_RUNNING);
-      const { instance, workload, methods, hasCas, types, error } = detail;
-      return Promise.resolve({ outcome: 'ok', instance, workload, methods, hasCas, types, error });
+      return Promise.resolve(detail === undefined ? NOT_RUNNING : statusOf(detail));
     };
     return this.#current?.instance.whenStarted(describe, timeoutMs) ?? NOT_RUNNING;
   }
@@ -212,4 +206,18 @@ export class CustomHost {
     trace?.(result);
     return result;
   }
+}
+
+export function shownValues(values: ReadonlyMap<string, string>): Pick<CustomDetail, 'held' | 'hasMore'> {
+  return {
+    held: [...values].slice(-MAX_SHOWN).map(([key, value]) => ({
+      key: shortened(key, SHOWN_KEY_LENGTH),
+      value: shortened(value, SHOWN_VALUE_LENGTH),
+    })),
+    hasMore: values.size > MAX_SHOWN,
+  };
+}
+
+export function statusOf({ instance, workload, methods, hasCas, types, error }: CustomDetail): CustomStatus {
+  return { outcome: 'ok', instance, workload, methods, hasCas, types, error };
 }

@@ -1,5 +1,6 @@
 import type { TestReport } from '../../harness/engine/report.ts';
 import type { TestOptions, TestProgress } from '../../harness/engine/test-run.ts';
+import { linkOfFailure } from '../../sim/module/link.ts';
 import { describeSweep, headlineOf } from '../../sim/module/report.ts';
 import type { Assignment, News } from '../../sim/module/service.ts';
 import { DEFAULT_SEEDS, sweepModule } from '../../sim/module/sweep.ts';
@@ -42,6 +43,7 @@ export async function simulate(
       failure !== null && {
         violations: [{ property: failure.property, section: null, detail: failure.text }],
       }),
+    ...(failure !== null && { link: linkOfFailure(failure, path) }),
     operations: tally.totals.operations,
     completed: sumOf(tally.methods),
     durationMs: sweep.realMs,

@@ -107,7 +107,7 @@ export class ClusterPanel extends LitElement {
             ${text.details}
           </button>
         </div>
-        ${showsDetails ? this.#members(view) : nothing}
+        ${showsDetails && simulated?.module === undefined ? this.#members(view) : nothing}
       </section>
     `;
   }

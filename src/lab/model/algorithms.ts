@@ -31,6 +31,7 @@ export function workloadIn(algorithm: Algorithm, view: Pick<Picture, 'live'> | n
 
 /** The algorithm of a simulation's background workload. Defaults to Raft. */
 export function busyAlgorithm(setup: Setup | undefined): Algorithm {
+  if (setup?.kind === 'module') return 'custom';
   const busyWith = setup?.kind === 'free' ? setup.load : setup?.kind === 'seed' ? setup.algorithm : null;
   return isAlgorithm(busyWith) ? busyWith : 'raft';
 }

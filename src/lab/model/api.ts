@@ -50,6 +50,8 @@ declare global {
   interface Window {
     /** The lab's API. It is defined once the page has found its cluster. */
     tabraft: Tabraft;
+    /** The same API at your node of the simulated cluster, once that has been shown. Calls end only while it runs. */
+    readonly tabraftSimulated: Tabraft;
   }
 }
 

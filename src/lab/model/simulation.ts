@@ -1,5 +1,5 @@
 import type { Act, Setup } from '../../sim/steered/script.ts';
-import type { Milestone } from '../../sim/steered/steered-run.ts';
+import type { Milestone } from '../../sim/steered/traced-run.ts';
 
 export type ChallengeName = 'two-at-once' | 'shorter-log' | 'unknown-write' | 'stale-read' | 'lost-write';
 
@@ -35,8 +35,16 @@ export interface MessageView {
   readonly arrivesInMs: number;
 }
 
+/** The faults and calls of a sweep's run, and the operations that show a violation once it has happened. */
+export interface ModuleStory {
+  readonly steps: readonly { readonly ms: number; readonly text: string }[];
+  readonly evidence: readonly string[];
+}
+
 export interface SimulatedView {
   readonly setup: Setup;
+  /** Absent unless the run has the user's module. */
+  readonly module?: ModuleStory;
   /** The current virtual time. `endMs` is the furthest time that this run has reached. */
   readonly ms: number;
   readonly endMs: number;

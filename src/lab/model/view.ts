@@ -321,6 +321,8 @@ export interface Marks {
   readonly invariant: string;
   /** What happened, as a clause without a full stop. */
   readonly detail: string;
+  /** Replaces the usual sentence about an invariant. */
+  readonly sentence?: string;
   /** The names of the members that are involved. */
   readonly members: readonly string[];
   /** The index of the entry involved, if any. */

@@ -9,8 +9,8 @@ import * as views from '../texts/views.ts';
 import type { OperationRecord } from '../model/operation.ts';
 import '../start/client.ts';
 import { hasLeader, stateOf, type PageView } from '../model/view.ts';
-import type { SimulatedView } from '../model/simulation.ts';
-import { FIRST_SETUP } from '../simulated/player.ts';
+import type { ModuleStory, SimulatedView } from '../model/simulation.ts';
+import { FIRST_MODULE_SETUP, FIRST_SETUP } from '../simulated/player.ts';
 import './steer.ts';
 import { SLOW_DISK_MS, steer, steerButton, valueOf } from './steer.ts';
 import * as text from '../texts/simulated.ts';
@@ -96,6 +96,7 @@ function recipeOf({ kind, mutant }: Setup): unknown {
 
 const MAX_SEED = 1_000_000;
 const SIZES = Array.from({ length: NODES.most - NODES.least + 1 }, (_, at) => NODES.least + at);
+const LATENCIES_MS = [5, 20, 50, 100];
 const LOADS = ['none', 'raft', 'abd'] as const;
 
 /** Controls for a simulated cluster: a client, the setup, a share link, the election timers and the disks. */
@@ -116,6 +117,21 @@ export class FreePlay extends LitElement {
         border-block-start: 1px solid var(--line);
         padding-block-start: var(--gap-3);
       }
+      .story {
+        display: grid;
+        gap: var(--gap-1);
+        max-block-size: 16rem;
+        overflow: auto;
+        overflow-wrap: anywhere;
+      }
+      .story li {
+        display: flex;
+        align-items: center;
+        gap: var(--gap-2);
+      }
+      .story wa-button {
+        flex: 0 0 6rem;
+      }
       .setup {
         align-items: end;
       }
@@ -126,13 +142,16 @@ export class FreePlay extends LitElement {
     const { view } = this;
     if (view?.simulated === undefined) return nothing;
     const { simulated } = view;
+    const { module, setup } = simulated;
     return html`<section aria-labelledby="heading">
       <header>
         <h2 id="heading">${views.freePlay}</h2>
         <span class="small soft"
-          >${text.run(simulated.setup.seed)} <span class="mono hash">${simulated.hash}</span></span
+          >${(module ? text.moduleRun : text.run)(setup.seed)}
+          <span class="mono hash">${simulated.hash}</span></span
         >
       </header>
+      ${module ? storyOf(module, simulated.ms) : nothing}
       <tabraft-client
         .heading=${text.clientAt(simulated.seat)}
         .records=${this.records}
@@ -145,11 +164,11 @@ export class FreePlay extends LitElement {
         <h3>${text.share}</h3>
         <tabraft-share-link .link=${simulated.link}></tabraft-share-link>
       </div>
-      <div class="part">
+      <div class="part" ?hidden=${module !== undefined}>
         <h3>${text.timers}</h3>
         ${timersOf(view)}
       </div>
-      <div class="part">
+      <div class="part" ?hidden=${module !== undefined}>
         <h3>${text.disks}</h3>
         ${disksOf(view, simulated)}
       </div>
@@ -158,8 +177,10 @@ export class FreePlay extends LitElement {
 
   /** Renders the setup controls. Changing the setup starts a new simulation. */
   #setup({ status }: PageView, { setup, seat }: SimulatedView): unknown {
-    const free = setup.kind === 'free' ? setup : FIRST_SETUP;
-    const start = (change: Partial<Setup & { kind: 'free' }>): void =>
+    const isFree = setup.kind === 'free' || (setup.kind === 'module' && setup.plan === null);
+    const first = setup.kind === 'module' ? FIRST_MODULE_SETUP : FIRST_SETUP;
+    const free = isFree ? setup : first;
+    const start = (change: { nodes?: number; seed?: number; latencyMs?: number; load?: 'none' }): void =>
       steer(this, { do: 'start', setup: { ...free, ...change } });
     const choice = <T extends string | number>(
       name: string,
@@ -170,11 +191,10 @@ export class FreePlay extends LitElement {
       html`<label class="field"
         ><span class="label">${name}</span>
         <select @change=${(event: Event) => onChange(valueOf(event))}>
-          ${chosen === null ? html`<option selected disabled>${setup.kind === 'seed' ? text.bySeed : text.fixed}</option>` : nothing}
+          ${chosen === null ? html`<option selected disabled>${setup.kind === 'plain' ? text.fixed : text.bySeed}</option>` : nothing}
           ${options.map(([value, shown]) => html`<option value=${value} .selected=${value === chosen}>${shown}</option>`)}
         </select></label
       >`;
-    const isFree = setup.kind === 'free';
     return html`<div class="row setup">
       ${choice(
         text.nodes,
@@ -182,12 +202,21 @@ export class FreePlay extends LitElement {
         isFree ? free.nodes : null,
         (size) => start({ nodes: Number(size) }),
       )}
-      ${choice(
-        text.clients,
-        LOADS.map((load) => [load, text.loads[load]] as const),
-        isFree ? free.load : null,
-        (load) => start({ load: load as 'none' }),
-      )}
+      ${
+        free.kind === 'module'
+          ? choice(
+              text.latency,
+              LATENCIES_MS.map((ms) => [ms, text.milliseconds(ms)] as const),
+              isFree ? free.latencyMs : null,
+              (ms) => start({ latencyMs: Number(ms) }),
+            )
+          : choice(
+              text.clients,
+              LOADS.map((load) => [load, text.loads[load]] as const),
+              isFree ? free.load : null,
+              (load) => start({ load: load as 'none' }),
+            )
+      }
       ${choice(
         text.yourNode,
         status.members.map(({ name }) => [name, name] as const),
@@ -199,6 +228,25 @@ export class FreePlay extends LitElement {
       >
     </div>`;
   }
+}
+
+function storyOf({ steps, evidence }: ModuleStory, nowMs: number): unknown {
+  const step = ({ ms, text: what }: ModuleStory['steps'][number]): unknown =>
+    html`<li class=${ms > nowMs ? 'soft' : ''}>
+      ${steerButton(text.milliseconds(ms), { do: 'seek', ms }, text.goTo(ms, what))} ${what}
+    </li>`;
+  return html`<div class="part" ?hidden=${evidence.length === 0}>
+      <h3 class="bad">${text.evidence}</h3>
+      <ol class="story small mono" tabindex="0">
+        ${evidence.map((line) => html`<li>${line}</li>`)}
+      </ol>
+    </div>
+    <div class="part" ?hidden=${steps.length === 0}>
+      <h3>${text.planned}</h3>
+      <ol class="story small">
+        ${steps.map(step)}
+      </ol>
+    </div>`;
 }
 
 function ruleThatIsOff(setup: Setup): unknown {

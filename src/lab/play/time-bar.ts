@@ -73,7 +73,7 @@ export class TimeBar extends LitElement {
       >
         ${SPEEDS.map((speed) => html`<option value=${speed} ?selected=${speed === view.speed}>${text.times(speed)}</option>`)}
       </select>
-      ${nextButtons(view.isOver)}
+      ${nextButtons(view)}
     </div>`;
   }
 
@@ -103,8 +103,9 @@ export class TimeBar extends LitElement {
   }
 }
 
-function nextButtons(isOver: boolean): unknown {
-  const buttons = (['message', 'election', 'commit'] as const).map((until) =>
+function nextButtons({ isOver, module }: SimulatedView): unknown {
+  const milestones = module ? (['message', 'state'] as const) : (['message', 'election', 'commit'] as const);
+  const buttons = milestones.map((until) =>
     steerButton(text.milestones[until], { do: 'next', until }, text.nextOf(until), isOver),
   );
   return html`<span class="small soft" aria-hidden="true">${text.next}</span> ${buttons}`;

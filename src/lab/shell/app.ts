@@ -48,6 +48,7 @@ class ChosenAlgorithm {
   #algorithm: Algorithm | null;
   /** The current simulation's setup as JSON, used to detect a new run. Undefined for real tabs. */
   #setup: string | undefined;
+  #hadModule = false;
 
   constructor(host: LitElement, name: string) {
     const { before } = new TabMemory(host, name, () => ({ algorithm: this.#algorithm }));
@@ -65,10 +66,16 @@ class ChosenAlgorithm {
   of(view: PageView): Algorithm {
     const setup = view.simulated?.setup;
     if (setup !== undefined && JSON.stringify(setup) !== this.#setup) {
+      // To leave a run of the module, the user has just chosen another algorithm.
+      const isChosen = this.#hadModule && this.#algorithm !== 'custom';
+      if (!isChosen) this.#algorithm = busyAlgorithm(setup);
       this.#setup = JSON.stringify(setup);
-      this.#algorithm = busyAlgorithm(setup);
+      this.#hadModule = setup.kind === 'module';
     }
-    const offered = algorithmsIn(view);
+    // A simulated run has either the module or the built-in algorithms.
+    const offered = algorithmsIn(view).filter(
+      (one) => setup === undefined || isBuiltIn(one) !== this.#hadModule,
+    );
     return offered.find((one) => one === this.#algorithm) ?? offered.find((one) => !isBuiltIn(one)) ?? 'raft';
   }
 }
@@ -134,7 +141,7 @@ export class LabApp extends LitElement {
     this,
     () => this.controller,
     () => this.#views.isVisible('data'),
-    () => this.#showsModule,
+    () => this.showsModule,
   );
   readonly #locks = new LockRequests(
     this,
@@ -188,7 +195,7 @@ export class LabApp extends LitElement {
     return this.controller?.moments ?? this.#own.moments;
   }
 
-  get #showsModule(): boolean {
+  get showsModule(): boolean {
     const view = this.controller?.view;
     return view !== undefined && !isBuiltIn(this.#algorithm.of(view));
   }
@@ -262,14 +269,14 @@ export class LabApp extends LitElement {
     const showsDetails = this.renderRoot.querySelector('tabraft-cluster')?.showsDetails === true;
     const shown = this.#sections.find(({ id }) => id === this.here);
     this.controller?.showHeartbeats?.(showsDetails || shown?.showsHeartbeats === true);
-    if (!this.isSimulated) showInTabStrip(view, this.#showsModule);
+    if (!this.isSimulated) showInTabStrip(view, this.showsModule);
   }
 
   #renderPage(current: PageView): unknown {
     return html`
       <main class="page" ?data-task=${this.#hasTask(current)}>
         <button class="skip" @click=${this.#skip}>${text.skip}</button>
-        <tabraft-announcer .view=${current} .showsModule=${this.#showsModule}></tabraft-announcer>
+        <tabraft-announcer .view=${current} .showsModule=${this.showsModule}></tabraft-announcer>
         <tabraft-header
           .view=${current}
           .here=${this.here}
@@ -335,7 +342,9 @@ export class LabApp extends LitElement {
     const algorithm = this.#algorithm.of(current);
     const isOfRaft = this.#sections.some((section) => section.id === this.here && section.isOfRaft === true);
     return isOfRaft && !hasLog(algorithm)
-      ? html`<p class="small soft">${text.showsRaft[algorithm]}</p>`
+      ? html`<p class="small soft">
+          ${current.simulated?.module ? text.lacksRaft : text.showsRaft[algorithm]}
+        </p>`
       : nothing;
   }
 
@@ -357,8 +366,12 @@ export class LabApp extends LitElement {
       readEntry: this.#readEntry,
       exportRange: this.#exportRange,
     };
-    return this.#sections.map(({ id, render }) =>
-      render({ id, isHidden: id !== this.here, view: this.#views.of(id, current) }, parts),
+    const lacksRaft = current.simulated?.module !== undefined;
+    return this.#sections.map(({ id, render, isOfRaft = false }) =>
+      render(
+        { id, isHidden: id !== this.here || (isOfRaft && lacksRaft), view: this.#views.of(id, current) },
+        parts,
+      ),
     );
   }
 

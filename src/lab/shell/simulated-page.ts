@@ -7,6 +7,9 @@ import { LabApp } from './app.ts';
 import { destinationOf, viewName, sectionNamed } from './sections/views.ts';
 import type { SimulateWish } from '../model/simulation.ts';
 import { keep, restore, SimulatedController, type KeptRun } from '../simulated/controller.ts';
+import { FIRST_MODULE_SETUP, FIRST_SETUP, type LoadModule } from '../simulated/player.ts';
+import { loadConfig } from '../site/load-config.ts';
+import { partsOf } from '../../harness/module/path.ts';
 import '../play/free-play.ts';
 import * as text from '../texts/simulated.ts';
 import '../play/time-bar.ts';
@@ -29,6 +32,7 @@ export async function showSimulated(real: LabApp, { lesson, place, link }: Simul
   const page = (shown ??= createPage(real));
   const { app, controller } = page;
   const kept = isNew ? keptRunOf(page, link) : null;
+  const hasModule = isNew && lesson === undefined && real.showsModule;
   const addressed = destinationOf(addressedView());
   if (isNew && real.controller === null) {
     document.title = text.title;
@@ -36,7 +40,8 @@ export async function showSimulated(real: LabApp, { lesson, place, link }: Simul
   }
   if (kept !== null && lesson === undefined) controller.report(restore(controller, kept));
   else if (link !== undefined) controller.report(openLink(page, link, addressed.isSimulated));
-  const wanted = lesson === undefined ? place : 'lessons';
+  else if (hasModule) controller.report(controller.player.start(FIRST_MODULE_SETUP, false));
+  const wanted = lesson === undefined ? (place ?? (hasModule ? 'play' : undefined)) : 'lessons';
   app.arriveAt(wanted ?? app.here);
   if (!real.hidden) await swap(real, app);
   if (wanted !== undefined) app.showPlace(wanted);
@@ -73,20 +78,36 @@ async function openLink({ app, controller }: Page, link: string, namesView: bool
 
 /** Starts saving the run across reloads. Returns the previously saved run, unless a newly opened link replaces it. */
 function keptRunOf({ app, controller }: Page, link: string | undefined): KeptRun | null {
-  const { before } = new TabMemory(app, 'simulated-run', () => ({ run: keep(controller), link }));
+  // A run whose module could not be loaded gets another chance after the next reload.
+  const read = (): { run?: KeptRun; link?: string | undefined } =>
+    controller.player.isStandIn ? before : { run: keep(controller), link };
+  const { before } = new TabMemory(app, 'simulated-run', read);
   const [navigation] = performance.getEntriesByType('navigation') as PerformanceNavigationTiming[];
   const isNewLink = link !== undefined && (link !== before.link || navigation?.type === 'navigate');
   return isNewLink ? null : (before.run ?? null);
 }
 
 function createPage(real: LabApp): Page {
-  const controller = new SimulatedController(location.origin + location.pathname);
+  const loadModule: LoadModule = async (insists) => {
+    const { algorithm } = await loadConfig();
+    if (algorithm === undefined) return text.noModule;
+    controller.algorithmFile = partsOf(algorithm).file;
+    return (await import('../simulated/module.ts')).loadModule(algorithm, insists);
+  };
+  const controller = new SimulatedController(location.origin + location.pathname, loadModule);
+  controller.algorithmFile = real.controller?.view.algorithmFile;
+  Object.defineProperty(window, 'tabraftSimulated', { get: () => controller.api });
   const app = new LabApp(true);
   app.controller = controller;
   app.hidden = true;
   controller.playback.subscribe(() => app.requestUpdate());
   app.addEventListener('tabraft-action', ({ detail }: ActionEvent) => {
     if (detail.kind === 'show-real') void showReal(real, real.here);
+  });
+  app.addEventListener('tabraft-algorithm', ({ detail }) => {
+    const wantsModule = detail === 'custom';
+    if (wantsModule !== (controller.player.timeline.setup.kind === 'module'))
+      controller.steer({ do: 'start', setup: wantsModule ? FIRST_MODULE_SETUP : FIRST_SETUP });
   });
   real.after(app);
   runFrames(app, controller);

@@ -1,21 +1,23 @@
 import { ClusterError } from '../../tab/index.ts';
+import { statusOf } from '../../harness/module/host.ts';
 import type { PageConfig } from '../../shared/config/schema.ts';
 import type { OperationResponse, OperationCall } from '../../node/contract/contract.ts';
 import { findNode } from '../../sim/steered/actor.ts';
-import type { Act } from '../../sim/steered/script.ts';
+import { SEED_RULE, type Act } from '../../sim/steered/script.ts';
+import { SteeredRun } from '../../sim/steered/steered-run.ts';
 import { formatEvent } from '../../instruments/trace/events/event.ts';
 import { EVER, exportRange } from '../../instruments/trace/merging/export.ts';
 import type { LabInstruction, LogEntryView, NodeAction, Tabraft } from '../model/api.ts';
 import { createOperations, type OperationDeps } from '../real/api/operations.ts';
 import { entriesIn } from '../node/log-view.ts';
-import { SEED_RULE, type WorldView } from './world-view.ts';
+import type { RunView } from './run-view.ts';
 import type { Player } from './player.ts';
 import * as text from '../texts/simulated.ts';
 
 export interface SimulatedParts {
   readonly config: PageConfig;
   readonly player: Player;
-  observer(): WorldView;
+  observer(): RunView;
 }
 
 const reject = (): Promise<never> =>
@@ -73,9 +75,20 @@ function operationDeps(parts: SimulatedParts, name: string): OperationDeps {
       player.act([kind, name, other, timeoutMs]),
     takeSnapshot: () => player.act(['snapshot', name]),
     log: (from: number, to: number): Promise<LogEntryView[]> => {
-      const found = findNode(player.run.world, name);
+      const found = player.run instanceof SteeredRun ? findNode(player.run.world, name) : undefined;
       return Promise.resolve(found === undefined ? [] : entriesIn(found.raft, found.values, from, to));
     },
+    customInvoke: (f: string, args: readonly unknown[], timeoutMs: number) =>
+      player.act(['invoke', name, f, JSON.parse(JSON.stringify(args)) as unknown[], timeoutMs]),
+    customStatus: () => {
+      const { memberId } = parts.observer().status(name);
+      const custom = parts
+        .observer()
+        .picture()
+        .live.nodes.find((one) => one.memberId === memberId)?.detail.custom;
+      return custom === undefined ? reject() : Promise.resolve(statusOf(custom));
+    },
+    stallDisk: reject,
     ping: reject,
     openSession: reject,
     captureStates: reject,

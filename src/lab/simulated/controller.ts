@@ -1,10 +1,11 @@
 import { applyUrlOverrides, parseConfig, type PageConfig } from '../../shared/config/schema.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import { findNode } from '../../sim/steered/actor.ts';
+import { broken } from '../../core/common/assert.ts';
+import type { ModuleRun } from '../../sim/steered/module-run.ts';
 import { linkOf, scriptIn } from '../../sim/steered/link.ts';
 import { MAX_TEXT_BYTES } from '../../sim/steered/script.ts';
-import { APPEND_BYTES } from '../../sim/steered/steered-run.ts';
-import { nameOf } from '../../sim/world/world.ts';
+import { APPEND_BYTES, SteeredRun } from '../../sim/steered/steered-run.ts';
+import { nameOf, withNames } from '../../sim/world/world.ts';
 import type { Tabraft } from '../model/api.ts';
 import type { PageController } from '../model/page-controller.ts';
 import { invoke } from '../real/api/cluster-port.ts';
@@ -15,14 +16,14 @@ import type { ClusterPort } from '../../harness/cluster/cluster-port.ts';
 import { afterLesson, LessonPlayer } from '../lessons/player.ts';
 import { disorderIn, sceneOf } from '../lessons/scene.ts';
 import type { StatesExcerpt } from '../node/contract.ts';
-import { excerptOf } from '../node/excerpt.ts';
 import { pageTime } from '../model/page-time.ts';
 import { stateOf, type LessonAct, type PageView } from '../model/view.ts';
 import { createSimulatedApi } from './api.ts';
 import type { SimulatedView, Steer } from '../model/simulation.ts';
 import { whatIsOff } from './safety-rules.ts';
 import { WorldView } from './world-view.ts';
-import { FIRST_SETUP, Player } from './player.ts';
+import { FIRST_SETUP, Player, type LoadModule } from './player.ts';
+import type { ModuleView } from './module-view.ts';
 import * as text from '../texts/simulated.ts';
 
 /** The parts of a view that only real tabs have. */
@@ -60,7 +61,9 @@ export class SimulatedController implements PageController {
     isPaused: () => this.player.isPaused,
     flights: () => this.#observer.flights(),
   });
-  #observer!: WorldView;
+  /** The file name of the user's module, if the server is known to have one. */
+  algorithmFile: string | undefined;
+  #observer!: WorldView | ModuleView;
   #grader: Grader | null = null;
   #wasSolved = false;
   #seat = 'A';
@@ -77,12 +80,19 @@ export class SimulatedController implements PageController {
   readonly #watchers = new Set<() => void>();
 
   /** `address` is the page's URL without the fragment. */
-  constructor(private readonly address: string) {
+  constructor(
+    private readonly address: string,
+    loadModule: LoadModule = () => Promise.resolve(text.noModule),
+  ) {
     this.player = new Player({
+      loadModule,
       onRun: (run) => {
         const challenge = challengeOf(run.setup);
-        this.#grader = challenge === undefined ? null : new Grader(challenge, run);
-        this.#observer = new WorldView(run);
+        const isBuiltIn = run instanceof SteeredRun;
+        this.#grader = isBuiltIn && challenge !== undefined ? new Grader(challenge, run) : null;
+        this.#observer = isBuiltIn
+          ? new WorldView(run)
+          : (this.player.kit ?? broken('a run has its kit')).createView(run);
         this.#view = null;
       },
       onSlice: () => {
@@ -127,11 +137,8 @@ export class SimulatedController implements PageController {
     if (this.#view === null) for (const listener of this.#listeners) listener();
   }
 
-  async excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt> {
-    const node = findNode(this.player.run.world, this.#seat);
-    return node === undefined
-      ? { rows: [], matching: 0, total: 0 }
-      : excerptOf(node.values, filter, limit, valueLength);
+  excerpt(filter: string, limit: number, valueLength: number): Promise<StatesExcerpt> {
+    return this.#observer.excerpt(this.#seat, filter, limit, valueLength);
   }
 
   dismissDiscarded(): void {
@@ -223,10 +230,9 @@ export class SimulatedController implements PageController {
   }
 
   #apiAt(name: string): Tabraft {
-    return createSimulatedApi(
-      { config: this.#config, player: this.player, observer: () => this.#observer },
-      name,
-    );
+    const { player } = this;
+    const config = { ...this.#config, ...(player.kit && { algorithm: player.kit.path }) };
+    return createSimulatedApi({ config, player, observer: () => this.#observer }, name);
   }
 
   #createLessons(): LessonPlayer {
@@ -282,9 +288,11 @@ export class SimulatedController implements PageController {
     const status = observer.status(this.#seat);
     const state = stateOf(nodes, this.#seat);
     const isUp = state === 'running' || state === 'paused';
+    const isBuiltIn = observer instanceof WorldView;
+    const { algorithmFile } = this;
     return {
       ...OF_REAL_TABS,
-      phase: !isUp ? 'crashed' : status.leader === null ? 'no-quorum' : 'ready',
+      phase: !isUp ? 'crashed' : isBuiltIn && status.leader === null ? 'no-quorum' : 'ready',
       paused: state === 'paused',
       status,
       rules,
@@ -297,16 +305,20 @@ export class SimulatedController implements PageController {
       notices: observer.notices,
       targetVoters: status.members.length,
       lesson: this.#lessons.view,
-      simulated: this.#simulatedView(text.seat(this.#seat, isUp, status.leader)),
+      simulated: this.#simulatedView(text.seat(this.#seat, isUp, isBuiltIn ? status.leader : undefined)),
+      ...(algorithmFile !== undefined && { algorithmFile }),
     };
   }
 
   #simulatedView(seatText: string): SimulatedView {
     const { timeline, run, ms, speed, isPaused, isSeeking } = this.player;
     const { script } = timeline;
+    const observer = this.#observer;
     const off = whatIsOff(timeline.setup);
+    const members = run instanceof SteeredRun ? run.world.members() : [];
     return {
       setup: timeline.setup,
+      ...('story' in observer && { module: observer.story() }),
       ms,
       endMs: timeline.end[1],
       date: this.now(),
@@ -320,8 +332,8 @@ export class SimulatedController implements PageController {
       link: isPaused && !isSeeking ? this.address + linkOf(script) : null,
       seat: this.#seat,
       seatText,
-      messages: this.#observer.messages(),
-      slowDisks: run.world.members().flatMap(({ id, disk }) => (disk.slowMs > 0 ? nameOf(id) : [])),
+      messages: observer.messages(),
+      slowDisks: members.flatMap(({ id, disk }) => (disk.slowMs > 0 ? nameOf(id) : [])),
       notice: this.#notice() ?? (off === null ? null : { level: 'info', text: off }),
     };
   }
@@ -329,16 +341,24 @@ export class SimulatedController implements PageController {
   /** The notice to display. Once an invariant is violated, that violation is shown for the rest of the run. */
   #notice(): SimulatedView['notice'] {
     const { run, isSeeking, notice } = this.player;
-    const { violation, violatedAt, isOver, isAtViolation } = run;
     if (isSeeking) return notice;
+    if (!(run instanceof SteeredRun)) return notice ?? noticeOf(run);
+    const { violation, violatedAt, isOver, isAtViolation } = run;
     if (violation === null || violatedAt === null)
       return isOver ? { level: 'info', text: text.atLimit } : notice;
-    const what = [violation.invariant, this.#observer.violationDetail()] as const;
+    const what = [violation.invariant, withNames(violation.detail)] as const;
     const sentences = isAtViolation
       ? [text.violated(...what), notice?.text ?? (isOver ? null : text.runOn)]
       : [text.violatedAt(violatedAt[1], ...what), isOver ? text.atLimit : (notice?.text ?? null)];
     return { level: 'error', text: sentences.filter((sentence) => sentence !== null).join(' ') };
   }
+}
+
+/** Says what to expect of a module's run. The stage shows the violation itself. */
+function noticeOf({ violation, isOver, hasPassed, foundAtMs }: ModuleRun): SimulatedView['notice'] {
+  if (isOver) return { level: 'info', text: violation === null ? text.atLimit : text.endsAtViolation };
+  if (hasPassed) return { level: 'info', text: text.hasPassed };
+  return foundAtMs === null ? null : { level: 'info', text: text.foundAt(foundAtMs) };
 }
 
 /**
@@ -381,8 +401,8 @@ export async function restore(controller: SimulatedController, kept: KeptRun): P
   if (await player.open(kept.present, typeof whole === 'string' ? null : whole)) {
     player.speed = kept.speed;
     await controller.perform({ do: 'seat', name: kept.seat });
-    player.setPaused(kept.isPaused);
-  } else {
+    player.setPaused(kept.isPaused || player.notice !== null);
+  } else if (!player.isStandIn) {
     player.notice = { level: 'info', text: text.notKept };
     player.setPaused(true);
   }

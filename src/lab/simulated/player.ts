@@ -3,14 +3,34 @@ import type { OperationResponse } from '../../node/contract/contract.ts';
 import { findWorldMutant } from '../../sim/mutants/world-mutants.ts';
 import type { Done } from '../../sim/steered/actor.ts';
 import { scriptIn } from '../../sim/steered/link.ts';
-import { MAX_ACTS, type Act, type Script, type Setup, type Step } from '../../sim/steered/script.ts';
-import type { Goal, Milestone, SteeredRun } from '../../sim/steered/steered-run.ts';
+import type { ModuleRun } from '../../sim/steered/module-run.ts';
+import {
+  MAX_ACTS,
+  type Act,
+  type ModuleSetup,
+  type Script,
+  type Setup,
+  type Step,
+} from '../../sim/steered/script.ts';
+import { SteeredRun } from '../../sim/steered/steered-run.ts';
+import type { Goal, Milestone } from '../../sim/steered/traced-run.ts';
 import { SteeredTimeline } from '../../sim/steered/timeline.ts';
 import { nextTask } from '../../node/storage/tasks.ts';
 import type { SimulatedView } from '../model/simulation.ts';
-import type { World } from '../../sim/world/world.ts';
+import type { ModuleView } from './module-view.ts';
 
 export const FIRST_SETUP = { kind: 'free', seed: 1, nodes: 3, load: 'none', mutant: null } as const;
+/** The latency is long enough to see a message, and within the range that sweeps use. */
+export const FIRST_MODULE_SETUP: ModuleSetup = {
+  kind: 'module',
+  seed: 1,
+  nodes: 3,
+  latencyMs: 50,
+  hasFaults: false,
+  progressLimitMs: 0,
+  plan: null,
+  mutant: null,
+};
 
 /** How often lessons inspect the cluster, in virtual time, regardless of the playback speed. */
 const SLICE_MS = 50;
@@ -19,9 +39,22 @@ const JUMP_MS = 30_000;
 /** A long replay yields after this much real time, so that the page can render. */
 const YIELD_MS = 40;
 
+export type Run = SteeredRun | ModuleRun;
+
+/** The user's module, with the code that simulates it. Both are loaded on demand. */
+export interface ModuleKit {
+  readonly path: string;
+  createRun(setup: ModuleSetup, traceFromMs: number): ModuleRun;
+  createView(run: ModuleRun): ModuleView;
+}
+
+/** Resolves with the reason if there is no module that can run. Unless `insists`, that includes one that has hung. */
+export type LoadModule = (insists: boolean) => Promise<ModuleKit | string>;
+
 export interface PlayerHooks {
+  readonly loadModule: LoadModule;
   /** Called when a new run replaces the current one. */
-  onRun(run: SteeredRun): void;
+  onRun(run: Run): void;
   /** Called after the simulation has advanced or changed. */
   onSlice(): void;
   onChange(): void;
@@ -36,7 +69,10 @@ export interface PlayerHooks {
  * so during a lesson the past is read-only, and every action first returns to the latest position.
  */
 export class Player {
-  timeline: SteeredTimeline;
+  timeline: SteeredTimeline<Run>;
+  kit: ModuleKit | null = null;
+  /** The present run only replaces one whose module could not be loaded. */
+  isStandIn = false;
   speed = 1 / 4;
   isPaused = false;
   isSeeking = false;
@@ -57,7 +93,7 @@ export class Player {
     this.timeline = this.#create(FIRST_SETUP);
   }
 
-  get run(): SteeredRun {
+  get run(): Run {
     return this.timeline.run;
   }
 
@@ -148,8 +184,8 @@ export class Player {
     return this.#inTurn(() => this.#toEnd());
   }
 
-  start(setup: Setup): Promise<void> {
-    return this.#jump(() => void (this.timeline = this.#create(setup))).then(() => this.setPaused(false));
+  async start(setup: Setup, insists = true): Promise<void> {
+    if (await this.#jump(() => this.#enter(setup, [], insists))) this.setPaused(false);
   }
 
   /** Fast-forwards until the condition holds. */
@@ -169,10 +205,14 @@ export class Player {
       const { setup, steps, at, hash } = script;
       if (setup.mutant !== null && findWorldMutant(setup.mutant) === null)
         return this.#reject('other-version');
-      this.timeline = this.#create(setup, steps);
+      if (!(await this.#enter(setup, steps, false))) return false;
       await this.timeline.seek({ events: at[0], ms: at[1] });
       const reached = this.timeline.script;
-      if (reached.hash !== hash || String(reached.at) !== String(at)) return this.#reject('other-version');
+      // The same faults and calls are still worth seeing with an edited module, because they test the edit.
+      if (setup.kind === 'module')
+        this.notice = reached.hash === hash ? null : { level: 'error', text: text.moduleChanged };
+      else if (reached.hash !== hash || String(reached.at) !== String(at))
+        return this.#reject('other-version');
       if (whole !== null) this.timeline.extend(whole);
       return true;
     });
@@ -190,6 +230,7 @@ export class Player {
       this.notice = null;
       await this.timeline.perform(act, (result) => {
         this.#pending.delete(done);
+        this.hooks.onChange();
         done(result);
       });
       return { answer: answered };
@@ -215,7 +256,17 @@ export class Player {
   }
 
   #tellNothingComes(until: Milestone): void {
-    this.notice = { level: 'info', text: whyNothingComes(until, this.run.world) };
+    this.notice = { level: 'info', text: whyNothingComes(until, this.run) };
+  }
+
+  /** Begins a run. Resolves with false, and a notice, if it needs a module that cannot be loaded. */
+  async #enter(setup: Setup, steps: readonly Step[], insists: boolean): Promise<boolean> {
+    const kit = setup.kind === 'module' ? (this.kit ?? (await this.hooks.loadModule(insists))) : this.kit;
+    this.isStandIn = typeof kit === 'string';
+    if (typeof kit === 'string') this.notice = { level: 'error', text: text.notSimulated(kit) };
+    else this.kit = kit;
+    this.timeline = this.isStandIn ? this.#create(FIRST_SETUP) : this.#create(setup, steps);
+    return !this.isStandIn;
   }
 
   #reject(problem: keyof typeof text.badLink): false {
@@ -256,8 +307,11 @@ export class Player {
     return result;
   }
 
-  #create(setup: Setup, steps: readonly Step[] = []): SteeredTimeline {
-    return new SteeredTimeline(setup, steps, {
+  #create(setup: Setup, steps: readonly Step[] = []): SteeredTimeline<Run> {
+    return new SteeredTimeline<Run>(setup, steps, {
+      create: (fromMs) =>
+        (setup.kind === 'module' ? this.kit?.createRun(setup, fromMs) : null) ??
+        new SteeredRun(setup, fromMs),
       onRun: (run) => {
         if (!this.#isInLesson) this.#endPending();
         this.hooks.onRun(run);
@@ -282,12 +336,14 @@ export class Player {
 }
 
 /** Explains why the milestone will not be reached soon, and what the user can do to reach it. */
-function whyNothingComes(until: Milestone, world: World): string {
+function whyNothingComes(until: Milestone, run: Run): string {
+  if (until === 'state') return text.nothingComes.state;
+  if (until === 'message' || !(run instanceof SteeredRun)) return text.nothingComes.message;
+  const { world } = run;
   const [leader] = world
     .members()
     .filter(({ isUp, driver, raft }) => isUp && !driver.isPaused && raft.role === 'leader')
     .sort((one, other) => other.raft.term - one.raft.term);
-  if (until === 'message') return text.nothingComes.message;
   if (until === 'election') {
     if (world.isPlain) return text.noElection.withoutTimers;
     return leader === undefined ? text.noElection.withoutMajority : text.nothingComes.election;

@@ -1,52 +1,31 @@
 import { TraceInvariants } from '../../instruments/check/traces/trace-invariants.ts';
-import { faultCounters, wasBlocked } from '../../shared/config/fault-rule.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import type { LogEntry } from '../../core/raft/log-entry.ts';
 import { configurationInForce, createRaft, snapshotIndex, type Raft } from '../../core/raft/state.ts';
 import { RegisterWatch } from '../../instruments/register-watch.ts';
 import { roleOf } from '../../node/contract/role.ts';
 import { dateOf } from '../../sim/common/traces.ts';
+import type { SimFlight } from '../../sim/nodes/network.ts';
 import type { SimNode } from '../../sim/nodes/node.ts';
 import { findNode } from '../../sim/steered/actor.ts';
+import { SEED_RULE } from '../../sim/steered/script.ts';
 import { KEPT_ENTRIES, type SteeredRun } from '../../sim/steered/steered-run.ts';
 import { MEMBER_ID, withNames, nameOf } from '../../sim/world/world.ts';
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
-import { messageFacts } from '../../instruments/trace/events/facts.ts';
-import type { FaultRule, LinkCounters, LogEntryView, MemberStatus, Status } from '../model/api.ts';
-import { momentOf, Moments } from '../playback/moments.ts';
-import { factsAt, flightsOf, type Flight, type Transit } from '../playback/flights.ts';
+import type { FaultRule, LogEntryView, MemberStatus, Status } from '../model/api.ts';
 import { newestEntries } from '../node/brief-entries.ts';
-import type { LastWrite, RegisterDetail } from '../node/contract.ts';
+import type { LastWrite, RegisterDetail, StatesExcerpt } from '../node/contract.ts';
 import { detailOf, registersOf, votersOf } from '../node/detail.ts';
 import { withEffect, describeEntry } from '../node/log-view.ts';
 import { copyOf, lastWriteOf, newerWrite } from '../node/last-write.ts';
 import { runUpTo } from '../node/script-runs.ts';
-import { FaultNotices, type NewNotice } from '../model/fault-notices.ts';
-import type { ClientCall, LiveNode, Marks, Notice, ShownNodeState, Picture } from '../model/view.ts';
-import type { MessageView } from '../model/simulation.ts';
-
-const MAX_EVENTS = 12_000;
-const MAX_NOTICES = 200;
-const SHOWN_CALLS = 12;
-const MOMENT_MS = 250;
-/** How long moments are retained, since they dominate a busy run's memory. Rewinding recreates older ones. */
-const KEPT_MS = 5 * 60_000;
-/** A dropped or held message is drawn this long. */
-const STOPPED_MS = 120;
-/** The id prefix of the rules that represent a seed's network partitions. */
-export const SEED_RULE = 'seed:';
+import type { ClientCall, LiveNode, Marks, ShownNodeState } from '../model/view.ts';
+import { excerptOf } from '../node/excerpt.ts';
+import { RunView, SHOWN_CALLS, type ExcerptQuery, type RunPicture } from './run-view.ts';
 
 /** A read-only adapter from a simulated world to the lab's view model. */
-export class WorldView {
-  readonly moments = new Moments(KEPT_MS / MOMENT_MS);
-  notices: Notice[] = [];
-  readonly #faults = new FaultNotices();
-  #events: readonly TraceEvent[] = [];
-  #newEvents: TraceEvent[] = [];
+export class WorldView extends RunView<SteeredRun> {
   readonly #invariants = new TraceInvariants(true, KEPT_ENTRIES);
-  #momentAt = -Infinity;
-  #states = '';
-  #stopped: Transit[] = [];
   /** Each entry is decoded once before a node applies it, and once afterwards, when its effect is known. */
   readonly #described = {
     pending: new WeakMap<LogEntry, LogEntryView>(),
@@ -54,43 +33,13 @@ export class WorldView {
   };
   #shownEntries: readonly LogEntryView[] = [];
 
-  constructor(private readonly run: SteeredRun) {}
-
-  #notify(notice: NewNotice): void {
-    const added = { ...notice, id: (this.notices.at(-1)?.id ?? 0) + 1, time: this.run.now() };
-    this.notices = [...this.notices.slice(1 - MAX_NOTICES), added];
+  protected override onEvent(event: TraceEvent): void {
+    this.#invariants.feed(event);
   }
 
-  /** Processes the events since the last call. */
-  catchUp(): void {
-    const { run } = this;
-    if (run.isMuted()) return;
-    this.#stopped = this.#stopped.filter(({ endsAt }) => endsAt > run.now());
-    for (const event of run.takeEvents()) {
-      this.#newEvents.push(event);
-      this.#invariants.feed(event);
-      if (event.kind !== 'proxy' || !wasBlocked(event.act)) continue;
-      const { node: from, to, message: type, sent, act: end, time } = event;
-      const facts = factsAt(this.#newEvents, this.#newEvents.length - 1);
-      this.#stopped.push({ from, to, type, sent, end, facts, leftAt: time, endsAt: time + STOPPED_MS });
-    }
-    if (this.#newEvents.length > MAX_EVENTS) this.#allEvents();
-    // A crash records no event, so it needs a moment of its own.
-    const states = String(run.world.members().map(stateOf));
-    if (run.now() < this.#momentAt + MOMENT_MS && states === this.#states) return;
-    this.#states = states;
-    this.#momentAt = run.now();
-    const state = this.#state();
-    for (const notice of this.#faults.take(state)) this.#notify(notice);
-    this.moments.add(momentOf(state, run.now()));
-  }
-
-  picture(): Picture & { readonly status: { readonly members: MemberStatus[] } } {
-    const { live, ...state } = this.#state();
-    // Check for fault changes here too, because the user can inject faults while the run is paused.
-    for (const notice of this.#faults.take(state)) this.#notify(notice);
+  picture(): RunPicture {
+    const { live, ...state } = this.present();
     const marks = this.#marks();
-    const events = this.#allEvents();
     const { history, violation, violatedAt } = this.run;
     // A rewind skips early events. The simulator's own checks vouch for them, but only up to the first violation.
     const hasMissed = this.run.traceFromMs > 0 && violation !== null;
@@ -102,7 +51,6 @@ export class WorldView {
       ...state,
       live: {
         ...live,
-        events,
         verdicts,
         unchecked,
         history: history && 'detail' in history ? { ...history, detail: withNames(history.detail) } : history,
@@ -130,8 +78,7 @@ export class WorldView {
     const { number: epoch = 0, replicas = [], ready = [] } = node?.machine.epochs.epoch ?? {};
     const leader = isUp ? (raft?.leader ?? null) : (this.#leader()?.id ?? null);
     return {
-      // Each run needs its own id, because runs have different data at the same index.
-      clusterId: `simulated ${this.#id}`,
+      clusterId: this.clusterId,
       memberId: node?.id ?? '',
       name,
       role: node?.isUp === true ? roleOf(node.raft) : 'stopped',
@@ -141,15 +88,13 @@ export class WorldView {
       appliedIndex: raft?.appliedIndex ?? 0,
       lastIndex: raft?.log.lastIndex ?? 0,
       snapshotIndex: raft === undefined ? 0 : snapshotIndex(raft),
-      members: this.#members(),
+      members: this.members(),
       peers: [],
       registers: { epoch, replicas: replicas.map(nameOf), ready: ready.map(nameOf) },
       stoppedReason: null,
       counters: {},
     };
   }
-
-  readonly #id = Math.random();
 
   /** The user's rules, plus one for each node that is affected by the seed's partitions. */
   rules(): FaultRule[] {
@@ -162,57 +107,19 @@ export class WorldView {
     return [...actor.rules, ...cuts];
   }
 
-  links(): LinkCounters[] {
-    const members = this.#members();
-    const none = { sent: 0, delivered: 0, ...faultCounters(), lost: 0 };
-    return members.flatMap((from) =>
-      members
-        .filter((to) => to !== from)
-        .map((to) => ({
-          ...none,
-          ...this.run.counts.get(`${from.id} ${to.id}`),
-          from: from.name,
-          to: to.name,
-        })),
-    );
+  protected flying(): Iterable<SimFlight> {
+    return this.run.world.network.flights.values();
   }
 
-  /** The messages in flight, in order of arrival. */
-  messages(): MessageView[] {
-    const { network, scheduler } = this.run.world;
-    return [...network.flights.values()]
-      .map(({ id, message: { from, to, type }, stamp, arrivesAt }) => ({
-        id,
-        sent: stamp?.seq ?? null,
-        from: nameOf(from),
-        to: nameOf(to),
-        type,
-        arrivesInMs: Math.round(arrivesAt - scheduler.now),
-      }))
-      .sort((one, other) => one.arrivesInMs - other.arrivesInMs);
+  excerpt(name: string, ...query: ExcerptQuery): Promise<StatesExcerpt> {
+    const node = findNode(this.run.world, name);
+    return node === undefined
+      ? Promise.resolve({ rows: [], matching: 0, total: 0 })
+      : excerptOf(node.values, ...query);
   }
 
-  /** The messages in flight, and those that a fault rule has just dropped or held. */
-  transits(): Transit[] {
-    const { run } = this;
-    const epoch = run.now() - run.position[1];
-    const flying = [...run.world.network.flights.values()].map(
-      ({ message, stamp, leftAt, arrivesAt }): Transit => ({
-        from: message.from,
-        to: message.to,
-        type: message.type,
-        facts: messageFacts(message),
-        sent: stamp?.seq ?? null,
-        end: 'arrives',
-        leftAt: epoch + leftAt,
-        endsAt: epoch + arrivesAt,
-      }),
-    );
-    return [...flying, ...this.#stopped];
-  }
-
-  flights(): Flight[] {
-    return flightsOf(this.transits(), this.run.now());
+  protected states(): string {
+    return String(this.run.world.members().map(stateOf));
   }
 
   /** The detail of the violation, with the names of the members. */
@@ -220,8 +127,8 @@ export class WorldView {
     return withNames(this.run.violation?.detail ?? '');
   }
 
-  #state(): Picture & { readonly status: { readonly members: MemberStatus[] } } {
-    const members = this.#members();
+  protected state(): RunPicture {
+    const members = this.members();
     const leader = this.#leader();
     return {
       status: { members, leader: leader === undefined ? null : nameOf(leader.id) },
@@ -236,19 +143,13 @@ export class WorldView {
     };
   }
 
-  #allEvents(): readonly TraceEvent[] {
-    if (this.#newEvents.length > 0) this.#events = [...this.#events, ...this.#newEvents].slice(-MAX_EVENTS);
-    this.#newEvents = [];
-    return this.#events;
-  }
-
   #leader(): SimNode | undefined {
     const leaders = this.run.world.members().filter(({ isUp, raft }) => isUp && raft.role === 'leader');
     return leaders.sort((one, other) => other.raft.term - one.raft.term)[0];
   }
 
   /** Lists the members, including those in the leader's configuration, which may not be committed yet. */
-  #members(): MemberStatus[] {
+  protected members(): MemberStatus[] {
     const { world } = this.run;
     const leader = this.#leader();
     const newer = leader === undefined ? [] : configurationInForce(leader.raft).configuration.members;

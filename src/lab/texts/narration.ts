@@ -239,7 +239,7 @@ export function lead(who: Lead): string {
     case 'not-needed':
       return 'ABD needs no leader.';
     case 'unknown':
-      return 'The tabs run your algorithm.';
+      return 'The nodes run your algorithm.';
   }
 }
 

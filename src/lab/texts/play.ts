@@ -116,7 +116,7 @@ export const speed = 'Speed';
 export const moment = 'Moment';
 export const next = 'Next';
 export const toPresent = 'Back to the present';
-export const milestones = { message: 'Message', election: 'Election', commit: 'Commit' };
+export const milestones = { message: 'Message', election: 'Election', commit: 'Commit', state: 'State' };
 
 export function nextOf(milestone: keyof typeof milestones): string {
   return `Next ${milestone}`;

@@ -51,6 +51,8 @@ export function notExported(problem: string): string {
 }
 
 /** Shown above a section that is about Raft, while another algorithm is selected. */
+export const lacksRaft =
+  'This panel needs the built-in Raft, and this simulated run has only your algorithm.';
 export const showsRaft = {
   abd: 'This panel shows Raft, not ABD. Both run in the same tabs.',
   custom: 'This panel shows Raft, not your algorithm. Both run in the same tabs.',

@@ -5,6 +5,7 @@ export const clients = 'Client load';
 export const yourNode = 'Your node';
 export const bySeed = 'From the seed';
 export const fixed = 'Fixed';
+export const latency = 'Latency';
 export const switchOn = 'Enable it';
 export const newRun = 'New run';
 export const loads = { none: 'None', raft: 'Raft', abd: 'ABD' };
@@ -42,6 +43,22 @@ export function run(seed: number): string {
   return `Seed ${seed}, trace hash`;
 }
 
+export function moduleRun(seed: number): string {
+  return `Seed ${seed}, module hash`;
+}
+
+export function milliseconds(ms: number): string {
+  return `${ms} ms`;
+}
+
+export const planned = 'Faults and calls of this run';
+export const evidence = 'The operations that show the violation';
+export const faultsEnd = 'all faults end, and the final calls begin';
+
+export function goTo(ms: number, step: string): string {
+  return `${ms} ms: go to “${step}”`;
+}
+
 export function ruleIsOff(rule: string): string {
   return `Disabled rule: ${rule}.`;
 }
@@ -65,7 +82,32 @@ export const notKept = 'The previous run could not be restored after the reload.
 export const runOn = 'Press Run to see what happens next.';
 export const title = 'Simulated · tabraft';
 
+export const noModule = 'The server has no module. Start it with --algorithm FILE, and reload.';
+export const moduleChanged =
+  'The module has changed since this run was recorded. It gets the same faults and calls, but may behave differently.';
+export const endsAtViolation =
+  'The run ends here. Rewind it to see how it got here, or to try something else.';
+export const hasPassed =
+  'The final calls have ended, and this run has no violation. Sweep again to try other runs.';
+
+export function notSimulated(reason: string): string {
+  return `This is the built-in Raft, because your module cannot run. ${reason}`;
+}
+
+export function hung(file: string): string {
+  return `${file} has hung this page, probably in an endless loop. Fix it and reload, or select Yours to try again.`;
+}
+
+export function foundAt(ms: number): string {
+  return `The sweep found a violation at ${ms} ms. Press Run to see it, or rewind.`;
+}
+
+export function violates(property: string, detail: string): string {
+  return `Violation (${property}): ${detail}`;
+}
+
 export const nothingComes = {
+  state: 'No node’s state changes in the next 30 seconds.',
   message: 'No message arrives in the next 30 seconds.',
   election: 'No election starts in the next 30 seconds. Crash or isolate the leader first.',
   commit: 'Nothing commits in the next 30 seconds. Write a key under Use first.',
@@ -107,8 +149,10 @@ export function violatedAt(ms: number, invariant: string, detail: string): strin
   return `At ${(ms / 1000).toFixed(2)} s, the invariant “${invariant}” was violated: ${detail}.`;
 }
 
-export function seat(name: string, isUp: boolean, leader: string | null): string {
+/** `leader` is undefined for a user's module. */
+export function seat(name: string, isUp: boolean, leader: string | null | undefined): string {
   if (!isUp) return `Simulated: your node is ${name}, which has crashed`;
+  if (leader === undefined) return `Simulated: your node is ${name}`;
   return `Simulated: your node is ${name}, ${leader === null ? 'which has no leader' : `and ${leader === name ? 'it' : leader} is the leader`}`;
 }
 

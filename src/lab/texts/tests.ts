@@ -81,6 +81,7 @@ export const appLogic =
 export const noBrokenGuarantee = 'No violations were found.';
 
 export const sweep = 'Report';
+export const stepThrough = 'Step through this run in a new tab';
 export const repeat = 'Repeat it in a terminal';
 export const noProof = 'No seed has found a bug, which is no proof.';
 

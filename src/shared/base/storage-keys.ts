@@ -297,6 +297,8 @@ export const STORAGE_KEYS = {
   labOpenWrites: define('localStorage', 'member', ofMember('open-writes')),
   /** A component's inputs. If lost, a reload resets them. */
   labInputs: define('sessionStorage', 'tab', (component: string) => `tabraft.typed.${component}`),
+  /** The hash of a module while the page runs it. If lost, a module that hangs does so again after a reload. */
+  labModuleRunning: define('sessionStorage', 'tab', () => 'tabraft.module-running'),
   /**
    * The chosen theme. `public/theme.js` reads it too. If lost, the page follows the system. An old value restores the
    * earlier theme.

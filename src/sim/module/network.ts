@@ -8,8 +8,8 @@ export interface Flight {
   readonly from: string;
   readonly to: string;
   readonly letter: Letter;
-  readonly arrivesMs: number;
-  /** A flight can be lost at any time until it arrives. */
+  /** A flight can be delayed or lost at any time until it arrives. */
+  arrivesMs: number;
   isLost: boolean;
 }
 
@@ -23,6 +23,8 @@ export class ModuleNetwork {
   messages = 0;
   noise = NO_NOISE as Extract<Fault, { kind: 'noise' }>;
   onSent: ((from: string, type: string, isResponse: boolean) => void) | null = null;
+  /** Takes the nodes' messages, and may pass them on to `send`. */
+  proxy: Pick<ModuleNetwork, 'send'> | null = null;
   readonly #links = new Map<string, Map<string, LinkState>>();
 
   constructor(
@@ -50,11 +52,14 @@ export class ModuleNetwork {
       const flight: Flight = { from, to, letter, arrivesMs: Math.floor(nowMs) + delayMs, isLost };
       world.tell?.({ kind: 'send', flight });
       if (isLost) continue;
-      world.after(delayMs, node, () => {
+      const arrive = (): void => {
+        const leftMs = flight.arrivesMs - world.clock.now();
+        if (leftMs > 0) return void world.after(leftMs, node, arrive);
         flight.isLost ||= link.isCut || node?.instance === null;
         world.tell?.({ kind: 'arrive', flight });
         if (!flight.isLost) node?.instance?.receive(from, letter);
-      });
+      };
+      world.after(delayMs, node, arrive);
     }
   }
 

@@ -54,7 +54,7 @@ export class ModuleNode {
           close: () => undefined,
         }),
       isMember: (other) => world.nodes.has(other),
-      send: (to, letter) => world.network.send(name, to, letter),
+      send: (to, letter) => (world.network.proxy ?? world.network).send(name, to, letter),
       onChange: () => undefined,
     });
     this.instance = instance;

@@ -124,14 +124,23 @@ export function replay(
   observe?: (event: WorldEvent, atMs: number) => void,
 ): Promise<Run> {
   const world = new ModuleWorld(subject.module, script.setup, subject.platform, observe);
-  for (const { atMs, act } of script.steps) world.at(atMs + STEP_OFFSET_MS, () => world.perform(act));
+  scheduleSteps(world, script.steps);
   return complete(subject, world, script);
 }
 
-async function complete(subject: Subject, world: ModuleWorld, script: Script): Promise<Run> {
-  const lack = new Promise<Finding | null>((resolve) => {
-    world.at(script.endMs + END_OFFSET_MS, () => resolve(finalCalls(subject, world)));
+export function scheduleSteps(world: ModuleWorld, steps: readonly Step[]): void {
+  for (const { atMs, act } of steps) world.at(atMs + STEP_OFFSET_MS, () => world.perform(act));
+}
+
+/** Ends the faults at `endMs`, and makes the final calls. Resolves with what these find to be lacking. */
+export function scheduleEnd(subject: Subject, world: ModuleWorld, endMs: number): Promise<Finding | null> {
+  return new Promise((resolve) => {
+    world.at(endMs + END_OFFSET_MS, () => resolve(finalCalls(subject, world)));
   });
+}
+
+async function complete(subject: Subject, world: ModuleWorld, script: Script): Promise<Run> {
+  const lack = scheduleEnd(subject, world, script.endMs);
   await world.start();
   const unmet = await settle(world, lack);
   // A wrong result says more than a lack of progress, which it may have caused.

@@ -18,7 +18,7 @@ export const DELAY_MS = 1000;
 /** Receives the result of a user's act, or null if the act has none. */
 export type Done = (response: OperationResponse | null) => void;
 
-const rejection = (code: 'invalid' | 'not-running' | 'assertion', reason: string): Failure => ({
+export const rejection = (code: 'invalid' | 'not-running' | 'assertion', reason: string): Failure => ({
   outcome: 'failed',
   code,
   reason,
@@ -38,16 +38,8 @@ export class Actor {
     const { flights } = world.network;
     switch (act[0]) {
       case 'set-rules':
-        this.#setRules(world, [
-          ...this.rules.filter(({ id }) => !act[1].some((rule) => rule.id === id)),
-          ...act[1],
-        ]);
-        break;
       case 'clear-rules':
-        this.#setRules(
-          world,
-          this.rules.filter(({ id }) => !act[1].includes(id)),
-        );
+        this.#setRules(world, rulesAfter(this.rules, act));
         break;
       case 'heal':
         world.nemesis.healAll();
@@ -79,6 +71,14 @@ export class Actor {
     node.trace?.onRules(this.rules);
     node.setRules('person', this.rules);
   }
+}
+
+export function rulesAfter(
+  rules: readonly FaultRule[],
+  act: Act & { 0: 'set-rules' | 'clear-rules' },
+): FaultRule[] {
+  if (act[0] === 'clear-rules') return rules.filter(({ id }) => !act[1].includes(id));
+  return [...rules.filter(({ id }) => !act[1].some((rule) => rule.id === id)), ...act[1]];
 }
 
 export function findNode(world: World, name: string): SimNode | undefined {
@@ -177,6 +177,9 @@ function actInProcess(world: World, node: SimNode, act: NodeAct, done: Done): vo
           Math.max(1, leaderTimeoutTicks(raft) - raft.election.elapsedTicks - driver.deferredTicks),
         );
       break;
+    case 'invoke':
+      done(rejection('invalid', 'This run has no module. Select Yours.'));
+      return;
     case 'pause':
     case 'resume':
       driver[act[0]]();

@@ -8,6 +8,8 @@ import type { FaultRule } from '../../shared/config/fault-rule.ts';
 export const MAX_RUN_MS = 30 * 60_000;
 export const MAX_ACTS = 1000;
 export const MAX_TEXT_BYTES = 200;
+/** The id prefix of the rules that represent a seed's faults. */
+export const SEED_RULE = 'seed:';
 export const NODES = { least: 3, most: 9 };
 
 const count = (least: number, most: number) =>
@@ -17,6 +19,35 @@ const Count = count(0, Number.MAX_SAFE_INTEGER);
 const Text = v.pipe(v.string(), v.maxBytes(MAX_TEXT_BYTES), v.regex(/^\P{Surrogate}*$/u));
 const Value = v.nullable(Text);
 const TimeoutMs = count(0, 2 ** 31);
+
+const Ms = v.pipe(v.number(), v.minValue(0));
+const Share = v.pipe(v.number(), v.minValue(0), v.maxValue(1));
+const Arguments = v.pipe(v.array(v.unknown()), v.readonly());
+const Link = v.pipe(v.strictTuple([Text, Text]), v.readonly());
+
+/** The faults and calls of a sweep's run (src/sim/module/run.ts), and the time of its violation. */
+const PlanSchema = v.strictObject({
+  steps: v.array(
+    v.strictObject({
+      atMs: Count,
+      act: v.variant('kind', [
+        v.strictObject({ kind: v.literal('cut'), links: v.pipe(v.array(Link), v.readonly()) }),
+        v.strictObject({
+          kind: v.literal('noise'),
+          loss: Share,
+          duplication: Share,
+          late: Share,
+          lateMs: Ms,
+        }),
+        v.strictObject({ kind: v.picklist(['crash', 'restart', 'pause', 'resume']), member: Text }),
+        v.strictObject({ kind: v.literal('heal') }),
+        v.strictObject({ kind: v.literal('call'), member: Text, f: Text, args: Arguments }),
+      ]),
+    }),
+  ),
+  endMs: Ms,
+  violationMs: Count,
+});
 
 const SetupSchema = v.variant('kind', [
   /** A cluster without scheduled faults. `load` selects the workload of the simulated clients, if any. */
@@ -55,6 +86,17 @@ const SetupSchema = v.variant('kind', [
     /** The numbers of the faults to inject. Defaults to all. */
     keep: v.optional(v.array(Count)),
   }),
+  /** The user's module. The script's `hash` identifies it, so a link never holds code. */
+  v.strictObject({
+    kind: v.literal('module'),
+    seed: Count,
+    nodes: v.nullable(count(1, 25)),
+    latencyMs: v.nullable(Ms),
+    hasFaults: v.boolean(),
+    progressLimitMs: Ms,
+    plan: v.nullable(PlanSchema),
+    mutant: v.nullable(Text),
+  }),
 ]);
 
 const Rule = v.custom<FaultRule>((rule) => parseFaultRule(rule).ok);
@@ -86,20 +128,22 @@ const ActSchema = v.union([
   v.strictTuple([v.literal('write-register'), Text, Text, Value, TimeoutMs]),
   v.strictTuple([v.literal('read-register'), Text, Text, TimeoutMs]),
   v.strictTuple([v.picklist(['promote', 'remove', 'transfer']), Text, Text, TimeoutMs]),
+  v.strictTuple([v.literal('invoke'), Text, Text, Arguments, TimeoutMs]),
 ]);
 
 /** The number of events that have run, and the virtual time. Many events can share a millisecond. */
-const PositionSchema = v.strictTuple([Count, v.pipe(v.number(), v.minValue(0))]);
+const PositionSchema = v.strictTuple([Count, Ms]);
 
 export const ScriptSchema = v.strictObject({
   setup: SetupSchema,
   steps: v.array(v.strictTuple([PositionSchema, ActSchema])),
   at: PositionSchema,
-  /** The trace hash at position `at`, used to detect whether this release replays the run identically. */
+  /** The trace hash at position `at`, which tells whether this release replays the run identically, or a module's hash. */
   hash: Text,
 });
 
 export type Setup = v.InferOutput<typeof SetupSchema>;
+export type ModuleSetup = Extract<Setup, { kind: 'module' }>;
 export type Act = v.InferOutput<typeof ActSchema>;
 export type Position = readonly [events: number, ms: number];
 export type Step = readonly [Position, Act];

@@ -1,7 +1,7 @@
+import { broken } from '../../core/common/assert.ts';
 import type { MemberId } from '../../core/common/ids.ts';
 import { CLUSTER_VERSION, FIRST_CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
 import type { DriverEvent } from '../../node/driver/driver.ts';
-import type { ProxyAct, TraceEvent } from '../../instruments/trace/events/event.ts';
 import type { Violation } from '../invariants/invariants.ts';
 import { findWorldMutant } from '../mutants/world-mutants.ts';
 import type { NetworkEvent, Parcel } from '../nodes/network.ts';
@@ -11,12 +11,13 @@ import type { Mix } from '../common/schedule.ts';
 import type { Steering } from '../nodes/steering.ts';
 import { dateOf } from '../common/traces.ts';
 import { createWorld, playWorld } from '../world/world-run.ts';
-import { nameOf, World } from '../world/world.ts';
+import { World } from '../world/world.ts';
 import { Actor, findNode, type Done } from './actor.ts';
 import { Calls } from './calls.ts';
 import { MAX_RUN_MS, MAX_TEXT_BYTES, type Act, type Position, type Setup } from './script.ts';
+import { TracedRun, type Goal } from './traced-run.ts';
 import type { HistoryVerdict } from './verdict.ts';
-import { WatchedTracer, type TraceWatcher } from './watched-tracer.ts';
+import type { WatchedTracer } from './watched-tracer.ts';
 
 /**
  * The size limit of an append. An entry with the longest allowed value exceeds it and is therefore sent alone, which
@@ -67,7 +68,7 @@ const PLAIN_NETWORK_MS = 100;
 /** In free play, the invariants remember between this many committed entries and twice as many. */
 export const KEPT_ENTRIES = 500;
 
-function mixOf(setup: Exclude<Setup, { kind: 'seed' }>): Mix {
+function mixOf(setup: Exclude<Setup, { kind: 'seed' | 'module' }>): Mix {
   const { nodes } = setup;
   if (setup.kind === 'free') {
     const { load } = setup;
@@ -101,28 +102,8 @@ const OF_THE_SEED = [
   'every call settles',
 ];
 
-/**
- * An event at which `advance` can stop. `election` means that a node starts asking for pre-votes or votes, wins, or
- * gives up.
- */
-export type Milestone = 'message' | 'election' | 'commit';
-
-export interface Goal {
-  readonly ms: number;
-  /** The advance stops when the run has had this many events. */
-  readonly events?: number;
-  readonly until?: Milestone;
-  /** The advance stops at the run's first violation, as at a milestone. */
-  readonly stopsAtViolation?: boolean;
-}
-
-export type LinkCounts = Partial<Record<ProxyAct | 'sent' | 'delivered', number>>;
-
-/**
- * A world that runs only as far as its caller asks. It cannot go back: a rewind creates another one, and replays the
- * acts. The same setup and the same acts at the same positions give the same run, at any pace.
- */
-export class SteeredRun implements Steering, TraceWatcher {
+/** A run of the built-in algorithms. */
+export class SteeredRun extends TracedRun implements Steering {
   readonly actor = new Actor();
   readonly calls = new Calls(
     () => this.world.scheduler.now,
@@ -134,10 +115,6 @@ export class SteeredRun implements Steering, TraceWatcher {
    */
   history: (HistoryVerdict & { readonly at: number }) | null = null;
   readonly world: World;
-  /** The counters of each link. A key is the sender's id, a space and the receiver's id. */
-  readonly counts = new Map<string, LinkCounts>();
-  /** Events before this virtual time are not traced. */
-  traceFromMs: number;
   /** Called after each event and each act, whatever the pace. It may be called again in the same state. */
   onStep: () => void = () => undefined;
   #violation: Violation | null = null;
@@ -151,15 +128,14 @@ export class SteeredRun implements Steering, TraceWatcher {
   #release: () => void = () => undefined;
   #onHeld: () => void = () => undefined;
   #onFailure: (error: unknown) => void = () => undefined;
-  readonly #tracers = new Map<MemberId, WatchedTracer[]>();
-  readonly #runs = new Map<MemberId, number>();
   #clock: Pick<Process, 'now'> | null = null;
 
   constructor(
     readonly setup: Setup,
     traceFromMs = 0,
   ) {
-    this.traceFromMs = traceFromMs;
+    super(traceFromMs);
+    if (setup.kind === 'module') broken('a module runs in a ModuleRun');
     const { seed } = setup;
     const mutant = setup.mutant === null ? null : findWorldMutant(setup.mutant);
     const quiet = { seed, faults: [], mutant, narrate: null, traces: null };
@@ -188,17 +164,11 @@ export class SteeredRun implements Steering, TraceWatcher {
     return this.#violatedAt ?? (this.violation === null ? null : this.position);
   }
 
-  /** Whether the run is positioned at its first violation. */
-  get isAtViolation(): boolean {
-    return String(this.violatedAt) === String(this.position);
-  }
-
   /** The run has reached its time limit, or a seed of the `sim` command has violated an invariant. */
   get isOver(): boolean {
     return this.#isOver || (this.setup.kind === 'seed' && this.violation !== null);
   }
 
-  /** Runs until the goal, and resolves with whether its milestone was reached. Calls must not overlap. */
   async advance(goal: Goal): Promise<boolean> {
     this.#hasReached = false;
     if (this.isOver) return false;
@@ -221,19 +191,8 @@ export class SteeredRun implements Steering, TraceWatcher {
     this.#afterStep();
   }
 
-  /** The events of all nodes since the last call, by time. */
-  takeEvents(): TraceEvent[] {
-    const events = [...this.#tracers].flatMap(([id, tracers]) => {
-      const own = tracers.flatMap((tracer) => tracer.take());
-      tracers.splice(0, tracers.length - 1);
-      return own.map((event) => ({ ...event, name: nameOf(id) }));
-    });
-    return events.sort((one, other) => one.time - other.time);
-  }
-
-  /** The number of the node's newest event. */
-  seqOf(node: MemberId): number {
-    return this.#tracers.get(node)?.at(-1)?.seq ?? 0;
+  get hash(): string {
+    return this.world.hash.digest();
   }
 
   // ── Called by the world ───────────────────────────────────────────────────────────────────────
@@ -252,11 +211,7 @@ export class SteeredRun implements Steering, TraceWatcher {
 
   tracerOf(process: Process, node: MemberId): WatchedTracer {
     this.#clock = process;
-    const run = (this.#runs.get(node) ?? 0) + 1;
-    const tracer = new WatchedTracer(node, run, this);
-    this.#runs.set(node, run);
-    this.#tracers.set(node, [...(this.isMuted() ? [] : (this.#tracers.get(node) ?? [])), tracer]);
-    return tracer;
+    return this.startTrace(node);
   }
 
   onStart(node: SimNode): void {
@@ -286,13 +241,6 @@ export class SteeredRun implements Steering, TraceWatcher {
 
   isMuted(): boolean {
     return (this.#clock?.now() ?? 0) < this.traceFromMs;
-  }
-
-  count(what: keyof LinkCounts, from: MemberId, to: MemberId): void {
-    const link = `${from} ${to}`;
-    const counts = this.counts.get(link) ?? {};
-    counts[what] = (counts[what] ?? 0) + 1;
-    this.counts.set(link, counts);
   }
 
   /** Runs at every response, so that the position of a violation does not depend on the pace. */

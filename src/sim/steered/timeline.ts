@@ -1,15 +1,18 @@
 import type { Done } from './actor.ts';
 import { isBefore, type Act, type Position, type Script, type Setup, type Step } from './script.ts';
-import { SteeredRun, type Goal } from './steered-run.ts';
+import { SteeredRun } from './steered-run.ts';
+import type { Goal, TracedRun } from './traced-run.ts';
 
 /** A rewind traces this much time before its target. */
 const TRACED_MS = 10_000;
 /** The virtual time between two reports of a long advance, with and without tracing. */
 const SLICE_MS = { traced: 500, muted: 5000 };
 
-export interface TimelineHooks {
+export interface TimelineHooks<Run> {
+  /** Creates the run, at first and for each rewind. Defaults to a `SteeredRun`. */
+  readonly create?: (traceFromMs: number) => Run;
   /** Called when a new run replaces the old one, as after a rewind. */
-  onRun?(run: SteeredRun): void;
+  onRun?(run: Run): void;
   /** Called between two slices of an advance, and after an act. The hook may yield to the event loop. */
   onSlice?(): Promise<void> | undefined;
 }
@@ -18,8 +21,8 @@ export interface TimelineHooks {
  * A run that can be rewound. It keeps all acts. Those after the current position stay until the user performs a new
  * one.
  */
-export class SteeredTimeline {
-  run: SteeredRun;
+export class SteeredTimeline<Run extends TracedRun = SteeredRun> {
+  run!: Run;
   #steps: readonly Step[];
   /** How many of the steps the run has done. */
   #done = 0;
@@ -31,11 +34,10 @@ export class SteeredTimeline {
   constructor(
     readonly setup: Setup,
     steps: readonly Step[] = [],
-    private readonly hooks: TimelineHooks = {},
+    private readonly hooks: TimelineHooks<Run> = {},
   ) {
     this.#steps = steps;
-    this.run = new SteeredRun(setup);
-    hooks.onRun?.(this.run);
+    this.#restart(0);
   }
 
   get end(): Position {
@@ -64,7 +66,7 @@ export class SteeredTimeline {
       setup,
       steps: this.#steps.slice(0, this.#done),
       at: run.position,
-      hash: run.world.hash.digest(),
+      hash: run.hash,
     };
   }
 
@@ -139,7 +141,8 @@ export class SteeredTimeline {
   }
 
   #restart(traceFromMs: number): void {
-    this.run = new SteeredRun(this.setup, traceFromMs);
+    this.run =
+      this.hooks.create?.(traceFromMs) ?? (new SteeredRun(this.setup, traceFromMs) as TracedRun as Run);
     this.#done = 0;
     this.hooks.onRun?.(this.run);
   }

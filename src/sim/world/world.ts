@@ -629,7 +629,7 @@ function first<T>(items: readonly T[]): T {
   return item;
 }
 
-function memberId(position: number): MemberId {
+export function memberId(position: number): MemberId {
   return `member-0000-${String(position).padStart(4, '0')}` as MemberId;
 }
 

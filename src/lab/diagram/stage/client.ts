@@ -201,7 +201,8 @@ export const clientStyles = css`
 /** Chooses the algorithm of the stage and of the client. Within a lesson, it changes only the stage. */
 export function algorithmSwitch({ host, choice, picture, algorithm }: StageScene): unknown {
   const hasRegisters = picture.live.nodes.some(({ detail }) => detail.registers !== undefined);
-  if (host.algorithm === null || (picture.simulated !== undefined && !hasRegisters)) return nothing;
+  const isFixed = picture.simulated !== undefined && !hasRegisters && picture.simulated.module === undefined;
+  if (host.algorithm === null || isFixed) return nothing;
   const choose = (detail: Algorithm): void => {
     if (host.sentence !== '') choice.showAlgorithm(detail);
     else host.dispatchEvent(new CustomEvent('tabraft-algorithm', { detail, bubbles: true, composed: true }));

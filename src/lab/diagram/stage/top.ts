@@ -119,8 +119,8 @@ function whenOf({ host: { playback, view }, isHeld, isPast }: StageScene): strin
 /** Describes the first violation. In real tabs, it stays on the stage, so the sentence also says when it happened. */
 function violationOf({ picture: { live } }: StageScene): string | null {
   if (live.marks === undefined) return null;
-  const { invariant, detail, at } = live.marks;
-  const what = violated(invariant, detail);
+  const { invariant, detail, sentence, at } = live.marks;
+  const what = sentence ?? violated(invariant, detail);
   return live.isObserved === true && at !== undefined ? `${what} ${text.happenedAt(dayAndTime(at))}` : what;
 }
 

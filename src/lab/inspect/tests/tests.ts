@@ -283,7 +283,9 @@ function scripts(test: TestView | null, openTabs: number, file?: string): unknow
 function sweepResult(test: TestView, file?: string): unknown {
   if (test.report?.cancelled === true) return nothing;
   const report = test.steps.join('\n');
-  return html`${test.report?.passed === true ? nothing : html`<tabraft-code-block .heading=${text.repeat} .code=${commandOf(test, 1, file)}></tabraft-code-block>`}
+  const link = test.report?.link;
+  return html`${link === undefined ? nothing : html`<p><a href=${pathTo(null) + link} target="_blank">${text.stepThrough}</a></p>`}
+  ${test.report?.passed === true ? nothing : html`<tabraft-code-block .heading=${text.repeat} .code=${commandOf(test, 1, file)}></tabraft-code-block>`}
   ${report === '' ? nothing : html`<tabraft-code-block wide .heading=${text.sweep} .code=${report}></tabraft-code-block>`}`;
 }
 

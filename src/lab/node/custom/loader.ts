@@ -1,7 +1,5 @@
-import type { Bundle } from '../../../harness/module/bundle.ts';
-import { LoadError } from '../../../harness/module/errors.ts';
 import { CustomHost, type HostDeps } from '../../../harness/module/host.ts';
-import { partsOf } from '../../../harness/module/path.ts';
+import { importBundle } from '../../../harness/module/import-bundle.ts';
 import type { Tracer } from '../../../instruments/trace/log/tracer.ts';
 import type { HostedParts } from '../../../node/worker-main.ts';
 import { systemClock } from '../../../shared/base/clock.ts';
@@ -27,7 +25,8 @@ export function createHost(
     clock: systemClock,
     globals: { Math, Date, performance, crypto, console },
     maxPending: config.limits.pendingRequests,
-    load: () => load(path),
+    // The worker's script is in `assets`.
+    load: () => importBundle(path, new URL(`../${path}`, self.location.href).href),
     openDisk: async (instance) =>
       config.storage.kind === 'memory' ? NO_DISK : openDisk(parts, instance, parts.freeSpace),
     onError(message, error) {
@@ -46,18 +45,4 @@ export function createHost(
   self.addEventListener('error', (event) => catchOwn(event, event.error));
   self.addEventListener('unhandledrejection', (event) => catchOwn(event, event.reason));
   return host;
-}
-
-async function load(path: string): Promise<Bundle> {
-  // The worker's script is in `assets`.
-  const url = new URL(`../${path}`, self.location.href).href;
-  try {
-    return (await import(/* @vite-ignore */ url)) as Bundle;
-  } catch (cause) {
-    // The browser does not say why an import failed, but the server's response does.
-    const response = await fetch(url).catch(() => null);
-    if (response?.ok === true) throw cause;
-    const reason = (await response?.text()) ?? `${partsOf(path).file}: the server is not responding`;
-    throw new LoadError(reason, { cause });
-  }
 }

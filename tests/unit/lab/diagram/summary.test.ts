@@ -149,14 +149,14 @@ test('the summary does not suggest opening another tab if the cluster is at its 
 });
 
 test.each<[string, Record<string, Member>]>([
-  ['The tabs run your algorithm. Three of its three voters are up.', { A: back, B: back, C: back }],
+  ['The nodes run your algorithm. Three of its three voters are up.', { A: back, B: back, C: back }],
   [
-    'The tabs run your algorithm. Its only voter is up. B is a non-voting learner.',
+    'The nodes run your algorithm. Its only voter is up. B is a non-voting learner.',
     { A: leader, B: { kind: 'learner' } },
   ],
-  ['A has crashed. The tabs run your algorithm. Its only voter is down.', { A: crashed }],
+  ['A has crashed. The nodes run your algorithm. Its only voter is down.', { A: crashed }],
   [
-    'B and C are offline. The tabs run your algorithm. One of its three voters is up.',
+    'B and C are offline. The nodes run your algorithm. One of its three voters is up.',
     { A: back, B: { state: 'gone' }, C: { state: 'gone' } },
   ],
 ])('the summary claims nothing about a module’s quorums or recovery: %s', (said, members) => {

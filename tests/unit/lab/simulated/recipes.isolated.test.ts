@@ -5,6 +5,7 @@ import { FIRST_SETUP } from '../../../../src/lab/simulated/player.ts';
 import { SAFETY_RULES, type SafetyRule } from '../../../../src/lab/simulated/safety-rules.ts';
 import type { Setup } from '../../../../src/sim/steered/script.ts';
 import { nameOf } from '../../../../src/sim/world/world.ts';
+import { runOf } from './support.ts';
 
 const VIOLATED: Readonly<Record<SafetyRule['mutant'], string>> = {
   'vote-before-durable': 'a vote is durable',
@@ -43,8 +44,8 @@ class User {
       /^Wait until A replaces C, after 30 seconds$/,
       () =>
         this.#until(() =>
-          this.controller.player.run.world
-            .configuration()
+          runOf(this.controller)
+            .world.configuration()
             .members.every(({ id, kind }) => kind !== 'voter' || nameOf(id) !== 'C'),
         ),
     ],
@@ -92,8 +93,8 @@ class User {
   }
 
   get #leader(): string | undefined {
-    const leaders = this.controller.player.run.world
-      .members()
+    const leaders = runOf(this.controller)
+      .world.members()
       .filter(({ isUp, raft }) => isUp && raft.role === 'leader');
     const [newest] = leaders.sort((one, other) => other.raft.term - one.raft.term);
     return newest && nameOf(newest.id);
@@ -118,7 +119,7 @@ class User {
   }
 
   async #outbid(): Promise<void> {
-    const [own, ...others] = this.controller.player.run.world.members();
+    const [own, ...others] = runOf(this.controller).world.members();
     while (others.some(({ raft }) => raft.term >= (own?.raft.term ?? Infinity)))
       await this.#api.node.campaign('A');
   }

@@ -1,5 +1,11 @@
 import { SimulatedController } from '../../../../src/lab/simulated/controller.ts';
 import { FIRST_SETUP } from '../../../../src/lab/simulated/player.ts';
+import { SteeredRun } from '../../../../src/sim/steered/steered-run.ts';
+
+export function runOf({ player: { run } }: SimulatedController): SteeredRun {
+  if (!(run instanceof SteeredRun)) throw new Error('expected a run of the built-in algorithms');
+  return run;
+}
 
 /** Gives the controller frames, as the page does, until the condition holds. */
 export async function runUntil(controller: SimulatedController, holds: () => boolean): Promise<void> {

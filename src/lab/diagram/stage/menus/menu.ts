@@ -209,8 +209,10 @@ function offersOf(view: Picture, figure: Figure, isOfRaft: boolean): { first: Of
       ...(kind === 'learner' || isOfRaft ? [promotionOffer(figure, name === view.status.leader)] : []),
       ...(isOfRaft ? [onNode('campaign')] : []),
       ...(state === 'stopped' ? [] : [onNode('restart')]),
-      onNode('wipe'),
-      removalOffer(name, view.status.members.length === 1),
+      // A simulated module has fixed members.
+      ...(view.simulated?.module
+        ? []
+        : [onNode('wipe'), removalOffer(name, view.status.members.length === 1)]),
     ],
   };
 }

@@ -7,7 +7,7 @@ import { linkOf, scriptIn } from '../../../../../src/sim/steered/link.ts';
 import type { Act, Script, Setup } from '../../../../../src/sim/steered/script.ts';
 import { SteeredTimeline } from '../../../../../src/sim/steered/timeline.ts';
 import { SOLUTIONS, WAIT_MS } from '../../../../support/challenge-solutions.ts';
-import { linkOfNow, opened, runUntil } from '../support.ts';
+import { runOf, linkOfNow, opened, runUntil } from '../support.ts';
 
 function challengeNamed(name: ChallengeName) {
   const challenge = CHALLENGES.find((one) => one.name === name);
@@ -204,7 +204,7 @@ test('a link with a modified setup is not graded, and one with modified steps is
 test('a read can count as stale if it starts at the instant a write is acknowledged', async () => {
   const steps = 'elect A, wait, cutOff A, elect B, wait, write B, commit, read A, wait';
   const controller = await played(challengeNamed('stale-read').setup, steps);
-  const [write, read] = controller.player.run.calls.all;
+  const [write, read] = runOf(controller).calls.all;
   expect(read?.askedMs).toBe(write?.answer?.ms);
   expect(missingIn(gradeOf(controller))).toEqual([]);
 });

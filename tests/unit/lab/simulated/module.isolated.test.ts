@@ -1,0 +1,173 @@
+import { describe, expect, test } from 'vitest';
+import { keep, restore, SimulatedController } from '../../../../src/lab/simulated/controller.ts';
+import { kitOf } from '../../../../src/lab/simulated/module.ts';
+import { FIRST_MODULE_SETUP } from '../../../../src/lab/simulated/player.ts';
+import { describeOperation } from '../../../../src/harness/workloads/clients.ts';
+import { explain } from '../../../../src/sim/module/explain.ts';
+import { linkOfFailure } from '../../../../src/sim/module/link.ts';
+import { replay, runSeed, traitsOf } from '../../../../src/sim/module/run.ts';
+import type { WatchedSubject } from '../../../../src/sim/steered/module-run.ts';
+import { batchedImmediates } from '../../../../src/sim/threads/immediates.ts';
+import { edited, RAFT } from '../../../fixtures/algorithms/bases.ts';
+import { CLASSIC } from '../../../fixtures/algorithms/variants.ts';
+import { load } from '../../../support/module-cluster.ts';
+import { linkOfNow, responseOf, runFor, runUntil } from './support.ts';
+
+const SWEPT = { nodes: null, latencyMs: null, hasFaults: true, progressLimitMs: 10_000 };
+
+async function subjectOf(text: string): Promise<WatchedSubject> {
+  const module = await load(text);
+  const platform = { nextTask: batchedImmediates(), onUncaught: () => undefined };
+  const traits = await traitsOf(module, null, platform);
+  if (typeof traits === 'string') throw new Error(traits);
+  return { module, traits, platform, watch: (work) => work() };
+}
+
+function labOf(subject: WatchedSubject): SimulatedController {
+  const lab = new SimulatedController('', () => Promise.resolve(kitOf(subject)));
+  lab.player.speed = 10;
+  return lab;
+}
+
+async function failureOf(subject: WatchedSubject) {
+  for (let seed = 1; seed <= 300; seed += 1) {
+    const run = await runSeed(subject, { ...SWEPT, seed });
+    if (run.finding !== null) return explain(subject, run, run.finding, false);
+  }
+  throw new Error('no seed fails');
+}
+
+const statesIn = ({ view }: SimulatedController) => view.live.nodes.map(({ detail }) => detail.custom?.state);
+const leadersIn = (lab: SimulatedController): string[] =>
+  lab.view.nodes.flatMap(({ name }, at) => (statesIn(lab)[at]?.['role'] === 'leader' ? name : []));
+
+const raft = await subjectOf(RAFT);
+
+async function elected(): Promise<SimulatedController> {
+  const lab = labOf(raft);
+  await lab.perform({ do: 'start', setup: FIRST_MODULE_SETUP });
+  await runUntil(lab, () => leadersIn(lab).length === 1);
+  return lab;
+}
+
+describe('a module in the simulated cluster', () => {
+  test('answers calls, obeys fault rules, and keeps its disk through a crash', async () => {
+    const lab = await elected();
+    const { custom, faults, node } = lab.api;
+    expect(await custom.status()).toMatchObject({ workload: 'register', hasCas: true });
+    expect(await responseOf(lab, custom.put('x', '1'))).toMatchObject({ outcome: 'ok' });
+    const [first = ''] = leadersIn(lab);
+    await faults.preset('isolate', first);
+    await runUntil(lab, () => leadersIn(lab).length === 2);
+    await lab.perform({ do: 'seat', name: first });
+    expect(await responseOf(lab, lab.api.custom.get('x', { timeoutMs: 300 }))).toMatchObject({
+      code: 'timed-out',
+    });
+    await faults.clear();
+
+    for (const name of 'ABC') await node.crash(name);
+    expect(lab.view.nodes.map(({ state }) => state)).toEqual(['stopped', 'stopped', 'stopped']);
+    for (const name of 'ABC') await node.restart(name);
+    expect(leadersIn(lab)).toEqual([]);
+    expect(await responseOf(lab, custom.get('x'))).toEqual({ outcome: 'ok', value: '1' });
+    expect(lab.view.live.events).toContainEqual(
+      expect.objectContaining({ kind: 'log', line: `${first} leads term 1` }),
+    );
+    await expect(node.wipe('A')).rejects.toThrow('Only the built-in algorithms');
+  });
+
+  test('steps to a change of state, and drops and delays single messages', async () => {
+    const lab = labOf(raft);
+    await lab.perform({ do: 'start', setup: FIRST_MODULE_SETUP });
+    await lab.perform({ do: 'seek', ms: 1 });
+    await lab.perform({ do: 'next', until: 'state' });
+    expect(statesIn(lab)).toContainEqual(expect.objectContaining({ role: 'candidate', term: '1' }));
+    await lab.perform({ do: 'seek', ms: lab.player.ms + 5 });
+    const [dropped, delayed] = lab.view.simulated?.messages ?? [];
+    await lab.perform({ do: 'act', act: ['drop', dropped?.id ?? 0] });
+    await lab.perform({ do: 'act', act: ['delay', delayed?.id ?? 0] });
+    const arrivals = () =>
+      lab.view.live.events.flatMap((event) =>
+        event.kind === 'receive' && event.facts['type'] === 'vote' && event.sentAt !== null
+          ? { sent: event.sent, tookMs: event.time - event.sentAt }
+          : [],
+      );
+    await lab.perform({ do: 'seek', ms: lab.player.ms + 1500 });
+    expect(arrivals().filter(({ tookMs }) => tookMs > 50)).toEqual([{ sent: delayed?.sent, tookMs: 1050 }]);
+    expect(lab.view.live.events).toContainEqual(
+      expect.objectContaining({ act: 'lost', sent: dropped?.sent }),
+    );
+  });
+
+  test('is the same run after a rewind, from a shared link and after a reload', async () => {
+    const lab = await elected();
+    await lab.api.faults.preset('flaky');
+    void lab.api.custom.put('x', '1');
+    await runFor(lab, 700);
+    await lab.api.node.pause(leadersIn(lab)[0]);
+    await runFor(lab, 3000);
+    const link = await linkOfNow(lab);
+    const shown = ({ view }: SimulatedController) => [
+      view.nodes,
+      view.links,
+      view.live.calls,
+      view.live.events,
+    ];
+    const before = shown(lab);
+    const { ms } = lab.player;
+
+    await lab.perform({ do: 'seek', ms: 100 });
+    expect(leadersIn(lab)).toEqual([]);
+    const reloaded = labOf(raft);
+    await restore(reloaded, keep(lab));
+    const opened = labOf(raft);
+    await opened.perform({ do: 'open', link });
+    for (const one of [lab, reloaded, opened]) {
+      await one.perform({ do: 'seek', ms });
+      expect(shown(one)).toEqual(before);
+      expect(one.view.simulated?.notice).toBeNull();
+    }
+  });
+});
+
+describe('the link of a failed sweep', () => {
+  test.each([
+    ['linearizability', CLASSIC['local-reads'] ?? ''],
+    ['invariant', edited(RAFT, ['if (leaders.has(term))', 'if (term > 1)'])],
+    ['error', edited(RAFT, ['leader = from;', 'leader = term > 1 ? from.no.such : from;'])],
+    [
+      'progress',
+      edited(RAFT, ['async function campaign() {', 'async function campaign() { if (term > 0) return;']),
+    ],
+  ])('opens just before the violation of %s, and then shows it', async (property, text) => {
+    const subject = await subjectOf(text);
+    const failure = await failureOf(subject);
+    expect(failure.property).toBe(property);
+    const lab = labOf(subject);
+    await lab.perform({ do: 'open', link: linkOfFailure(failure, subject.module.path) });
+    expect(lab.view.live.marks).toBeUndefined();
+    expect(lab.view.simulated?.notice?.text).toContain(`violation at ${Math.floor(failure.atMs)} ms`);
+
+    await lab.perform({ do: 'play' });
+    await runUntil(lab, () => lab.player.isPaused);
+    expect(lab.player.ms).toBe(Math.floor(failure.atMs));
+    expect(lab.view.live.marks).toMatchObject({ invariant: property, detail: failure.text });
+    expect(lab.view.simulated?.module?.evidence).toEqual((failure.operations ?? []).map(describeOperation));
+  });
+
+  test('says that the module has changed, and shows that the edit passes the run', async () => {
+    const wrong = await subjectOf(CLASSIC['local-reads'] ?? '');
+    const failure = await failureOf(wrong);
+    const lab = labOf(raft);
+    await lab.perform({ do: 'open', link: linkOfFailure(failure, wrong.module.path) });
+    expect(lab.view.simulated?.notice?.text).toContain('The module has changed');
+
+    await lab.perform({ do: 'play' });
+    await runUntil(lab, () => lab.view.simulated?.notice?.text.includes('has no violation') === true);
+    expect((await replay(raft, failure.script)).finding).toBeNull();
+
+    const without = new SimulatedController('');
+    await without.perform({ do: 'open', link: linkOfFailure(failure, wrong.module.path) });
+    expect(without.view.simulated?.notice?.text).toContain('Start it with --algorithm FILE');
+  });
+});
