@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os';
 import { messageOf } from '../../core/common/error-text.ts';
 import { PROGRESS_LIMIT_MS } from '../../harness/workloads/clients.ts';
+import { oneLine } from '../../shared/text/printable.mjs';
 import { shellOption } from '../../shared/text/shell.mjs';
 import { linkOfFailure } from '../../sim/module/link.ts';
 import { describeSweep } from '../../sim/module/report.ts';
@@ -60,7 +61,7 @@ export async function simulateModule(file: string, flags: ModuleFlags, signal: A
   const link = report.failure && LAB_URL + linkOfFailure(report.failure, bundled.path);
   if (json) print(JSON.stringify({ ...report, command, link }));
   else {
-    print(describeSweep(report).join('\n').trimStart());
+    print(describeSweep(report).map(oneLine).join('\n').trimStart());
     if (command !== null) print(`To repeat it: ${command}`);
     if (report.failure !== null && !trace) print(`To see every event: ${command} --trace`);
     if (link !== null)

@@ -27,11 +27,13 @@ const AS_FACTORY = {
     js: `export default (__scope, { ${SHADOWED.join(', ')} } = __scope) => (async (__exported) => {`,
   },
   footer: { js: 'return __exported; })();' },
-  define: Object.fromEntries(
-    SHADOWED.flatMap((name) =>
-      ['globalThis', 'self'].map((global) => [`${global}.${name}`, `__scope.${name}`]),
+  define: Object.fromEntries([
+    // A tab's worker has this name, and Node does not.
+    ['self', 'globalThis'],
+    ...SHADOWED.flatMap((name) =>
+      ['globalThis', 'self'].map((global): [string, string] => [`${global}.${name}`, `__scope.${name}`]),
     ),
-  ),
+  ]),
 } satisfies BuildOptions;
 
 /** Throws an error that names the file and line of each problem. */
@@ -104,5 +106,6 @@ function readModule(path: string, name: string): { readonly bytes: Buffer; reado
 function describeMessage({ location, text, detail }: Message): string {
   // An error of `readModule` already names its file.
   if (location === null || detail instanceof Error) return text;
-  return `${location.file}:${location.line}:${location.column + 1}: ${text}`;
+  const hint = text.includes('resolve "node:') ? '. A module runs in a browser, without Node’s modules.' : '';
+  return `${location.file}:${location.line}:${location.column + 1}: ${text}${hint}`;
 }

@@ -1,6 +1,7 @@
 // How the commands use Commander, and the kinds of value that their flags share.
 
 import { InvalidArgumentError, type CommanderError, type CommandUnknownOpts } from 'commander';
+import { plural } from '../../shared/text/plural.ts';
 import { UsageError } from './usage-error.mjs';
 
 /** Checks and converts a flag's value. Commander adds the flag and the value to an `InvalidArgumentError`. */
@@ -72,7 +73,7 @@ export function duration(leastMs: number, mostMs: number): Parser<number> {
     const ms = Number(count) * (UNITS[unit] ?? Number.NaN);
     if (ms >= leastMs && ms <= mostMs) return ms;
     throw new InvalidArgumentError(
-      `Expected a time such as 500ms, 30s or 2m, from ${leastMs} ms to ${mostMs / 60_000} minutes.`,
+      `Expected a time such as 500ms, 30s or 2m, from ${leastMs} ms to ${plural(mostMs / 60_000, 'minute')}.`,
     );
   };
 }

@@ -91,6 +91,7 @@ export class ModuleErrors {
 export function textOf(value: unknown): string {
   try {
     if (value instanceof Error) return `${value.name}: ${messageOf(value)}`;
+    if (typeof value === 'bigint') return `${value}n`;
     if (typeof value !== 'object') return String(value);
     return JSON.stringify(value, withCollections);
   } catch {

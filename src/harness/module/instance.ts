@@ -125,7 +125,7 @@ export class Instance {
     if (!required.every((name) => methods.includes(name))) {
       const wanted = `the function${required.length > 1 ? 's' : ''} ${required.join(' and ')}`;
       throw new TypeError(
-        `the default export must return an object with ${wanted}, for the workload "${workload}"`,
+        `the default export must return an object with ${wanted}, for the workload "${workload}"${exported.workload === undefined ? '; export `workload` to choose another' : ''}`,
       );
     }
     this.started = { workload, methods, operations };

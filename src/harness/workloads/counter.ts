@@ -54,10 +54,14 @@ export const counter: Workload = {
     const other = reads.find(({ result }) => result !== value);
     if (other !== undefined) {
       const text = `${first.member} reads ${value}, but ${other.member} reads ${other.result as number}. ${expected}`;
-      return { property: 'agreement', text, operations: [first, other] };
+      return { property: 'agreement', text, operations: [...adds, first, other] };
     }
     if (isSubsetSum(value - total, unknown)) return null;
-    return { property: 'total', text: `Every node reads ${value}. ${expected}`, operations: [first] };
+    return {
+      property: 'total',
+      text: `Every node reads ${value}. ${expected}`,
+      operations: [...adds, first],
+    };
   },
 
   /** Before the end, a read may return anything. */

@@ -1,22 +1,23 @@
 import { shortened } from '../../harness/module/errors.ts';
 import { describeCall, describeOutcome } from '../../harness/workloads/clients.ts';
-import type { Flight } from './network.ts';
 import type { Act, WorldEvent } from './world.ts';
 
 const LANES_WIDTH = 24;
-const ROWS_BEFORE_END = 30;
-const ROWS_AFTER_END = 8;
+const ROWS_BEFORE_END = 25;
+const ROWS_AFTER_END = 5;
+const ROWS_AT_LAST = 20;
 const LABEL_LENGTH = 110;
 
 /** Draws a run as text, with a lane for each node. A message has its row at the time that it arrives or is lost. */
 export class Diagram {
-  readonly #rows: { readonly atMs: number; readonly text: string }[] = [];
+  readonly #rows: { readonly isFault: boolean; readonly text: string }[] = [];
   readonly #gap: number;
-  readonly #lastBodies = new Map<string, string>();
+  readonly #lastTexts = new Map<string, string>();
 
   /** Unless `isComplete`, it shortens labels and omits a message that repeats the previous one of its link and type. */
   constructor(
     private readonly members: readonly string[],
+    private readonly faultsEndMs: number,
     private readonly isComplete: boolean,
   ) {
     this.#gap = Math.min(6, Math.max(2, Math.floor(LANES_WIDTH / members.length)));
@@ -25,43 +26,45 @@ export class Diagram {
   add(event: WorldEvent, atMs: number): void {
     const row = (lanes: string, label: string): void =>
       void this.#rows.push({
-        atMs,
+        isFault: lanes.includes('='),
         text: `${String(Math.floor(atMs)).padStart(6)}  ${lanes}  ${this.isComplete ? label : shortened(label, LABEL_LENGTH)}`,
       });
     const mark = (member: string, label: string): void =>
       row(this.#lanes(member, member, '*'), `${member} ${label}`);
     if ('flight' in event) {
       const { from, to, letter, isLost } = event.flight;
-      if ((event.kind === 'send' && !isLost) || this.#isOmitted(event.flight)) return;
+      if (
+        (event.kind === 'send' && !isLost) ||
+        this.#isRepeat(`${from} ${to} ${letter.name} ${isLost}`, letter.body)
+      )
+        return;
       const head = isLost ? 'x' : this.members.indexOf(from) < this.members.indexOf(to) ? '>' : '<';
       row(this.#lanes(from, to, head), `${letter.name} ${letter.body}`);
     } else if ('operation' in event) {
       const { operation } = event;
-      mark(
-        operation.member,
-        `${describeCall(operation)} ${event.kind === 'call' ? 'is called' : describeOutcome(operation)}`,
-      );
+      const label = `${describeCall(operation)} ${event.kind === 'call' ? 'is called' : describeOutcome(operation)}`;
+      const isRepeat = this.#isRepeat(`${operation.member} ${event.kind}`, label);
+      // The final reads poll, and would otherwise hide the messages between them.
+      if (!isRepeat || operation.callMs <= this.faultsEndMs) mark(operation.member, label);
     } else if ('text' in event) mark(event.member, `${event.kind}: ${event.text}`);
     else row(this.#lanes('', '', '').replaceAll(' ', '='), describeAct(event, this.members));
   }
 
-  /** The cause of a failure is usually among the last rows before the faults ended, and its effect in the very last. */
-  lines(faultsEndMs: number): string[] {
+  /** The cause of a failure is usually among the last rows before the last fault ends, and its effect in the very last. */
+  lines(): string[] {
     const rows = this.#rows;
-    const firstLate = rows.findIndex(({ atMs }) => atMs > faultsEndMs + 1);
-    const end = firstLate < 0 ? rows.length : firstLate;
+    const end = rows.findLastIndex(({ isFault }) => isFault) + 1;
     const isShown = (at: number): boolean =>
       this.isComplete ||
       (at >= end - ROWS_BEFORE_END && at < end + ROWS_AFTER_END) ||
-      at >= rows.length - ROWS_AFTER_END;
+      at >= rows.length - ROWS_AT_LAST;
     const shown = rows.flatMap(({ text }, at) => (isShown(at) ? text : isShown(at + 1) ? '     …' : []));
     return [`    ms  ${this.members.join(' '.repeat(this.#gap - 1))}`, ...shown];
   }
 
-  #isOmitted({ from, to, letter, isLost }: Flight): boolean {
-    const key = `${from} ${to} ${letter.name} ${isLost}`;
-    const isRepeat = this.#lastBodies.get(key) === letter.body;
-    this.#lastBodies.set(key, letter.body);
+  #isRepeat(key: string, text: string): boolean {
+    const isRepeat = this.#lastTexts.get(key) === text;
+    this.#lastTexts.set(key, text);
     return isRepeat && !this.isComplete;
   }
 

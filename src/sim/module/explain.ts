@@ -42,11 +42,12 @@ export async function explain(
   const last = lastReturnOf(shown);
   const atMs = last?.returnMs ?? world.clock.now();
   let isOver = false;
-  const diagram = new Diagram(world.members, isTraced);
+  const diagram = new Diagram(world.members, script.endMs, isTraced);
   const nodes = world.members.map((name) => ({ name, state: '', log: [] as string[] }));
   await replay(subject, script, (event, nowMs) => {
-    if (isOver) return;
-    isOver = event.kind === 'return' && event.operation.call === last?.call;
+    // A node's state is read after the event in which it answers.
+    if (isOver && (event.kind !== 'state' || nowMs > atMs)) return;
+    isOver ||= event.kind === 'return' && event.operation.call === last?.call;
     diagram.add(event, nowMs);
     const node = 'member' in event ? nodes.find(({ name }) => name === event.member) : undefined;
     if (node === undefined) return;
@@ -60,13 +61,15 @@ export async function explain(
   const drawnSteps = failed.script.steps.length;
   return {
     ...shown,
+    // Work that takes real time, such as a request, looks like a stall in virtual time.
+    ...(!isRepeatable && shown.property === 'progress' && { isUndecided: true }),
     seed,
     script,
     drawnSteps,
     atMs,
     isRepeatable,
     nodes,
-    diagram: diagram.lines(script.endMs),
+    diagram: diagram.lines(),
   };
 }
 

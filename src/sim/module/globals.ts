@@ -12,6 +12,7 @@ export function simulatedGlobals(
   name: string,
   now: () => number,
   log: (...values: unknown[]) => void,
+  inVirtualTime = (work: Promise<unknown>): Promise<unknown> => work,
 ): Globals {
   // Timers count whole milliseconds, so a finer clock would see them fire early.
   const date = (): number => EPOCH_MS + Math.floor(now());
@@ -37,7 +38,13 @@ export function simulatedGlobals(
     crypto: {
       // Node loads it on first use, which is slow.
       get subtle() {
-        return crypto.subtle;
+        const methods = crypto.subtle as unknown as Record<string, (...args: unknown[]) => Promise<unknown>>;
+        return new Proxy(methods, {
+          get: (real, key: string) =>
+            typeof real[key] === 'function'
+              ? (...args: unknown[]) => inVirtualTime(Promise.resolve(real[key]?.(...args)))
+              : undefined,
+        });
       },
       randomUUID: () => `${hex(8)}-${hex(4)}-4${hex(3)}-a${hex(3)}-${hex(12)}`,
       getRandomValues(array: ArrayBufferView) {

@@ -38,13 +38,15 @@ export class ModuleNode {
     this.#starts += 1;
     const log = (...values: unknown[]): void =>
       world.tell?.({ kind: 'log', member: name, text: values.map(textOf).join(' ') });
-    const instance = new Instance({
+    const instance: Instance = new Instance({
       id: name,
       members: world.members,
       errors: this.errors,
       firstCall: this.#starts * CALLS_PER_START,
       clock: { after: (ms, step) => this.#after(ms, step) },
-      globals: simulatedGlobals(world.setup.seed, `${name} ${this.#starts}`, world.clock.now, log),
+      globals: simulatedGlobals(world.setup.seed, `${name} ${this.#starts}`, world.clock.now, log, (work) =>
+        this.#inVirtualTime(work, instance),
+      ),
       load: () => Promise.resolve(world.module.bundle),
       openDisk: () =>
         Promise.resolve({
@@ -94,6 +96,13 @@ export class ModuleNode {
         resolve();
       });
     });
+  }
+
+  /** Work of the real platform takes one virtual millisecond, however long it really takes. */
+  async #inVirtualTime(work: Promise<unknown>, instance: Instance): Promise<unknown> {
+    this.world.realWork.push(work.catch(() => undefined));
+    await new Promise<void>((resolve) => this.world.after(1, this, () => instance.awake.run(resolve)));
+    return work;
   }
 
   #after(ms: number, step: () => void): () => void {

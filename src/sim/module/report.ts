@@ -17,7 +17,7 @@ const FAULT_NOUNS: Readonly<Record<string, readonly [string, string?]>> = {
 
 /** The report of a sweep as lines of text. The caller adds how to repeat a failure. */
 export function describeSweep(report: SweepReport): string[] {
-  const { verdict, reason, seed, failure, tally, realMs } = report;
+  const { verdict, reason, seed, failure, traits, tally, realMs } = report;
   const label = verdict === 'failed' ? 'FAILED' : 'NO VERDICT';
   const errors = Object.entries(tally.errors).sort(([, a], [, b]) => b - a);
   const errorLines = section(
@@ -25,7 +25,12 @@ export function describeSweep(report: SweepReport): string[] {
     errors.slice(0, MAX_ERRORS).map(([text, runs]) => `${text} (${plural(runs, 'run')})`),
   );
   if (failure !== null)
-    return [...describeFailure(failure), ...errorLines, '', `${label}: ${headlineOf(failure)}`];
+    return [
+      ...describeFailure(failure, traits !== null && WORKLOADS[traits.workload].isAvailable),
+      ...errorLines,
+      '',
+      `${label}: ${headlineOf(failure)}`,
+    ];
   if (reason !== null) return [...errorLines, `${label}: ${seed === null ? '' : `seed ${seed}: `}${reason}`];
   return [
     ...report.trace,
@@ -59,20 +64,25 @@ function describeEffort({ traits, tally }: SweepReport): string[] {
   ];
 }
 
-function describeFailure(failure: ModuleFailure): string[] {
+function describeFailure(failure: ModuleFailure, isAvailable: boolean): string[] {
   const { script, nodes, operations = [], drawnSteps, atMs } = failure;
+  const isCutFirst = isAvailable && script.setup.hasFaults;
   const members = nodes.map(({ name }) => name);
   const steps = script.steps.map(
     (step) => `${String(step.atMs).padStart(6)} ms  ${describeAct(step.act, members)}`,
   );
   const end =
     atMs > script.endMs
-      ? [`${String(script.endMs).padStart(6)} ms  all faults end, and the final calls begin`]
+      ? [
+          `${String(script.endMs).padStart(6)} ms  ${isCutFirst ? 'all links are cut while each node is called; then ' : ''}all faults end, and the final calls begin`,
+        ]
       : [];
   return [
     ...section(`Messages until ${Math.floor(atMs)} ms (x: lost):`, failure.diagram),
     ...section(
-      `The run needs ${steps.length} of its ${drawnSteps} faults and calls:`,
+      steps.length === 0
+        ? 'The final calls alone cause it:'
+        : `The run needs ${steps.length} of its ${drawnSteps} faults and calls:`,
       lastOf([...steps, ...end]),
     ),
     ...section(

@@ -76,7 +76,7 @@ function withHeartbeat(host: Platform, tell: (news: News) => void): Platform {
 }
 
 async function traceOf(subject: Subject, { world, script }: Run): Promise<string[]> {
-  const diagram = new Diagram(world.members, true);
+  const diagram = new Diagram(world.members, script.endMs, true);
   await replay(subject, script, (event, atMs) => diagram.add(event, atMs));
-  return diagram.lines(script.endMs);
+  return diagram.lines();
 }

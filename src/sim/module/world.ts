@@ -76,6 +76,8 @@ export class ModuleWorld {
   readonly errors = new Set<string>();
   /** How many timers without a delay have led to the running event. */
   timerChain = 0;
+  /** Virtual time waits for these. */
+  readonly realWork: Promise<unknown>[] = [];
   /** Receives every event. Observing a run does not change it. */
   readonly tell: ((event: WorldEvent) => void) | null;
   /** The nodes whose state may have changed in the running event. */
@@ -192,6 +194,10 @@ export class ModuleWorld {
     );
     return new Promise((resolve) => {
       const turn = (): void => {
+        if (this.realWork.length > 0) {
+          void Promise.all(this.realWork.splice(0)).then(() => platform.nextTask(turn));
+          return;
+        }
         this.#afterEvent();
         if (this.finding === null && !isDone() && this.#step(untilMs)) platform.nextTask(turn);
         else resolve();

@@ -37,6 +37,14 @@ test('a module’s time and chance come from the seed', async () => {
   expect(await logOf(2)).not.toEqual(first);
 });
 
+test('a module can use `self`, and await a digest without losing virtual time', async () => {
+  const digest = "await self.crypto.subtle.digest('SHA-256', new Uint8Array(self.size ??= 100_000));";
+  const text = digest + edited(REGISTER, ['async put(key, value) {', `async put(key, value) { ${digest}`]);
+  const { verdict, tally } = await sweep(text, { seeds: 1, setup: CALM });
+  Reflect.deleteProperty(globalThis, 'size');
+  expect([verdict, Object.keys(tally.latenciesMs).every((ms) => Number(ms) < 50)]).toEqual(['passed', true]);
+});
+
 test('a failure says so if the module has a source of chance of its own', async () => {
   const text = withCode(`setTimeout(() => null.a, 3000 + ((globalThis.sweepTestRuns ??= []).push(1)))`);
   const report = await sweep(text);
