@@ -188,6 +188,7 @@ test('the page simulates a module in workers, so that one which hangs can be can
     /tabraft sim --algorithm 'my \(own\) register\.js' --from \d+ --seeds 1$/,
   );
   await expect(page.getByRole('region', { name: 'Report' })).toContainText('The operations that show it');
+  await expect(page.getByRole('link', { name: 'Step through this run' })).toHaveAttribute('href', /#s=b/);
 
   await writeFile(lab.file, REGISTER.replace('async put(key, value) {', '$& for (;;);'));
   await tab.reload();
