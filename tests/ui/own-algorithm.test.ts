@@ -245,6 +245,16 @@ test('the timeline shows only the module, hides constant messages at first, and 
     message('vote', 20, start + 20, body),
     eventAt('B', 21, start + 21, { kind: 'state', fields: { role: 'leader' } }),
     eventAt('B', 22, start + 22, { kind: 'log', line: 'B leads' }),
+    eventAt('A', 1, start + 22, { kind: 'send', to: id('B'), message: 'custom', facts: { type: 'ask' } }),
+    ...[1, 0].map((sent) =>
+      eventAt('A', 3 - sent, start + 22, {
+        kind: 'proxy',
+        act: 'dropped',
+        to: id('B'),
+        message: 'custom',
+        sent,
+      }),
+    ),
     eventAt('A', 23, start + 23, { kind: 'role', role: 'leader', term: 9 }),
   ];
   const row = (words: string) => page.getByRole('option', { name: words });
@@ -254,6 +264,7 @@ test('the timeline shows only the module, hides constant messages at first, and 
   await expect.element(row('has the state role: leader')).toBeVisible();
   await expect.element(row('logs: B leads')).toBeVisible();
   expect([row('custom:beat').query(), row('leads in term 9').query()]).toEqual([null, null]);
+  await expect.element(row('is dropped')).toHaveTextContent('custom:ask to B is dropped');
   await row('custom:vote').click();
   await expect.element(page.getByText(body, { exact: true })).toBeVisible();
   await type('vote').click();

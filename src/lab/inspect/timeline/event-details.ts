@@ -67,5 +67,5 @@ export function causeOf(chosen: TraceEvent, events: readonly TraceEvent[]): Trac
 }
 
 function find(events: readonly TraceEvent[], node: string, seq: number): TraceEvent | null {
-  return events.find((event) => event.node === node && event.seq === seq) ?? null;
+  return events.findLast((event) => event.node === node && event.seq === seq) ?? null;
 }
