@@ -11,7 +11,7 @@ import { runTest } from '../../harness/engine/runner.ts';
 import { findTest, SCENARIOS, TESTS, whyUnfit } from '../../harness/engine/catalog.ts';
 import { FAULT_KINDS } from '../../harness/engine/tests/faults.ts';
 import type { TestProgress } from '../../harness/engine/test-run.ts';
-import { PROGRESS_LIMIT_MS } from '../../harness/workloads/clients.ts';
+import { PROGRESS_LIMIT_MS } from '../../harness/workloads/workload.ts';
 import { shellOption } from '../../shared/text/shell.mjs';
 import { DRIVEN_ACTIONS, DrivenCluster, ModuleHangs } from '../drive/driven-cluster.ts';
 import { startServer, type RunningServer } from '../serve/http.ts';

@@ -1,6 +1,6 @@
 import { availableParallelism } from 'node:os';
 import { messageOf } from '../../core/common/error-text.ts';
-import { PROGRESS_LIMIT_MS } from '../../harness/workloads/clients.ts';
+import { PROGRESS_LIMIT_MS } from '../../harness/workloads/workload.ts';
 import { oneLine } from '../../shared/text/printable.mjs';
 import { shellOption } from '../../shared/text/shell.mjs';
 import { linkOfFailure } from '../../sim/module/link.ts';

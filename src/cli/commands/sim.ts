@@ -26,7 +26,7 @@ import { plural } from '../../shared/text/plural.ts';
 import { duration, integer, oneOf, parse, parseValue } from '../common/flags.ts';
 import { print, printError } from '../common/print.mjs';
 import { DEFAULT_SEEDS } from '../../sim/module/sweep.ts';
-import { PROGRESS_LIMIT_MS } from '../../harness/workloads/clients.ts';
+import { PROGRESS_LIMIT_MS } from '../../harness/workloads/workload.ts';
 import { simulateModule } from './sim-module.ts';
 import { HOME } from './home/checkout.ts';
 import { ProgressLine } from './output.ts';

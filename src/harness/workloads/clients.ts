@@ -2,8 +2,6 @@ import { sleep, type Clock } from '../../shared/base/clock.ts';
 import { METHODS } from './all.ts';
 import type { Call, Finding, Generator, InvokeResult, Operation, Workload } from './workload.ts';
 
-/** How long a module may take to answer once it must. */
-export const PROGRESS_LIMIT_MS = 60_000;
 /** The first wait for a call before another is made alongside it, and before repeating one that did not succeed. */
 const PATIENCE_MS = 1000;
 const RETRY_MS = 20;

@@ -1,6 +1,9 @@
 import type { Random } from '../../core/common/random.ts';
 import type { Failure } from '../../shared/base/results.ts';
 
+/** How long a module may take to answer once it must. */
+export const PROGRESS_LIMIT_MS = 60_000;
+
 /** What an argument or a result must be. */
 export interface Shape {
   /** Completes "must be …" and "must return …". */

@@ -6,7 +6,7 @@ import { runsOf } from './report.ts';
 import type { TestResult } from '../../harness/engine/runner.ts';
 import type { TestOptions, TestProgress } from '../../harness/engine/test-run.ts';
 import { findTest, TESTS, type ClusterTestName } from '../../harness/engine/catalog.ts';
-import { PROGRESS_LIMIT_MS } from '../../harness/workloads/clients.ts';
+import { PROGRESS_LIMIT_MS } from '../../harness/workloads/workload.ts';
 import { NO_MODULE } from '../../harness/module/path.ts';
 import { messageOf } from '../../core/common/error-text.ts';
 import { pageTimeOf } from '../model/page-time.ts';

@@ -7,7 +7,7 @@ import { ActionEvent } from '../common/action.ts';
 import { endOf } from '../common/entry-label.ts';
 import { controls } from '../common/look/controls.ts';
 import { plainInputs } from '../common/look/plain-inputs.ts';
-import '../use/method-form.ts';
+import { methodForm } from '../use/load-method-form.ts';
 import { algorithmOfOperation, type PageOperation, type OperationRecord } from '../model/operation.ts';
 import { storeOfRead, TONES } from '../use/outcome.ts';
 import { TabMemory } from '../common/tab-memory.ts';
@@ -107,7 +107,7 @@ export class ClientPanel extends LitElement {
     const shown = this.records.slice(0, reason === null && long === null ? lines : 1);
     return html`<section aria-labelledby="heading">
       <h2 id="heading">${this.heading}</h2>
-      ${this.workload === null ? nothing : html`<tabraft-method-form .workload=${this.workload}></tabraft-method-form>`}
+      ${methodForm(this.workload)}
       <form
         ?hidden=${this.workload !== null}
         autocomplete="off"

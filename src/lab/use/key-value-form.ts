@@ -1,6 +1,6 @@
 import type WaButton from '@awesome.me/webawesome/dist/components/button/button.js';
 import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
-import { LitElement, css, html, nothing } from 'lit';
+import { LitElement, css, html } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
 import { ALGORITHMS } from '../model/algorithms.ts';
 import { isBuiltIn } from '../../harness/cluster/algorithms.ts';
@@ -8,7 +8,7 @@ import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import type { PageOperation, OperationRecord } from '../model/operation.ts';
 import type { Algorithm } from './operation.ts';
-import './method-form.ts';
+import { methodForm } from './load-method-form.ts';
 import { latestOutcome } from './outcome.ts';
 import { TabMemory } from '../common/tab-memory.ts';
 import { SHOWN_CHARACTERS } from '../texts/format.ts';
@@ -171,7 +171,7 @@ export class KeyValueForm extends LitElement {
     const { hasLog } = ALGORITHMS[this.algorithm];
     const { key = '', value = '', expected = '', consistency } = this.#memory.before;
     return html`
-      ${this.workload === null ? nothing : html`<tabraft-method-form .workload=${this.workload}></tabraft-method-form>`}
+      ${methodForm(this.workload)}
       <form ?hidden=${this.workload !== null} @submit=${this.#submit}>
         <wa-input
           id="key"

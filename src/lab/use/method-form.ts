@@ -77,9 +77,3 @@ function parsed(typed: string): unknown {
     return typed;
   }
 }
-
-declare global {
-  interface HTMLElementTagNameMap {
-    'tabraft-method-form': MethodForm;
-  }
-}

@@ -1,7 +1,11 @@
 import { FaultPlan, type Link } from '../../harness/faults/plan.ts';
 import { WORKLOADS, type WorkloadName } from '../../harness/workloads/all.ts';
-import { PROGRESS_LIMIT_MS } from '../../harness/workloads/clients.ts';
-import type { Finding, Generator, Operation } from '../../harness/workloads/workload.ts';
+import {
+  PROGRESS_LIMIT_MS,
+  type Finding,
+  type Generator,
+  type Operation,
+} from '../../harness/workloads/workload.ts';
 import { Dice } from './dice.ts';
 import {
   ModuleWorld,

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { PROGRESS_LIMIT_MS } from '../../../../src/harness/workloads/clients.ts';
+import { PROGRESS_LIMIT_MS } from '../../../../src/harness/workloads/workload.ts';
 import { replay, runSeed, type Run, type Subject } from '../../../../src/sim/module/run.ts';
 import { EXAMPLES, MISTAKES } from '../../../fixtures/algorithms/workloads.ts';
 import { subjectOf } from '../../sim/module/sweep.ts';
