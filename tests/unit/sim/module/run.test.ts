@@ -1,4 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { register } from '../../../../src/harness/workloads/register.ts';
 import { explain } from '../../../../src/sim/module/explain.ts';
 import { replay, type Script } from '../../../../src/sim/module/run.ts';
 import { work } from '../../../../src/sim/module/service.ts';
@@ -40,4 +41,21 @@ test('a slow worker shows that it is alive after every event, and while it check
   await work(assignment, { nextTask, onUncaught: () => undefined }, ({ kind }) => (order += `${kind} `));
   expect(order).not.toContain('task task');
   expect(order).toContain('alive alive failed');
+});
+
+test('a write that has ended as unknown may take effect after later reads', async () => {
+  const subject = await subjectOf(`let held = null;
+    export default () => ({
+      get: () => held,
+      put(key, value) {
+        if (value !== 'slow') return;
+        setTimeout(() => (held = value), 20);
+        throw new Error('gave up');
+      },
+    });`);
+  const read = call('A', 'get', 'x');
+  const script = scriptOf(35, [1, call('A', 'put', 'x', 'slow')], [10, read], [30, read]);
+  const { history } = (await replay(subject, script)).world.clients;
+  expect(history[0]).toMatchObject({ outcome: 'unknown', return: Infinity });
+  expect([history[2]?.result, register.check(history.slice(0, 3))]).toEqual(['slow', null]);
 });
