@@ -92,8 +92,8 @@ export function textOf(value: unknown): string {
   try {
     if (value instanceof Error) return `${value.name}: ${messageOf(value)}`;
     if (typeof value === 'bigint') return `${value}n`;
-    if (typeof value !== 'object') return String(value);
-    return JSON.stringify(value, withCollections);
+    if (typeof value === 'object') return JSON.stringify(value, withCollections);
+    return (value as string | undefined)?.toString() ?? 'undefined';
   } catch {
     return 'a value that cannot be shown';
   }

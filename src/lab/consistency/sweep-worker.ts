@@ -53,6 +53,7 @@ function start(assignment: Assignment, isExact: boolean, onNews: (news: News) =>
   const platform = {
     // The report of a rejection is queued after the first task, and so before the second.
     nextTask: isExact ? (callback: () => void) => schedule(() => schedule(callback)) : schedule,
+    flush: () => new Promise<void>((resolve) => setTimeout(() => schedule(resolve))),
     onUncaught: (next: typeof onUncaught) => void (onUncaught = next),
   };
   void work(assignment, platform, (news) => {

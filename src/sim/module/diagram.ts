@@ -90,9 +90,9 @@ export function describeAct(act: Act, members: readonly string[]): string {
       [`up to ${act.lateMs} ms late`]: act.late,
     };
     const parts = Object.entries(rates).flatMap(([what, rate]) =>
-      rate > 0 ? `${Math.round(100 * rate)}% ${what}` : [],
+      rate > 0 ? `${Math.round(100 * rate)}% are ${what}` : [],
     );
-    return parts.length === 0 ? 'messages are reliable again' : `messages are ${parts.join(', ')}`;
+    return parts.length === 0 ? 'messages are reliable again' : `of all messages, ${parts.join(', ')}`;
   }
   if (act.kind !== 'cut') return `${act.member} ${DONE[act.kind]}`;
   const { links } = act;

@@ -2,7 +2,7 @@ import { nextFraction, nextInteger } from '../../core/common/random.ts';
 import { NO_NOISE, type Fault, type Link } from '../../harness/faults/plan.ts';
 import type { Letter } from '../../harness/module/instance.ts';
 import { Dice } from './dice.ts';
-import type { ModuleWorld } from './world.ts';
+import type { NodeWorld } from './node.ts';
 
 export interface Flight {
   readonly from: string;
@@ -11,6 +11,11 @@ export interface Flight {
   /** A flight can be delayed or lost at any time until it arrives. */
   arrivesMs: number;
   isLost: boolean;
+}
+
+/** What the network needs of its world. */
+interface NetworkWorld extends Pick<NodeWorld, 'setup' | 'clock' | 'nodes' | 'after'> {
+  readonly tell: ((event: { readonly kind: 'send' | 'arrive'; readonly flight: Flight }) => void) | null;
 }
 
 interface LinkState {
@@ -28,7 +33,7 @@ export class ModuleNetwork {
   readonly #links = new Map<string, Map<string, LinkState>>();
 
   constructor(
-    private readonly world: ModuleWorld,
+    private readonly world: NetworkWorld,
     private readonly latencyMs: readonly [least: number, most: number],
   ) {}
 

@@ -1,9 +1,34 @@
 import { nextInteger } from '../../core/common/random.ts';
 import { ModuleErrors, textOf } from '../../harness/module/errors.ts';
-import { Instance } from '../../harness/module/instance.ts';
+import type { Bundle } from '../../harness/module/bundle.ts';
+import { Instance, type Letter } from '../../harness/module/instance.ts';
+import type { Finding } from '../../harness/workloads/workload.ts';
+import type { Clock } from '../../shared/base/clock.ts';
 import { Dice } from './dice.ts';
 import { simulatedGlobals } from './globals.ts';
-import type { ModuleWorld } from './world.ts';
+
+interface Sender {
+  send(from: string, to: string, letter: Letter): void;
+}
+
+/** What a node needs of its world. `ModuleWorld` describes the members. */
+export interface NodeWorld {
+  readonly setup: { readonly seed: number };
+  readonly module: { readonly path: string; readonly bundle: Bundle };
+  readonly members: readonly string[];
+  readonly nodes: ReadonlyMap<string, ModuleNode>;
+  readonly network: Sender & { readonly proxy: Sender | null };
+  readonly clock: Pick<Clock, 'now'>;
+  readonly diskMs: number;
+  readonly realWork: Promise<unknown>[];
+  timerChain: number;
+  readonly tell:
+    | ((event: { readonly kind: 'log'; readonly member: string; readonly text: string }) => void)
+    | null;
+  after(ms: number, node: ModuleNode | null, step: () => void): () => void;
+  fail(finding: Finding): void;
+  onError(member: string, text: string, error: unknown): void;
+}
 
 /** No run lasts this long. */
 export const NEVER_MS = 2 ** 30;
@@ -26,7 +51,7 @@ export class ModuleNode {
 
   constructor(
     readonly name: string,
-    private readonly world: ModuleWorld,
+    private readonly world: NodeWorld,
   ) {
     this.#dice = new Dice(world.setup.seed, `disk ${name}`);
     this.errors = new ModuleErrors(world.module.path, (text, error) => world.onError(name, text, error));

@@ -48,6 +48,7 @@ export async function work(
     const subject = { module, traits, platform };
     for (let seed = first; seed < end; seed += stride) {
       const run = await runSeed(subject, { ...setup, seed });
+      await platform.flush?.();
       const tally = tallyOf(run);
       if (run.finding !== null) {
         tell({ kind: 'failed', tally, finding: run.finding });

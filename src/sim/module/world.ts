@@ -45,6 +45,8 @@ export interface Platform {
   nextTask(callback: () => void): void;
   /** Sets the only listener for the errors that nothing has caught, and for unhandled rejections. */
   onUncaught(listener: (error: unknown) => void): void;
+  /** Resolves once every unhandled rejection so far has been reported. Absent if `nextTask` ensures that. */
+  readonly flush?: () => Promise<void>;
   /** Called during a long check, which must not be taken for a module that hangs. */
   readonly onWork?: () => void;
 }
@@ -118,12 +120,20 @@ export class ModuleWorld {
   /** Starts all nodes. The invariant gets an evaluation of the module of its own, so it can remember earlier states. */
   async start(): Promise<void> {
     const ignore = (): void => undefined;
-    const timers = { setTimeout: ignore, setInterval: ignore, clearTimeout: ignore, clearInterval: ignore };
-    const globals = simulatedGlobals(this.setup.seed, 'invariant', this.clock.now, ignore);
+    let isEvaluated = false;
+    // Its timers run only for a top-level `await`.
+    const setTimeout = (step: () => void, ms = 0): void =>
+      void this.after(ms, null, () => isEvaluated || step());
+    const timers = { setTimeout, setInterval: ignore, clearTimeout: ignore, clearInterval: ignore };
+    const globals = simulatedGlobals(this.setup.seed, 'invariant', this.clock.now, ignore, (work) => {
+      this.realWork.push(work.catch(ignore));
+      return work;
+    });
     // The nodes report a module that cannot be evaluated.
-    this.module.bundle
-      .default({ ...globals, ...timers })
-      .then(({ invariant }) => (this.#invariant = invariant), ignore);
+    this.module.bundle.default({ ...globals, ...timers }).then(({ invariant }) => {
+      isEvaluated = true;
+      this.#invariant = invariant;
+    }, ignore);
     for (const member of this.members) this.#wake(member).start();
     await this.advance(() => true);
   }

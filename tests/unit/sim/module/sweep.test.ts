@@ -114,6 +114,13 @@ test.each([['without state', `${REGISTER}\nexport function invariant() {}`, /mus
   },
 );
 
+test('the invariant of a module that waits at its top level is checked', async () => {
+  const text = `await new Promise((resolve) => setTimeout(resolve, 50));
+    export default () => ({ get: () => null, put() {}, state: () => 1 });
+    export const invariant = (states) => states.A === undefined;`;
+  expect((await sweep(text)).failure?.property).toBe('invariant');
+});
+
 test('a cancelled sweep has no verdict', async () => {
   const cancelling = new AbortController();
   const report = await sweep(REGISTER, { signal: cancelling.signal, onProgress: () => cancelling.abort() });
