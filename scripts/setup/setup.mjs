@@ -22,7 +22,9 @@ export function isSupportedNode(version) {
 /** Checks the version of Node. Installs node_modules if it is missing or older than the lock file. */
 export function setUp() {
   if (!isSupportedNode(process.versions.node)) {
-    exit(`tabraft needs Node 20.19+, 22.12+, or 24 or newer, but not 21 or 23. This is ${process.versions.node}`);
+    exit(
+      `tabraft needs Node 20.19+, 22.12+, or 24 or newer, but not 21 or 23. This is ${process.versions.node}`,
+    );
   }
   const wanted = createHash('sha256').update(readFileSync(LOCK_FILE)).digest('hex');
   if (readIfPresent(STAMP_FILE) === wanted) return;
