@@ -23,6 +23,8 @@ const OF_TABS: readonly string[] = ['reload', 'freeze', 'kill-tab', 'kill-browse
 /** The nemesis test of a user's module. It has the simulator's workloads and, unless the user chooses, its faults. */
 export class ModuleNemesis {
   readonly #workload: Workload;
+  /** The members that get calls. */
+  readonly #members: readonly string[];
   readonly #clients: Clients;
   readonly #faults: PlanFaults;
   /** Its timers end with the test. */
@@ -38,6 +40,8 @@ export class ModuleNemesis {
   ) {
     const { progressLimitMs } = run.options;
     this.#workload = WORKLOADS[workloadNamed(module.workload)];
+    // An available member answers from its own copy, which a tab that is only a client lacks.
+    this.#members = this.#workload.isAvailable ? run.voters : run.members;
     this.#faults = new PlanFaults(run);
     this.#clock = { now: () => performance.now(), after: (ms, step) => this.#after(ms, step) };
     const counts = { ended: 0, completed: 0 };
@@ -45,7 +49,7 @@ export class ModuleNemesis {
     const record = module.workload === 'register' ? recorderOf(run) : null;
     this.#clients = new Clients({
       clock: this.#clock,
-      members: run.members,
+      members: this.#members,
       progressLimitMs,
       invoke: (member, { f, args }) =>
         run
@@ -100,6 +104,7 @@ export class ModuleNemesis {
     const isPlanned = faults.length === 0;
     const kinds = kindsOf(run).filter(({ name }) => !isPlanned || OF_TABS.includes(name));
     const count = (): number => this.#clients.history.length;
+    this.#faults.mayCrash = (await run.status()).isInMemory !== true;
     let lack = await this.#unlessCancelled(this.#clients.begin(this.#workload));
     lack ??= await this.#expectWrites('before any fault');
     const startMs = performance.now();
@@ -130,12 +135,12 @@ export class ModuleNemesis {
   #startPlan(hasFaults: boolean): FaultPlan {
     const clients = this.#clients;
     const generate = this.#generator();
-    const { members, random } = this.run;
+    const members = this.#members;
     const call = async (member: string, kind: 'read' | 'write'): Promise<boolean> =>
       (await clients.call(member, generate(kind, clients.history))).outcome === 'ok';
     const inject = this.#faults.add.bind(this.#faults);
     const stage = { members, clock: this.#clock, paceMs: this.#paceMs, hopMs: HOP_MS, inject, call };
-    return (this.#plan = new FaultPlan(stage, random, hasFaults));
+    return (this.#plan = new FaultPlan(stage, this.run.random, hasFaults));
   }
 
   /** Later faults last in proportion to the time that this takes, so that a slow module meets the same situations. */
@@ -150,7 +155,7 @@ export class ModuleNemesis {
 
   async #finish(): Promise<Finding | null> {
     const workload = this.#workload;
-    const { members } = this.run;
+    const members = this.#members;
     const generate = this.#generator();
     this.run.progress(FAULTS_SHARE, 'reading the final state at every member');
     if (workload.isAvailable) {

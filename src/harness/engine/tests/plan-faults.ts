@@ -4,6 +4,8 @@ import type { TestRun } from '../test-run.ts';
 
 /** Applies a `FaultPlan`'s faults to real tabs. Its rules affect only the module's messages. */
 export class PlanFaults {
+  /** False if a crash would destroy data that is only in memory. */
+  mayCrash = true;
   /** Tabs are slower than a plan, so a fault replaces the waiting one of the same kind and member. */
   readonly #waiting = new Map<string, Fault>();
   /** The faults in force, by the kind of their rules or by their member. */
@@ -39,7 +41,7 @@ export class PlanFaults {
     const state = this.#active.get(key)?.kind;
     if (kind === 'restart' || kind === 'resume') {
       if (state === (kind === 'restart' ? 'crash' : 'pause')) await this.#end(key);
-    } else if (state === undefined && (kind === 'crash' || kind === 'pause')) {
+    } else if (state === undefined && (kind === 'pause' || (kind === 'crash' && this.mayCrash))) {
       await run.takeDown(member, kind);
       this.#begin(key, kind, member, () => run.bringBack(member));
     }

@@ -300,6 +300,23 @@ describe('the nemesis follows fault plans', () => {
     },
   );
 
+  it.each(['ids', 'set', 'counter', 'log', 'transactions'])(
+    'passes the example of %s with a tab that is only a client',
+    async (name) => {
+      const cluster = await ModuleCluster.of(readFileSync(`examples/algorithms/${name}.js`, 'utf8'));
+      cluster.configure('ABC', 'D');
+      expect((await run('nemesis', cluster, [], 60_000)).error).toBeUndefined();
+    },
+  );
+
+  it('crashes no node if the data is only in memory', async () => {
+    const cluster = await ModuleCluster.of(REGISTER);
+    vi.spyOn(cluster, 'status').mockResolvedValue({ ...(await cluster.status()), isInMemory: true });
+    const { error, faults } = await run('nemesis', cluster, [], 10_000, { durationMs: 10_000 });
+    expect([error, faults['crash']]).toEqual([undefined, undefined]);
+    expect((await planned(REGISTER)).faults['crash']).toBeGreaterThan(0);
+  });
+
   it('takes its verdict from the workload', async () => {
     const same = "export const workload = 'ids'; export default () => ({ generate: () => 7 });";
     expect(await planned(same)).toMatchObject({
