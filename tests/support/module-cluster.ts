@@ -115,7 +115,7 @@ export class ModuleCluster implements ClusterPort {
       onError: onWarning,
       tracer: {
         record: (detail) => void this.events.push(detail),
-        operations: new OperationTrace(Date.now, () => undefined),
+        operations: new OperationTrace(Date.now, (_, detail) => void this.events.push(detail)),
       },
       load: () => Promise.resolve(this.module.bundle),
       openDisk: (instance) => Promise.resolve(this.#diskOf(`${name} ${instance}`)),

@@ -11,10 +11,10 @@ import type { CustomStatus } from '../cluster/api.ts';
 import type { InvokeResult } from '../workloads/workload.ts';
 import type { Bundle, Globals } from './bundle.ts';
 import type { Disk } from './disk.ts';
-import { ModuleErrors, shortened, textOf } from './errors.ts';
+import { ModuleErrors, shortened } from './errors.ts';
 import { Instance } from './instance.ts';
 import { toKeyResult } from './key-calls.ts';
-import { ModuleTrace } from './module-trace.ts';
+import { ModuleTrace, tracedKeyOf } from './module-trace.ts';
 import { partsOf } from './path.ts';
 
 const MAX_SHOWN = 16;
@@ -192,12 +192,7 @@ export class CustomHost {
     const { tracer, maxPending } = this.deps;
     const instance = this.#current?.instance;
     const responseOf = (result: InvokeResult) => toKeyResult(f, result);
-    const trace = tracer?.operations.follow(
-      `custom.${f}`,
-      textOf(args[0] ?? ''),
-      responseOf,
-      () => undefined,
-    );
+    const trace = tracer?.operations.follow(`custom.${f}`, tracedKeyOf(args), responseOf, () => undefined);
     const reason = `This node already has ${maxPending} operations in progress. Try again later.`;
     const result: InvokeResult =
       instance !== undefined && instance.pending >= maxPending

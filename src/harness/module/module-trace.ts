@@ -6,6 +6,7 @@ const MAX_FIELDS = 16;
 const MAX_NAME_LENGTH = 32;
 const MAX_VALUE_LENGTH = 200;
 const MAX_LINE_LENGTH = 500;
+const MAX_KEY_LENGTH = 1024;
 const MAX_LINES_PER_SECOND = 50;
 const TOO_MANY_LINES = `(The trace takes ${MAX_LINES_PER_SECOND} lines a second. The browser’s console has the rest.)`;
 /** The pause after a change of state, which bounds the number of events. */
@@ -28,8 +29,7 @@ export class ModuleTrace {
 
   /** Records a result of `state()` if it differs from the last one. A simulator calls this after every event. */
   note(state: unknown): void {
-    const isRecord = Object.prototype.toString.call(state) === '[object Object]';
-    const all = state === undefined ? [] : Object.entries(isRecord ? (state as object) : { state });
+    const all = state === undefined ? [] : fieldsOf(state);
     const texts = all.slice(0, MAX_FIELDS).map(([name, value]) => [name, textOf(value)] as const);
     const fields = Object.fromEntries(
       texts.map(([name, text]) => [shortened(name, MAX_NAME_LENGTH), shortened(text, MAX_VALUE_LENGTH)]),
@@ -71,5 +71,20 @@ export class ModuleTrace {
       },
     ]);
     return { ...real, ...Object.fromEntries(methods) } as Console;
+  }
+}
+
+/** The key under which a trace records a call. An argument can be longer than any text of a trace. */
+export function tracedKeyOf(args: readonly unknown[]): string {
+  return shortened(textOf(args[0] ?? ''), MAX_KEY_LENGTH);
+}
+
+/** Any state but a record is one field, and so is a record with a getter that throws. */
+function fieldsOf(state: unknown): [string, unknown][] {
+  try {
+    const isRecord = Object.prototype.toString.call(state) === '[object Object]';
+    return Object.entries(isRecord ? (state as object) : { state });
+  } catch {
+    return [['state', state]];
   }
 }

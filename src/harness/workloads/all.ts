@@ -51,6 +51,11 @@ export function checkArguments({ parameters }: Method, { f, args }: Call): strin
   return null;
 }
 
+export function isValidCall(workload: WorkloadName, call: Call): boolean {
+  const [, method] = Object.entries(METHODS[workload]).find(([name]) => name === call.f) ?? [];
+  return method !== undefined && checkArguments(method, call) === null;
+}
+
 /** An argument or a result of the wrong shape, as text. */
 export function shown(value: unknown): string {
   return shortened(typeof value === 'string' ? JSON.stringify(value) : textOf(value), SHOWN_LENGTH);

@@ -1,5 +1,6 @@
 import { shownValues } from '../../harness/module/host.ts';
 import { partsOf } from '../../harness/module/path.ts';
+import { isValidCall } from '../../harness/workloads/all.ts';
 import { describeOperation } from '../../harness/workloads/clients.ts';
 import type { Operation } from '../../harness/workloads/workload.ts';
 import { dateOf } from '../../sim/common/traces.ts';
@@ -63,8 +64,8 @@ export class ModuleView extends RunView<ModuleRun> {
   }
 
   story(): ModuleStory {
-    const { setup, world, violation } = this.run;
-    const { steps = [], endMs = 0, violationMs = 0 } = setup.plan ?? {};
+    const { setup, steps, world, violation } = this.run;
+    const { endMs = 0, violationMs = 0 } = setup.plan ?? {};
     const end = violationMs > endMs ? [{ ms: endMs, text: text.faultsEnd }] : [];
     return {
       steps: [...steps.map(({ atMs, act }) => ({ ms: atMs, text: describeAct(act, world.members) })), ...end],
@@ -147,10 +148,11 @@ function stateOf({ instance }: ModuleNode): ShownNodeState {
 function callOf({ member, f, args, outcome, result, callMs, returnMs }: Operation): ClientCall {
   const [key, value] = args as [string, string | null];
   const isOk = outcome === 'ok';
+  const isValid = isValidCall('register', { f, args });
   const asked: Pick<ClientCall, 'kind' | 'key' | 'value'> =
-    f === 'put'
+    isValid && f === 'put'
       ? { kind: 'write', key, value }
-      : f === 'get'
+      : isValid && f === 'get'
         ? { kind: 'read', key, value: isOk ? (result as string | null) : null }
         : { kind: 'invoke', key: callText({ f, args }), value: isOk ? resultText(result) : null };
   return {

@@ -163,6 +163,7 @@ export class ModuleWorld {
 
   inject(fault: Fault): void {
     this.tell?.(fault);
+    if (fault.kind === 'crash') this.#toldStates.delete(fault.member);
     if (fault.kind === 'cut') this.network.cut(fault.links);
     else if (fault.kind === 'noise') this.network.noise = fault;
     else if (fault.kind === 'crash') this.#wake(fault.member).crash();

@@ -1,9 +1,9 @@
 import { partsOf } from '../../harness/module/path.ts';
-import { WORKLOADS } from '../../harness/workloads/all.ts';
+import { isValidCall, WORKLOADS } from '../../harness/workloads/all.ts';
 import type { Finding, InvokeResult, Operation } from '../../harness/workloads/workload.ts';
 import type { OperationResponse } from '../../node/contract/contract.ts';
 import { dateOf } from '../common/traces.ts';
-import { scheduleEnd, scheduleSteps, type Subject } from '../module/run.ts';
+import { scheduleEnd, scheduleSteps, type Step, type Subject } from '../module/run.ts';
 import { ModuleWorld, type WorldEvent } from '../module/world.ts';
 import { DELAY_MS, rejection, rulesAfter, type Done } from './actor.ts';
 import { ModuleTaps } from './module-taps.ts';
@@ -25,6 +25,8 @@ export interface WatchedSubject extends Subject {
 export class ModuleRun extends TracedRun {
   readonly world: ModuleWorld;
   readonly taps: ModuleTaps;
+  /** The plan's steps, without those that name another member or workload. */
+  readonly steps: readonly Step[];
   /** The plan's final calls have ended, and the person has not interfered. */
   hasPassed = false;
   #started: Promise<void> | null = null;
@@ -42,8 +44,9 @@ export class ModuleRun extends TracedRun {
     const world = new ModuleWorld(subject.module, setup, subject.platform, (event) => this.#observe(event));
     this.world = world;
     this.taps = new ModuleTaps(world, this);
+    this.steps = setup.plan?.steps.filter((step) => this.#suits(step)) ?? [];
     if (setup.plan === null) return;
-    scheduleSteps(world, setup.plan.steps);
+    scheduleSteps(world, this.steps);
     void scheduleEnd(subject, world, setup.plan.endMs).then((lack) => {
       // The person's faults may be the reason for a lack of progress.
       if (this.#hasActs) return;
@@ -109,6 +112,12 @@ export class ModuleRun extends TracedRun {
       }
       return this.#runTo(0);
     });
+  }
+
+  #suits({ act }: Step): boolean {
+    const named = act.kind === 'cut' ? act.links.flat() : 'member' in act ? [act.member] : [];
+    if (!named.every((name) => this.world.nodes.has(name))) return false;
+    return act.kind !== 'call' || isValidCall(this.subject.traits.workload, act);
   }
 
   /** Runs to the end of the millisecond `ms`, or of the present one if that is later. */

@@ -1,9 +1,9 @@
 import type { MemberId } from '../../core/common/ids.ts';
 import { mixSeed } from '../../core/common/random.ts';
 import type { CustomMessage } from '../../core/message.ts';
-import { shortened, textOf } from '../../harness/module/errors.ts';
+import { shortened } from '../../harness/module/errors.ts';
 import type { Letter } from '../../harness/module/instance.ts';
-import { ModuleTrace } from '../../harness/module/module-trace.ts';
+import { ModuleTrace, tracedKeyOf } from '../../harness/module/module-trace.ts';
 import type { Operation } from '../../harness/workloads/workload.ts';
 import { faultsEvent } from '../../instruments/node-trace.ts';
 import { actOf } from '../../instruments/proxy-acts.ts';
@@ -143,7 +143,7 @@ export class ModuleTaps {
     if (returnMs !== null) return this.#answers.get(operation)?.(operation);
     const responseOf = ({ outcome, result }: Operation) =>
       outcome === 'ok' ? { outcome } : { outcome, reason: String(result) };
-    const key = textOf(args[0] ?? '');
+    const key = tracedKeyOf(args);
     this.#answers.set(
       operation,
       tap.tracer.operations.follow(`custom.${f}`, key, responseOf, () => undefined),

@@ -21,6 +21,8 @@ const Value = v.nullable(Text);
 const TimeoutMs = count(0, 2 ** 31);
 
 const Ms = v.pipe(v.number(), v.minValue(0));
+/** The most that `--latency` allows. It bounds the messages in flight. */
+const DelayMs = v.pipe(Ms, v.maxValue(60_000));
 const Share = v.pipe(v.number(), v.minValue(0), v.maxValue(1));
 const Arguments = v.pipe(v.array(v.unknown()), v.readonly());
 const Link = v.pipe(v.strictTuple([Text, Text]), v.readonly());
@@ -37,7 +39,7 @@ const PlanSchema = v.strictObject({
           loss: Share,
           duplication: Share,
           late: Share,
-          lateMs: Ms,
+          lateMs: DelayMs,
         }),
         v.strictObject({ kind: v.picklist(['crash', 'restart', 'pause', 'resume']), member: Text }),
         v.strictObject({ kind: v.literal('heal') }),
@@ -91,7 +93,7 @@ const SetupSchema = v.variant('kind', [
     kind: v.literal('module'),
     seed: Count,
     nodes: v.nullable(count(1, 25)),
-    latencyMs: v.nullable(Ms),
+    latencyMs: v.nullable(DelayMs),
     hasFaults: v.boolean(),
     progressLimitMs: Ms,
     plan: v.nullable(PlanSchema),

@@ -1,4 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import type { MemberId } from '../../../../src/core/common/ids.ts';
+import { MemoryTrace } from '../../../../src/instruments/trace/log/store.ts';
+import { Tracer } from '../../../../src/instruments/trace/log/tracer.ts';
 import type { TraceDetail } from '../../../../src/instruments/trace/events/event.ts';
 import { ModuleCluster } from '../../../support/module-cluster.ts';
 
@@ -64,4 +67,17 @@ it('the trace takes 50 lines a second, and the console gets them all', async () 
   const lines = events.flatMap((event) => (event.kind === 'log' ? event.line : []));
   expect(lines.slice(49)).toEqual(['line {"at":49}', expect.stringContaining('50 lines a second'), 'later']);
   expect(log).toHaveBeenCalledTimes(201);
+});
+
+it('the trace stays readable after a call with a long argument', async () => {
+  const cluster = await ModuleCluster.of(
+    "export const workload = 'set'; export default () => ({ add() {}, read: () => [] });",
+    'A',
+  );
+  expect(await cluster.at('A').invoke('add', ['x'.repeat(70_000)], 1000)).toMatchObject({ outcome: 'ok' });
+  const never = (): void => undefined;
+  const store = new MemoryTrace(1_000_000, null, 1);
+  const tracer = new Tracer('A' as MemberId, store, { now: Date.now, after: () => never, onFailure: never });
+  for (const event of cluster.events) tracer.record(event);
+  expect(tracer.log.recent(0)).toContainEqual(expect.objectContaining({ kind: 'invoke' }));
 });

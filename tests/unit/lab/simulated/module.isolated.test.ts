@@ -6,6 +6,8 @@ import { describeOperation } from '../../../../src/harness/workloads/clients.ts'
 import { explain } from '../../../../src/sim/module/explain.ts';
 import { linkOfFailure } from '../../../../src/sim/module/link.ts';
 import { replay, runSeed, traitsOf } from '../../../../src/sim/module/run.ts';
+import { linkOf } from '../../../../src/sim/steered/link.ts';
+import type { ModuleSetup } from '../../../../src/sim/steered/script.ts';
 import type { WatchedSubject } from '../../../../src/sim/steered/module-run.ts';
 import { batchedImmediates } from '../../../../src/sim/threads/immediates.ts';
 import { edited, RAFT } from '../../../fixtures/algorithms/bases.ts';
@@ -40,6 +42,9 @@ async function failureOf(subject: WatchedSubject) {
 const statesIn = ({ view }: SimulatedController) => view.live.nodes.map(({ detail }) => detail.custom?.state);
 const leadersIn = (lab: SimulatedController): string[] =>
   lab.view.nodes.flatMap(({ name }, at) => (statesIn(lab)[at]?.['role'] === 'leader' ? name : []));
+
+const idleWith = (state: string): string =>
+  `export default () => ({ get: () => null, put() {}, state: () => (${state}) });`;
 
 const raft = await subjectOf(RAFT);
 
@@ -97,6 +102,26 @@ describe('a module in the simulated cluster', () => {
     expect(lab.view.live.events).toContainEqual(
       expect.objectContaining({ act: 'lost', sent: dropped?.sent }),
     );
+  });
+
+  test('shows the state of a restarted node, although it has not changed', async () => {
+    const lab = labOf(await subjectOf(idleWith('{ role: "idle" }')));
+    await lab.perform({ do: 'start', setup: FIRST_MODULE_SETUP });
+    await lab.api.node.restart('A');
+    expect(statesIn(lab)[0]).toEqual({ role: 'idle' });
+  });
+
+  test('runs on if a field of the state throws', async () => {
+    const lab = labOf(await subjectOf(idleWith('{ get role() { throw new Error("no"); } }')));
+    await lab.perform({ do: 'start', setup: FIRST_MODULE_SETUP });
+    await lab.perform({ do: 'seek', ms: 100 });
+    expect(statesIn(lab)[0]).toEqual({ state: 'a value that cannot be shown' });
+  });
+
+  test('rejects a call with wrong arguments, and does not draw it as a read or write', async () => {
+    const lab = await elected();
+    expect(await responseOf(lab, lab.api.custom.invoke('put', []))).toMatchObject({ outcome: 'failed' });
+    expect(lab.view.live.calls).toMatchObject([{ kind: 'invoke', key: 'put()' }]);
   });
 
   test('is the same run after a rewind, from a shared link and after a reload', async () => {
@@ -169,5 +194,35 @@ describe('the link of a failed sweep', () => {
     const without = new SimulatedController('');
     await without.perform({ do: 'open', link: linkOfFailure(failure, wrong.module.path) });
     expect(without.view.simulated?.notice?.text).toContain('Start it with --algorithm FILE');
+  });
+});
+
+describe('a link that does not suit the module', () => {
+  async function opened(change: Partial<ModuleSetup>): Promise<SimulatedController> {
+    const lab = labOf(raft);
+    const setup = { ...FIRST_MODULE_SETUP, progressLimitMs: 10_000, ...change };
+    await lab.perform({ do: 'open', link: linkOf({ setup, steps: [], at: [0, 15_000], hash: '' }) });
+    return lab;
+  }
+
+  test('runs without the steps that name another member or workload', async () => {
+    const acts = [
+      { kind: 'crash', member: 'Z' },
+      { kind: 'cut', links: [['Z', 'A']] },
+      { kind: 'call', member: 'Z', f: 'get', args: ['x'] },
+      { kind: 'call', member: 'A', f: 'add', args: [5] },
+      { kind: 'call', member: 'A', f: 'get', args: [5] },
+      { kind: 'call', member: 'A', f: 'get', args: ['x'] },
+    ] as const;
+    const lab = await opened({
+      plan: { steps: acts.map((act) => ({ atMs: 5, act })), endMs: 10, violationMs: 10 },
+    });
+    await lab.perform({ do: 'seek', ms: 15_001 });
+    expect(lab.view.simulated?.notice?.text).toContain('has no violation');
+    expect(lab.view.simulated?.module?.steps).toEqual([{ ms: 5, text: 'A: get("x")' }]);
+  });
+
+  test('is rejected if no message would ever arrive', async () => {
+    expect((await opened({ latencyMs: 1e300 })).view.simulated?.notice?.text).toContain('This is a new run');
   });
 });
