@@ -3,6 +3,7 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { ClusterTestName } from '../../../../src/harness/engine/catalog.ts';
 import { endOf } from '../../../../src/harness/engine/report.ts';
 import { runTest } from '../../../../src/harness/engine/runner.ts';
+import { TestRun } from '../../../../src/harness/engine/test-run.ts';
 import { TraceMonitor } from '../../../../src/harness/engine/trace-monitor.ts';
 import type { Load } from '../../../../src/harness/engine/tests/load.ts';
 import type { TestReport } from '../../../../src/lab/model/api.ts';
@@ -355,10 +356,11 @@ it('the nemesis aims at the member that sends requests, and says nothing about R
       return Promise.resolve({ lines: lines.join(''), next: lines.length === 0 ? null : newest, newest });
     },
   });
-  const act = vi.spyOn(cluster, 'act');
-  const report = await run('nemesis', cluster, ['pause'], 10_000, { durationMs: 15_000, traces });
-  const victims = act.mock.calls.filter(([action]) => action === 'pause').map(([, member]) => member);
-  expect(victims.filter((member) => member === 'C').length).toBeGreaterThan(victims.length / 2);
+  const leader = vi.spyOn(TestRun.prototype, 'leader');
+  const report = await run('nemesis', cluster, ['pause'], 10_000, { durationMs: 8000, traces });
+  // The first fault may come before the first request. The built-in Raft's leader is A.
+  const aims = leader.mock.settledResults.slice(1).map(({ value }) => value as unknown);
+  expect(new Set(aims)).toEqual(new Set(['C']));
   expect(report.passed).toBe(true);
   expect(JSON.stringify(report)).not.toMatch(/trace|raft/i);
 });
