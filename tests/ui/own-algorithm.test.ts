@@ -6,6 +6,7 @@ import type { PageView } from '../../src/lab/model/view.ts';
 import type { CustomDetail } from '../../src/lab/node/contract.ts';
 import { id } from '../support/core-cluster.ts';
 import { clusterOf, withReport } from './cluster-of.ts';
+import { testReport, testView } from './fake-controller.ts';
 import { labelFlaws } from './labels.ts';
 import {
   all,
@@ -184,6 +185,19 @@ test('another workload is offered only the tests that apply to it', async () => 
   await expect.element(button('Run Simulation with Yours')).toBeVisible();
   await expect.element(button('Run Random faults with Yours')).toBeVisible();
   expect(button('Run Read-after-write with Yours').query()).toBeNull();
+});
+
+test('Start offers no Put for another workload, and Raft’s tour does not take its verdict for its own', async () => {
+  const counter = { workload: 'counter', methods: ['add', 'read'] };
+  const report = testReport({ algorithm: 'custom', passed: false, error: 'A reads 4, but B reads 5.' });
+  await show({ ...running(counter, counter, counter), test: testView({ report }) });
+  await goTo('start');
+  await button('Yours').click();
+  await expect.element(page.getByText('Press a method to call it.')).toBeVisible();
+  await button('Raft').click();
+  await expect
+    .element(page.getByRole('status', { name: 'Verdict' }))
+    .toHaveTextContent('The test failed. This result is for your algorithm. A reads 4');
 });
 
 test('a banner shows an error and where it happened, and returns for the next error', async () => {

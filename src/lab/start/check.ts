@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property } from 'lit/decorators.js';
-import { hasLog } from '../../harness/cluster/algorithms.ts';
+import { hasLog, isAlgorithm } from '../../harness/cluster/algorithms.ts';
 import type { Algorithm, TestRunOptions, LogEntryView, TestReport } from '../model/api.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
@@ -24,6 +24,8 @@ const TOUR_TABS = 3;
 
 /** The summary of a consistency test that the tour stores. */
 export interface EvidenceVerdict {
+  /** The algorithm that was tested, or null if that is unknown. */
+  readonly algorithm: Algorithm | null;
   readonly end: 'passed' | 'inconclusive' | 'failed';
   /** False if the test ended without a verdict from the linearizability checker. */
   readonly isJudged: boolean;
@@ -112,6 +114,7 @@ export function verdictOf(report: TestReport): EvidenceVerdict | null {
   if (report.cancelled === true || (report.passed && !isJudged)) return null;
   const failure = report.inconclusive === true ? 'inconclusive' : 'failed';
   return {
+    algorithm: isAlgorithm(report.algorithm) ? report.algorithm : null,
     end: report.passed ? 'passed' : failure,
     isJudged,
     operations: countOf(report),
@@ -189,7 +192,7 @@ export class Check extends LitElement {
       ${hint === null ? nothing : html`<p class="hint">${hint}</p>`}
       ${running === null ? nothing : progressView(running)}
       <p class="hint" role="status" aria-label=${text.verdict}>
-        ${shown === null ? nothing : verdictView(shown, view)}
+        ${shown === null ? nothing : verdictView(shown, view, this.algorithm)}
       </p>
       <div class="row">
         ${obstacle === null ? this.#button(view, running) : nothing}
@@ -259,11 +262,12 @@ function progressView({ progress }: TestView): unknown {
     <p class="hint now number">${progress.text}</p>`;
 }
 
-function verdictView(verdict: EvidenceVerdict, view: PageView): unknown {
-  const { operations, faults, error } = verdict;
+function verdictView(verdict: EvidenceVerdict, view: PageView, selected: Algorithm): unknown {
+  const { algorithm, operations, faults, error } = verdict;
   const end = shownEnd(verdict, view);
   const passed =
     end === verdict.end ? text.passed(operations, faults) : text.missed(view.exercise?.wrong ?? []);
   return html`<strong class=${VERDICT_TONES[end]}>${text.ends[end]}</strong>
+    ${algorithm === null || algorithm === selected ? nothing : text.tested[algorithm]}
     ${error === null ? passed : sentence(capitalized(error))}`;
 }

@@ -125,7 +125,7 @@ export class ClientPanel extends LitElement {
       <div class="calls small" role="log" aria-label=${text.calls}>
         ${
           shown.length === 0
-            ? html`<p class="soft">${text.noCalls}</p>`
+            ? html`<p class="soft">${this.workload === null ? text.noCalls : text.noMethodCalls}</p>`
             : html`<ol>
                 ${repeat(
                   shown,

@@ -1,4 +1,5 @@
 import type { ReactiveController, ReactiveControllerHost } from 'lit';
+import { isAlgorithm } from '../../harness/cluster/algorithms.ts';
 import { STORAGE_KEYS } from '../../shared/base/storage-keys.ts';
 import {
   haltedByScript,
@@ -47,10 +48,11 @@ function storeVerdict(clusterId: string, verdict: EvidenceVerdict): void {
 }
 
 function parseVerdict(stored: unknown): EvidenceVerdict | null {
-  const { end, isJudged, operations, faults, error } = (stored ?? {}) as Record<string, unknown>;
+  const { algorithm, end, isJudged, operations, faults, error } = (stored ?? {}) as Record<string, unknown>;
   if (end !== 'passed' && end !== 'inconclusive' && end !== 'failed') return null;
   if (typeof operations !== 'number' || typeof faults !== 'number') return null;
   return {
+    algorithm: isAlgorithm(algorithm) ? algorithm : null,
     end,
     isJudged: isJudged === true,
     operations,

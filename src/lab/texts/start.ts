@@ -21,6 +21,12 @@ export const ends = {
   failed: 'The test failed.',
 } as const;
 
+export const tested = {
+  raft: 'This result is for the built-in Raft.',
+  abd: 'This result is for ABD.',
+  custom: 'This result is for your algorithm.',
+} as const;
+
 export function passed(operations: number, faults: number): string {
   const under = faults === 0 ? '' : ` and ${plural(faults, 'fault')}`;
   return `The tabs behaved like a single server across ${plural(operations, 'operation')}${under}.`;
@@ -39,6 +45,7 @@ export function missed(rules: readonly string[]): string {
 export const client = 'Client in this tab';
 export const calls = 'Recent requests';
 export const noCalls = 'Press Put to write, or Get to read.';
+export const noMethodCalls = 'Press a method to call it.';
 export const waits = 'waiting for a majority…';
 export const waitsForLeader = 'waiting for a leader…';
 

@@ -141,7 +141,14 @@ describe('a reload', () => {
 describe('a consistency test', () => {
   it('has a verdict that includes its statistics', () => {
     const verdict = verdictOf(testReport({ checked: 400, faults: { crash: 1, isolate: 2 } }));
-    expect(verdict).toEqual({ end: 'passed', isJudged: true, operations: 400, faults: 3, error: null });
+    expect(verdict).toEqual({
+      algorithm: 'raft',
+      end: 'passed',
+      isJudged: true,
+      operations: 400,
+      faults: 3,
+      error: null,
+    });
   });
 
   it('does not pass if a step other than the checker failed', () => {
