@@ -1,10 +1,10 @@
 import { shownValues } from '../../harness/module/host.ts';
 import { partsOf } from '../../harness/module/path.ts';
-import { isValidCall } from '../../harness/workloads/all.ts';
+import { isValidCall, WORKLOADS } from '../../harness/workloads/all.ts';
 import { describeOperation } from '../../harness/workloads/clients.ts';
 import type { Operation } from '../../harness/workloads/workload.ts';
 import { dateOf } from '../../sim/common/traces.ts';
-import { describeAct } from '../../sim/module/diagram.ts';
+import { describeAct, describeEnd } from '../../sim/module/diagram.ts';
 import type { ModuleNode } from '../../sim/module/node.ts';
 import type { SimFlight } from '../../sim/nodes/network.ts';
 import type { ModuleRun } from '../../sim/steered/module-run.ts';
@@ -64,9 +64,12 @@ export class ModuleView extends RunView<ModuleRun> {
   }
 
   story(): ModuleStory {
-    const { setup, steps, world, violation } = this.run;
+    const { setup, steps, subject, world, violation } = this.run;
     const { endMs = 0, violationMs = 0 } = setup.plan ?? {};
-    const end = violationMs > endMs ? [{ ms: endMs, text: text.faultsEnd }] : [];
+    const { isAvailable } = WORKLOADS[subject.traits.workload];
+    // `violationMs` is rounded down, and a final call can fail within its first millisecond.
+    const hasEnd = setup.plan !== null && violationMs >= endMs;
+    const end = hasEnd ? [{ ms: endMs, text: describeEnd(isAvailable, setup) }] : [];
     return {
       steps: [...steps.map(({ atMs, act }) => ({ ms: atMs, text: describeAct(act, world.members) })), ...end],
       evidence: violation?.operations?.map(describeOperation) ?? [],

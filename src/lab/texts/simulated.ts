@@ -53,7 +53,6 @@ export function milliseconds(ms: number): string {
 
 export const planned = 'Faults and calls of this run';
 export const evidence = 'The operations that show the violation';
-export const faultsEnd = 'all faults end, and the final calls begin';
 
 export function goTo(ms: number, step: string): string {
   return `${ms} ms: go to “${step}”`;

@@ -104,3 +104,9 @@ export function describeAct(act: Act, members: readonly string[]): string {
   const isOneWay = !links.some(([, to]) => to === first);
   return `the links ${isOneWay ? 'from' : 'between'} ${senders.join(', ')} ${isOneWay ? 'to' : 'and'} ${receivers.join(', ')} are cut, and all others work`;
 }
+
+/** Describes what follows a run's last step. `isAvailable` is that of the workload. */
+export function describeEnd(isAvailable: boolean, { hasFaults }: { readonly hasFaults: boolean }): string {
+  const cut = isAvailable && hasFaults ? 'all links are cut while each node is called; then ' : '';
+  return `${cut}all faults end, and the final calls begin`;
+}

@@ -1,7 +1,7 @@
 import { describeOperation } from '../../harness/workloads/clients.ts';
 import { WORKLOADS } from '../../harness/workloads/all.ts';
 import { plural } from '../../shared/text/plural.ts';
-import { describeAct } from './diagram.ts';
+import { describeAct, describeEnd } from './diagram.ts';
 import type { ModuleFailure } from './explain.ts';
 import type { SweepReport } from './sweep.ts';
 import { quantileOf, sumOf } from './tally.ts';
@@ -66,16 +66,13 @@ function describeEffort({ traits, tally }: SweepReport): string[] {
 
 function describeFailure(failure: ModuleFailure, isAvailable: boolean): string[] {
   const { script, nodes, operations = [], drawnSteps, atMs } = failure;
-  const isCutFirst = isAvailable && script.setup.hasFaults;
   const members = nodes.map(({ name }) => name);
   const steps = script.steps.map(
     (step) => `${String(step.atMs).padStart(6)} ms  ${describeAct(step.act, members)}`,
   );
   const end =
     atMs > script.endMs
-      ? [
-          `${String(script.endMs).padStart(6)} ms  ${isCutFirst ? 'all links are cut while each node is called; then ' : ''}all faults end, and the final calls begin`,
-        ]
+      ? [`${String(script.endMs).padStart(6)} ms  ${describeEnd(isAvailable, script.setup)}`]
       : [];
   return [
     ...section(`Messages until ${Math.floor(atMs)} ms (x: lost):`, failure.diagram),

@@ -180,6 +180,21 @@ describe('the link of a failed sweep', () => {
     expect(lab.view.simulated?.module?.evidence).toEqual((failure.operations ?? []).map(describeOperation));
   });
 
+  test('lists the final calls, also if they fail at once', async () => {
+    const subject = await subjectOf(`export const workload = 'ids';
+      export default (node) => {
+        let count = 0;
+        return { generate: () => node.id + (count += 1) };
+      };`);
+    const failure = await failureOf(subject);
+    expect(Math.floor(failure.atMs)).toBe(failure.script.endMs);
+    const lab = labOf(subject);
+    await lab.perform({ do: 'open', link: linkOfFailure(failure, subject.module.path) });
+    expect(lab.view.simulated?.module?.steps.at(-1)?.text).toMatch(
+      /^all links are cut .* final calls begin$/,
+    );
+  });
+
   test('says that the module has changed, and shows that the edit passes the run', async () => {
     const wrong = await subjectOf(CLASSIC['local-reads'] ?? '');
     const failure = await failureOf(wrong);
@@ -219,7 +234,10 @@ describe('a link that does not suit the module', () => {
     });
     await lab.perform({ do: 'seek', ms: 15_001 });
     expect(lab.view.simulated?.notice?.text).toContain('has no violation');
-    expect(lab.view.simulated?.module?.steps).toEqual([{ ms: 5, text: 'A: get("x")' }]);
+    expect(lab.view.simulated?.module?.steps).toEqual([
+      { ms: 5, text: 'A: get("x")' },
+      { ms: 10, text: 'all faults end, and the final calls begin' },
+    ]);
   });
 
   test('is rejected if no message would ever arrive', async () => {
