@@ -301,14 +301,11 @@ describe('the nemesis follows fault plans', () => {
     },
   );
 
-  it.each(['ids', 'set', 'counter', 'log', 'transactions'])(
-    'passes the example of %s with a tab that is only a client',
-    async (name) => {
-      const cluster = await ModuleCluster.of(readFileSync(`examples/algorithms/${name}.js`, 'utf8'));
-      cluster.configure('ABC', 'D');
-      expect((await run('nemesis', cluster, [], 60_000)).error).toBeUndefined();
-    },
-  );
+  it.each(['set', 'counter'])('passes the example of %s with a tab that is only a client', async (name) => {
+    const cluster = await ModuleCluster.of(readFileSync(`examples/algorithms/${name}.js`, 'utf8'));
+    cluster.configure('ABC', 'D');
+    expect((await run('nemesis', cluster, [], 60_000)).error).toBeUndefined();
+  });
 
   it('crashes no node if the data is only in memory', async () => {
     const cluster = await ModuleCluster.of(REGISTER);
@@ -316,6 +313,21 @@ describe('the nemesis follows fault plans', () => {
     const { error, faults } = await run('nemesis', cluster, [], 10_000, { durationMs: 10_000 });
     expect([error, faults['crash']]).toEqual([undefined, undefined]);
     expect((await planned(REGISTER)).faults['crash']).toBeGreaterThan(0);
+  });
+
+  it('fails IDs that need another member, and cuts only the module’s messages', async () => {
+    const cluster = await ModuleCluster.of(`export const workload = 'ids';
+      export default function start(node) {
+        node.on('next', () => crypto.randomUUID());
+        return { generate: () => node.call('A', 'next') };
+      }`);
+    const setRules = vi.spyOn(cluster, 'setRules');
+    expect((await run('nemesis', cluster, ['pause'], 2000)).error).toContain('while it was cut off');
+    expect(setRules.mock.lastCall?.[0].map(({ messages }) => messages)).toEqual([
+      ['custom'],
+      ['custom'],
+      ['custom'],
+    ]);
   });
 
   it('takes its verdict from the workload', async () => {

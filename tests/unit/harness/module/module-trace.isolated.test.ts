@@ -69,6 +69,13 @@ it('the trace takes 50 lines a second, and the console gets them all', async () 
   expect(log).toHaveBeenCalledTimes(201);
 });
 
+it('the trace limits the fields of a state and the length of a line', async () => {
+  vi.spyOn(console, 'log').mockReturnValue();
+  const { events } = await run("console.log('x'.repeat(70_000))", '{ ...Array(40).fill(0) }');
+  expect(Object.keys(statesIn(events)[0] ?? {})).toHaveLength(16);
+  expect(events).toContainEqual({ kind: 'log', line: `${'x'.repeat(499)}…` });
+});
+
 it('the trace stays readable after a call with a long argument', async () => {
   const cluster = await ModuleCluster.of(
     "export const workload = 'set'; export default () => ({ add() {}, read: () => [] });",

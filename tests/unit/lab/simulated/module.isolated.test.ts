@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { keep, restore, SimulatedController } from '../../../../src/lab/simulated/controller.ts';
 import { kitOf } from '../../../../src/lab/simulated/module.ts';
@@ -124,6 +125,48 @@ describe('a module in the simulated cluster', () => {
     expect(lab.view.live.calls).toMatchObject([{ kind: 'invoke', key: 'put()' }]);
   });
 
+  test('steps to the arrival of a message', async () => {
+    const lab = labOf(raft);
+    await lab.perform({ do: 'start', setup: FIRST_MODULE_SETUP });
+    await lab.perform({ do: 'next', until: 'message' });
+    const arrival = lab.view.live.events.find(({ kind }) => kind === 'receive');
+    expect(arrival?.time).toBeCloseTo(lab.now(), -1);
+  });
+
+  test('keeps a restarted node cut off', async () => {
+    const lab = await elected();
+    await lab.api.faults.preset('isolate', 'A');
+    await lab.api.node.restart('A');
+    const fromA = () => lab.view.links.find(({ from }) => from === 'A');
+    await runFor(lab, 100);
+    const before = fromA();
+    await runUntil(lab, () => (fromA()?.sent ?? 0) > (before?.sent ?? 0));
+    await runFor(lab, 100);
+    expect(fromA()?.delivered).toBe(before?.delivered);
+  });
+
+  test('judges the person’s own calls to a register', async () => {
+    const lab = labOf(await subjectOf(idleWith('{}')));
+    await lab.perform({ do: 'start', setup: FIRST_MODULE_SETUP });
+    await lab.api.custom.put('x', '1');
+    await lab.api.custom.get('x');
+    await lab.player.catchUp();
+    expect(lab.view.live.marks).toMatchObject({ invariant: 'linearizability' });
+  });
+
+  test('does not judge them with a checker that needs unique values', async () => {
+    const lab = labOf(await subjectOf(readFileSync('examples/algorithms/log.js', 'utf8')));
+    await lab.perform({ do: 'start', setup: FIRST_MODULE_SETUP });
+    for (const [f, ...args] of [
+      ['append', 'x', 'a'],
+      ['append', 'x', 'a'],
+      ['poll', 'x', 0],
+    ] as const)
+      expect(await responseOf(lab, lab.api.custom.invoke(f, args))).toMatchObject({ outcome: 'ok' });
+    await runFor(lab, 10);
+    expect(lab.view.live.marks).toBeUndefined();
+  });
+
   test('is the same run after a rewind, from a shared link and after a reload', async () => {
     const lab = await elected();
     await lab.api.faults.preset('flaky');
@@ -212,11 +255,11 @@ describe('the link of a failed sweep', () => {
   });
 });
 
-describe('a link that does not suit the module', () => {
-  async function opened(change: Partial<ModuleSetup>): Promise<SimulatedController> {
+describe('a link with a plan of its own', () => {
+  async function opened(change: Partial<ModuleSetup>, ms = 15_000): Promise<SimulatedController> {
     const lab = labOf(raft);
     const setup = { ...FIRST_MODULE_SETUP, progressLimitMs: 10_000, ...change };
-    await lab.perform({ do: 'open', link: linkOf({ setup, steps: [], at: [0, 15_000], hash: '' }) });
+    await lab.perform({ do: 'open', link: linkOf({ setup, steps: [], at: [0, ms], hash: '' }) });
     return lab;
   }
 
@@ -238,6 +281,25 @@ describe('a link that does not suit the module', () => {
       { ms: 5, text: 'A: get("x")' },
       { ms: 10, text: 'all faults end, and the final calls begin' },
     ]);
+  });
+
+  test('shows the plan’s faults, and does not blame the module for the person’s', async () => {
+    const steps = [{ atMs: 5, act: { kind: 'cut', links: [['A', 'B']] } }] as const;
+    const plan = { steps: [...steps], endMs: 100, violationMs: 0 };
+    const lab = await opened({ plan, progressLimitMs: 1000 }, 50);
+    expect(lab.view.rules).toMatchObject([{ kind: 'drop', from: 'A', to: ['B'] }]);
+    await lab.api.faults.preset('isolate', 'A');
+    await lab.perform({ do: 'seek', ms: 2000 });
+    expect([lab.player.ms, lab.view.live.marks]).toEqual([2000, undefined]);
+  });
+
+  test('does not insist on a module that has hung the page', async () => {
+    const lab = new SimulatedController('', (insists) =>
+      Promise.resolve(insists ? kitOf(raft) : 'It has hung.'),
+    );
+    const link = linkOf({ setup: FIRST_MODULE_SETUP, steps: [], at: [0, 0], hash: '' });
+    await lab.perform({ do: 'open', link });
+    expect(lab.view.simulated?.notice?.text).toContain('It has hung.');
   });
 
   test('is rejected if no message would ever arrive', async () => {
