@@ -250,8 +250,10 @@ export class TestRun extends ScriptDriver<void> {
 
   /** Like `pause`, but it does not throw if the run is cancelled: the caller checks that. */
   async nap(delayMs: number): Promise<void> {
-    for (let leftMs = delayMs; leftMs >= 0 && !this.signal.aborted; leftMs -= POLL_MS)
+    for (let leftMs = delayMs; !this.signal.aborted; leftMs -= POLL_MS) {
       await sleep(this.clock, Math.min(leftMs, POLL_MS));
+      if (leftMs <= POLL_MS) return;
+    }
   }
 
   /** Waits until every voter is reachable, a leader is known, and the registers have been transferred to the voters. */

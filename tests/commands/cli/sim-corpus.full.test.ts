@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
-import { DEFAULT_SEEDS } from '../../../../src/sim/module/sweep.ts';
-import { CLASSIC, CORRECT } from '../../../fixtures/algorithms/variants.ts';
-import { CASPAXOS } from '../../../support/algorithms.ts';
-import { sweep } from './sweep.ts';
+import { DEFAULT_SEEDS } from '../../../src/sim/module/sweep.ts';
+import { CLASSIC, CORRECT } from '../../fixtures/algorithms/variants.ts';
+import { CASPAXOS } from '../../support/algorithms.ts';
+import { sweep } from '../../unit/sim/module/sweep.ts';
 
 test.each(Object.entries(CLASSIC))('the default sweep catches the Raft that %s', async (_, text) => {
   expect((await sweep(text, { seeds: DEFAULT_SEEDS })).verdict).toBe('failed');
