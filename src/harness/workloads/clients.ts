@@ -8,6 +8,7 @@ const RETRY_MS = 20;
 /** Waits grow by these factors. The second is small, because it limits the precision of the time to agreement. */
 const BACKOFF = 1.25;
 const ROUND_BACKOFF = 1.08;
+const MAX_LISTED = 20;
 
 export interface ClientsDeps {
   readonly clock: Pick<Clock, 'after' | 'now'>;
@@ -196,4 +197,10 @@ export function describeOutcome({ f, outcome, result }: Pick<Operation, 'f' | 'o
   const hasResult = Object.values(METHODS).some((methods) => methods[f]?.result !== undefined);
   if (outcome === 'ok') return hasResult ? `returned ${JSON.stringify(result)}` : 'succeeded';
   return `${outcome === 'failed' ? 'failed' : 'is unknown'}: ${String(result)}`;
+}
+
+/** The end of a list that may be too long to read. */
+export function lastOf(lines: readonly string[]): readonly string[] {
+  const omitted = lines.length - MAX_LISTED;
+  return omitted > 0 ? [`(${omitted} earlier ones)`, ...lines.slice(omitted)] : lines;
 }

@@ -1,4 +1,4 @@
-import { describeOperation } from '../../harness/workloads/clients.ts';
+import { describeOperation, lastOf } from '../../harness/workloads/clients.ts';
 import { WORKLOADS } from '../../harness/workloads/all.ts';
 import { plural } from '../../shared/text/plural.ts';
 import { describeAct, describeEnd } from './diagram.ts';
@@ -6,7 +6,6 @@ import type { ModuleFailure } from './explain.ts';
 import type { SweepReport } from './sweep.ts';
 import { quantileOf, sumOf } from './tally.ts';
 
-const MAX_LISTED = 20;
 const MAX_ERRORS = 5;
 const FAULT_NOUNS: Readonly<Record<string, readonly [string, string?]>> = {
   cut: ['partition'],
@@ -100,10 +99,4 @@ function describeFailure(failure: ModuleFailure, isAvailable: boolean): string[]
 
 function section(title: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [] : ['', title, ...lines.map((line) => `  ${line}`)];
-}
-
-function lastOf(lines: readonly string[]): readonly string[] {
-  return lines.length > MAX_LISTED
-    ? [`(${lines.length - MAX_LISTED} earlier ones)`, ...lines.slice(-MAX_LISTED)]
-    : lines;
 }

@@ -7,7 +7,7 @@ import { unanswered } from '../../cluster/endpoint.ts';
 import { Inconclusive } from '../../cluster/script-driver.ts';
 import { FaultPlan, type Link } from '../../faults/plan.ts';
 import { workloadNamed, WORKLOADS } from '../../workloads/all.ts';
-import { Clients, describeOperation } from '../../workloads/clients.ts';
+import { Clients, describeOperation, lastOf } from '../../workloads/clients.ts';
 import type { Call, Finding, Generator, Operation, Workload } from '../../workloads/workload.ts';
 import { Overdue, PropertyViolated, type TestRun } from '../test-run.ts';
 import { FAULTS_SHARE, FaultsSeen, kindsOf, strikeAll } from './nemesis.ts';
@@ -92,7 +92,7 @@ export class ModuleNemesis {
     const finding = wrong?.isUndecided === true ? (lack ?? wrong) : (wrong ?? lack);
     if (finding === null) return;
     const { property, text, operations = [], isUndecided } = finding;
-    for (const operation of operations) run.step(`  ${describeOperation(operation)}`);
+    for (const line of lastOf(operations.map(describeOperation))) run.step(`  ${line}`);
     if (isUndecided === true) throw new Inconclusive(text);
     if (finding === lack) throw new Overdue(text);
     throw new PropertyViolated({ property, section: null, detail: text.replace(/\.$/, '') });
