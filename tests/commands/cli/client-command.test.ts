@@ -58,7 +58,7 @@ describe('npm run client', () => {
       ['--duration', '30'],
       /--duration .*'30'.*Expected a time such as 500ms, 30s or 2m, from 1000 ms to 60 minutes/,
     ],
-    [['--test', 'speed'], /There is no test "speed", only read-after-write/],
+    [['--test', 'speed'], /There is no test "speed", only simulation, read-after-write/],
     [
       ['--test', 'state-machine', '--algorithm', 'abd'],
       /state-machine is for raft and custom, not for "abd"/,
