@@ -14,6 +14,7 @@ const PLAIN_PAGES = [
   'README.md',
   'docs/own-algorithm.md',
   'docs/testing/your-calls.md',
+  'docs/workloads.md',
   'docs/recipes.md',
   'docs/signaling.md',
 ];
@@ -86,6 +87,9 @@ test('the code blocks and recipes in plain JavaScript call the package correctly
     declare const createSignalingServer: typeof import('tabraft/signaling').createSignalingServer;
     interface Window { tabraft: import('tabraft/lab').Tabraft }
     declare function isSignedIn(request: import('node:http').IncomingMessage): boolean;
+    type Log = Awaited<ReturnType<import('tabraft/lab').AlgorithmModule<'log'>>>;
+    type Lists = Awaited<ReturnType<import('tabraft/lab').AlgorithmModule<'transactions'>>>;
+    declare const append: Log['append'], poll: Log['poll'], transact: Lists['transact'];
     interface ImportMeta { env: { PROD: boolean } }
     declare function show(what: unknown): void;
     declare function showLink(link: string): void;`;
