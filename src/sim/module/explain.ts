@@ -25,6 +25,7 @@ export interface ModuleFailure extends Finding {
 
 /** Shrinking is limited by events instead of time, so that every machine reports the same run. */
 const SHRINK_EVENTS = 400_000;
+const SHORT_LIMIT_PACES = 8;
 const LOG_LINES = 5;
 
 export async function explain(
@@ -36,7 +37,7 @@ export async function explain(
   const isUndecided = finding.isUndecided === true;
   const isRepeatable =
     isUndecided || fingerprintOf(await replay(subject, failed.script)) === fingerprintOf(failed);
-  const smallest = isRepeatable && !isUndecided ? await shrink(subject, failed, finding) : failed;
+  const smallest = isRepeatable && !isUndecided ? await shrinkQuickly(subject, failed, finding) : failed;
   const { world, script } = smallest;
   const shown = smallest.finding ?? finding;
   const last = lastReturnOf(shown);
@@ -71,6 +72,19 @@ export async function explain(
     nodes,
     diagram: diagram.lines(),
   };
+}
+
+/** Each try of a stall would wait for the whole progress limit. So it is shrunk with a short one, and then confirmed. */
+async function shrinkQuickly(subject: Subject, failed: Run, finding: Finding): Promise<Run> {
+  const { setup } = failed.script;
+  const progressLimitMs = SHORT_LIMIT_PACES * subject.traits.paceMs;
+  if (finding.property === 'progress' && progressLimitMs < setup.progressLimitMs) {
+    const impatient = { ...failed, script: { ...failed.script, setup: { ...setup, progressLimitMs } } };
+    const { script } = await shrink(subject, impatient, finding);
+    const confirmed = await replay(subject, { ...script, setup });
+    if (confirmed.finding?.property === finding.property) return confirmed;
+  }
+  return shrink(subject, failed, finding);
 }
 
 async function shrink(subject: Subject, failed: Run, finding: Finding): Promise<Run> {
