@@ -1,5 +1,4 @@
 import type { Finding, Operation } from '../../harness/workloads/workload.ts';
-import { textOf } from '../../harness/module/errors.ts';
 import { shrinkList } from '../../shared/base/shrink.ts';
 import { Diagram } from './diagram.ts';
 import { FINAL_PREFIX, replay, type Run, type Script, type Step, type Subject } from './run.ts';
@@ -54,7 +53,7 @@ export async function explain(
     if (node === undefined) return;
     if (event.kind === 'log')
       node.log = [...node.log, `${Math.floor(nowMs)} ms: ${event.text}`].slice(-LOG_LINES);
-    if (event.kind === 'state') node.state = textOf(event.text);
+    if (event.kind === 'state') node.state = event.text;
     if (event.kind === 'crash' || event.kind === 'restart')
       node.state = event.kind === 'crash' ? 'crashed' : '';
   });
