@@ -40,7 +40,7 @@ export async function loadModule(path: string, insists: boolean): Promise<Module
     event.preventDefault();
     onUncaught(error);
   };
-  // The mark stays only if the page ends without running any more of its code.
+  // A hung page cannot remove this key, so the next page finds it and does not run the module.
   const unmark = (): void => sessionStorage.removeItem(RUNNING_KEY);
   const watch: WatchedSubject['watch'] = async (work) => {
     const running = new AbortController();

@@ -33,7 +33,7 @@ export interface NodeWorld {
 /** No run lasts this long. */
 export const NEVER_MS = 2 ** 30;
 const CALLS_PER_START = 2 ** 32;
-/** Longer than any real wait between two steps of an algorithm, which a chain of timers without a delay never ends. */
+/** A longer chain of timers without a delay counts as an endless loop. */
 const MAX_TIMER_CHAIN = 10_000;
 
 /** One member of a simulated cluster: its disk, and the module's instance while it runs. */

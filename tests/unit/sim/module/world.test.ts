@@ -58,7 +58,7 @@ test('a restarted node gets other random numbers, and no response to its earlier
   expect(lines).toEqual([expect.not.stringContaining(lines[1] ?? ''), lines[1], lines[1]]);
 });
 
-test('a cut loses the messages that are under way, and noise duplicates later ones', async () => {
+test('a cut link drops messages in flight, and a noisy link duplicates later messages', async () => {
   const code = `node.on('note', (ms) => console.log(ms));
     if (node.id === 'A') for (const ms of [10, 50]) setTimeout(() => node.send('B', 'note', ms), ms)`;
   const { lines } = await run(moduleThat(code), [
