@@ -292,9 +292,15 @@ export const STORAGE_KEYS = {
   labCheckError: define('localStorage', 'site', () => 'tabraft.check-error'),
   /**
    * The keys of a member's writes with unknown outcomes. If lost, a check may blame the algorithm for such a write. An old
-   * value does the same for the keys that it lacks, and a check that uses one of its extra keys has no verdict.
+   * value does the same for the keys that it lacks.
    */
   labOpenWrites: define('localStorage', 'member', ofMember('open-writes')),
+  /**
+   * Covers the keys that a member's page has written since it was last idle. Its next page adds them to `labOpenWrites`.
+   * If lost, a check may blame the algorithm for a write of a killed page. An old value does the same for the keys that it
+   * lacks, and a check that uses one of its extra keys may have no verdict.
+   */
+  labBusyWrites: define('localStorage', 'member', ofMember('busy-writes')),
   /** A component's inputs. If lost, a reload resets them. */
   labInputs: define('sessionStorage', 'tab', (component: string) => `tabraft.typed.${component}`),
   /** The hash of a module while the page runs it. If lost, a module that hangs does so again after a reload. */

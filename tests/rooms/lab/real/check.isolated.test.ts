@@ -318,25 +318,6 @@ describe('finish rejects', () => {
       EARLIER,
     ],
     [
-      'an earlier deletion through `cluster` had an unknown outcome',
-      ({ B }) => B((api) => holdB(api).then(() => api.cluster.delete({ prefix: 'x' }, SOON).catch(String))),
-      nothing,
-      EARLIER,
-    ],
-    [
-      'more earlier writes had an unknown outcome than a tab remembers',
-      ({ B }) =>
-        B(async (api) => {
-          await holdB(api);
-          const writes = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11].map((batch) =>
-            Array.from({ length: 50 }, (_, key) => set(`${batch}/${key}`, '1')),
-          );
-          await Promise.all(writes.map((list) => api.raft.transact(list, SOON)));
-        }),
-      nothing,
-      'Start a new cluster',
-    ],
-    [
       'a tab put through `cluster`',
       nothing,
       ({ B }) => B((api) => api.cluster.put('x', '1')),
@@ -393,6 +374,70 @@ describe('finish rejects', () => {
     }),
   );
 
+  /** Leaves 30 writes in flight, after as many that have ended. */
+  const loadB: Step = async ({ B }, lab) => {
+    const putAll = (api: Tabraft, from: number) =>
+      Promise.all(Array.from({ length: 30 }, (_, key) => api.raft.put(`x${from + key}`, '1')));
+    void B((api) => putAll(api, 0).then(() => holdB(api).then(() => putAll(api, 30))));
+    await lab.time.sleep(500);
+  };
+  const staleRead = async ({ A, C }: Record<'A' | 'C', At>, key: string): Promise<CheckReport> => {
+    await A(start);
+    await A((api) => api.faults.preset('isolate', 'C'));
+    await A((api) => api.raft.put(key, '1'));
+    await C((api) => api.raft.get(key, { consistency: 'local' }));
+    await A((api) => api.faults.clear());
+    return A(finish);
+  };
+
+  it.each<[string, Step]>([
+    [
+      'a deletion through `cluster` had an unknown outcome',
+      ({ B }) => B((api) => holdB(api).then(() => api.cluster.delete({ prefix: 'x' }, SOON).catch(String))),
+    ],
+    [
+      'more writes had an unknown outcome than a tab remembers',
+      ({ B }) =>
+        B(async (api) => {
+          await holdB(api);
+          const writes = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11].map((batch) =>
+            Array.from({ length: 50 }, (_, key) => set(`x${batch}/${key}`, '1')),
+          );
+          await Promise.all(writes.map((list) => api.raft.transact(list, SOON)));
+        }),
+    ],
+    [
+      'a page was killed under load',
+      async (tabs, lab) => {
+        await loadB(tabs, lab);
+        tabs.B.tab.crash();
+        await tabs.B.tab.load();
+      },
+    ],
+  ])('only for a violation under the prefix of earlier writes, if %s', (_, before) =>
+    inLab(async (tabs, lab) => {
+      const { A } = tabs;
+      await before(tabs, lab);
+      await A((api) => api.faults.clear());
+      await expect(staleRead(tabs, 'x-new')).rejects.toThrow('"x-new" looks wrong, but earlier writes');
+      expect(await staleRead(tabs, 'y')).toMatchObject({ verdict: 'not linearizable' });
+      await A(start);
+      await A((api) => api.raft.put('x-newer', '1'));
+      expect(await A(finish)).toMatchObject({ verdict: 'linearizable' });
+    }),
+  );
+
+  it.each(['goes on', 'reloads'])('not for a similar key, if a page under load %s', (end) =>
+    inLab(async (tabs, lab) => {
+      await loadB(tabs, lab);
+      if (end === 'reloads') await tabs.B.tab.loadAgain();
+      await tabs.A(start);
+      await tabs.A((api) => api.faults.clear().then(() => api.raft.get('x59')));
+      await expect(tabs.A(finish)).rejects.toThrow('An earlier write of "x59" was in flight');
+      expect(await staleRead(tabs, 'x-new')).toMatchObject({ verdict: 'not linearizable' });
+    }),
+  );
+
   it('if a write may repeat one from before the check', () =>
     inLab(async ({ A }) => {
       const opened = await A((api) => api.raft.openSession());
@@ -403,8 +448,9 @@ describe('finish rejects', () => {
     }));
 
   it('not for a write that had ended when its page was killed', () =>
-    inLab(async ({ A, B }) => {
+    inLab(async ({ A, B }, lab) => {
       await B((api) => Promise.all([api.raft.put('x', null), api.raft.put('x', null)]));
+      await lab.time.sleep(10); // The page counts as idle from a later task than the result's.
       B.tab.crash();
       await B.tab.load();
       await A(start);

@@ -1,6 +1,7 @@
 import { withInitialValue } from '../../../../instruments/check/formats/initial-value.ts';
 import { isOfRegister, type HistoryOperation } from '../../../../instruments/check/history/history.ts';
 import { casParts } from '../../../../instruments/check/history/models.ts';
+import { namesIn } from '../../../../instruments/check/history/parts.ts';
 import {
   checkOperations,
   type CheckOptions,
@@ -8,7 +9,7 @@ import {
 } from '../../../../instruments/check/linearizability.ts';
 import { hasLog, isBuiltIn } from '../../../../harness/cluster/algorithms.ts';
 import { scriptOf } from '../../../../shared/base/script-keys.ts';
-import { entriesOf, scopeOfKey, type Entry, type TabState } from './entries.ts';
+import { covers, entriesOf, scopeOfKey, type Entry, type TabState } from './entries.ts';
 import { isAnswer, keysOf, type RecordedCall, type UsedKey } from './history.ts';
 
 /** The reasons why a history may lack a write. Each function returns a sentence with a remedy, or null. */
@@ -67,16 +68,36 @@ function earlierWriteIn(
   calls: readonly RecordedCall[],
 ): string | null {
   const existing = new Set(started.existing);
-  const open = [started, ...entriesOf(entries, 'joined')].flatMap(({ openWrites }) => openWrites);
+  const open = new Set(openScopesIn(entries));
   for (const { call } of calls)
     for (const key of keysOf(call)) {
-      const scope = scopeOfKey(call.algorithm, key);
       if (hasLog(call.algorithm) && existing.has(key))
         return `The key ${JSON.stringify(key)} existed before it. ${NEW_KEYS}`;
-      if (open.includes('')) return 'Too many earlier writes have an unknown outcome. Start a new cluster.';
-      if (open.some((other) => scope.startsWith(other)))
+      if (open.has(scopeOfKey(call.algorithm, key)))
         return `An earlier write of ${JSON.stringify(key)} was in flight or had an unknown outcome. ${NEW_KEYS}`;
     }
+  return null;
+}
+
+function openScopesIn(entries: readonly Entry[]): readonly string[] {
+  return entries.flatMap((entry) => ('openWrites' in entry ? entry.openWrites : []));
+}
+
+/**
+ * Finds a violation on a key that shares a prefix with earlier open writes. Such a key may well be new, and a missing write
+ * cannot make a history look right, so any other verdict stands.
+ */
+export function earlierPrefixIn(
+  result: CheckResult,
+  keys: ReadonlyMap<string, UsedKey>,
+  entries: readonly Entry[],
+): string | null {
+  const open = openScopesIn(entries);
+  const wrong = result.keys.filter(({ verdict }) => verdict === 'not linearizable');
+  const names = new Set(wrong.flatMap(({ operations }) => operations.flatMap((one) => namesIn(one).keys)));
+  for (const [name, { algorithm, key }] of keys)
+    if (names.has(name) && covers(open, scopeOfKey(algorithm, key)))
+      return `The key ${JSON.stringify(key)} looks wrong, but earlier writes with unknown outcomes may have changed it. Start a new cluster.`;
   return null;
 }
 

@@ -5,7 +5,7 @@ import { checkOperations } from '../../../../instruments/check/linearizability.t
 import { renderHtml } from '../../../../instruments/check/visualize.ts';
 import { STORAGE_KEYS } from '../../../../shared/base/storage-keys.ts';
 import type { CheckReport, Tabraft } from '../../../model/api.ts';
-import { blindSpotOf, earlierValueIn, strangersAmong } from './blind-spots.ts';
+import { blindSpotOf, earlierPrefixIn, earlierValueIn, strangersAmong } from './blind-spots.ts';
 import { entriesOf, type Entry, type TabState } from './entries.ts';
 import { faultsOf } from './faults.ts';
 import { callsOf, historyOf } from './history.ts';
@@ -101,7 +101,7 @@ export function judge(entries: readonly Entry[]): CheckReport {
     refuse('No call succeeded, so there is nothing to check.');
   const options = { timeLimitMs: CHECK_TIME_LIMIT_MS, now: () => performance.now() };
   const result = checkOperations(parsed.operations, options);
-  refuse(earlierValueIn(result, keys, options));
+  refuse(earlierPrefixIn(result, keys, entries) ?? earlierValueIn(result, keys, options));
   const html = renderHtml([{ file: 'History', result, faults: faultsOf(entries, positions) }]);
   const { verdict, operations } = result;
   const explanation = explanationOf(result, ({ line }) =>

@@ -81,3 +81,5 @@ export function entriesOf<K extends Entry['kind']>(
 /** A scope covers the scopes that start with it. A key's scope ends in a terminator, and a prefix's scope does not. */
 export const scopeOfPrefix = (algorithm: Algorithm, prefix: string): string => `${algorithm}:${prefix}`;
 export const scopeOfKey = (algorithm: Algorithm, key: string): string => `${algorithm}:${key}\0`;
+export const covers = (scopes: readonly string[], scope: string): boolean =>
+  scopes.some((other) => scope.startsWith(other));

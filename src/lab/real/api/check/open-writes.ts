@@ -1,35 +1,40 @@
-import { inMicrotask } from '../../../../shared/base/microtask.ts';
 import { scriptOf } from '../../../../shared/base/script-keys.ts';
-import { STORAGE_KEYS } from '../../../../shared/base/storage-keys.ts';
+import { STORAGE_KEYS, type BrowserKey } from '../../../../shared/base/storage-keys.ts';
 import type { Platform } from '../../../../tab/index.ts';
-import { scopeOfKey, type Call, type TabState } from './entries.ts';
+import { covers, scopeOfKey, type Call, type TabState } from './entries.ts';
 
 const MAX_SCOPES = 500;
-const ALL_KEYS = '';
+/** Low, because each new scope costs a save before its write can start. */
+const MAX_BUSY_SCOPES = 8;
 
 /**
  * This page's writes that are in flight, or whose outcome was unknown. They can take effect during a later check, which
- * would then blame the algorithm for a value that it cannot explain. They are saved as they change, because a page that
- * is killed gets no chance to save them.
+ * would then blame the algorithm for a value that it cannot explain.
+ *
+ * A live page tells the check itself. For later pages, it saves each unknown write, which includes those in flight when
+ * it unloads. A page that is killed cannot do that, so it also saves scopes that cover all writes since it was last idle.
+ * They only widen, so a steady load soon saves nothing.
  */
 export class OpenWrites {
-  /** How many writes are in flight for each scope. */
-  readonly #inFlight = new Map<string, number>();
+  readonly #inFlight = new Set<readonly string[]>();
   #unknown: readonly string[] = [];
-  /** The stored scopes that this page has added to those of the member's earlier pages. */
-  #added = { key: '', scopes: new Set<string>() };
-  #isSaveDue = false;
+  #busy: readonly string[] = [];
+  #isIdleCheckDue = false;
+  /** Where `#busy` was last saved, which identifies the member. */
+  #busyKey: BrowserKey | null = null;
   /** Whether the last change came while the page had no member. */
   #isUnsaved = false;
 
   constructor(
-    private readonly storage: Platform['browserStorage'],
+    private readonly platform: Pick<Platform, 'browserStorage' | 'clock'>,
     private readonly owner: () => Pick<TabState, 'clusterId' | 'memberId'>,
   ) {}
 
-  /** Tracks a write until its result is known. */
+  /** Tracks a write until its result is known. Each write needs its own array. */
   async track<R extends object>(scopes: readonly string[], write: () => Promise<R>): Promise<R> {
-    this.#count(scopes, 1);
+    if (scopes.length === 0) return write();
+    this.#inFlight.add(scopes);
+    if (!coversAll(this.#busy, scopes)) this.#setBusy(union(this.#busy, scopes, MAX_BUSY_SCOPES));
     let end: unknown;
     try {
       return (end = await write());
@@ -37,60 +42,72 @@ export class OpenWrites {
       end = error;
       throw error;
     } finally {
-      if ((end as { outcome?: string } | null)?.outcome === 'unknown')
+      const isUnknown = (end as { outcome?: string } | null)?.outcome === 'unknown';
+      if (isUnknown && !coversAll(this.#unknown, scopes)) {
         this.#unknown = union(this.#unknown, scopes);
-      this.#count(scopes, -1);
+        this.#save();
+      }
+      this.#inFlight.delete(scopes);
+      if (this.#inFlight.size === 0) this.#clearIfStillIdle();
     }
-  }
-
-  #count(scopes: readonly string[], change: 1 | -1): void {
-    for (const scope of scopes) {
-      const count = (this.#inFlight.get(scope) ?? 0) + change;
-      if (count === 0) this.#inFlight.delete(scope);
-      else this.#inFlight.set(scope, count);
-    }
-    if (scopes.length === 0 || this.#isSaveDue) return;
-    // Save once for a whole batch of writes or results.
-    this.#isSaveDue = true;
-    inMicrotask(() => this.save());
   }
 
   get scopes(): readonly string[] {
-    return this.#inFlight.size > MAX_SCOPES ? [ALL_KEYS] : union(this.#unknown, [...this.#inFlight.keys()]);
+    return union(this.#unknown, [...this.#inFlight].flat());
+  }
+
+  /** The scopes of the unknown writes that the member's pages have saved. */
+  saved(clusterId: string, memberId: string): string[] {
+    return this.#read(STORAGE_KEYS.labOpenWrites.key(clusterId, memberId));
   }
 
   /** Saves the changes that came while the page had no member, or another one. */
   onChange(): void {
     const { clusterId, memberId } = this.owner();
     if (memberId === null) return;
-    const isNewMember = this.#added.key !== STORAGE_KEYS.labOpenWrites.key(clusterId, memberId);
-    if (this.#isUnsaved || (isNewMember && this.#inFlight.size + this.#unknown.length > 0)) this.save();
+    if (this.#isUnsaved || this.#busyKey !== STORAGE_KEYS.labBusyWrites.key(clusterId, memberId))
+      this.#save();
   }
 
-  save(): void {
-    this.#isSaveDue = false;
+  onPageHide(): void {
+    this.#unknown = this.scopes;
+    this.#setBusy([]);
+  }
+
+  /** Waits for a later task, because a caller often follows a result with its next write. */
+  #clearIfStillIdle(): void {
+    if (this.#isIdleCheckDue) return;
+    this.#isIdleCheckDue = true;
+    this.platform.clock.after(0, () => {
+      this.#isIdleCheckDue = false;
+      if (this.#inFlight.size === 0) this.#setBusy([]);
+    });
+  }
+
+  #setBusy(scopes: readonly string[]): void {
+    this.#busy = scopes;
+    this.#save();
+  }
+
+  #save(): void {
     const { clusterId, memberId } = this.owner();
     this.#isUnsaved = memberId === null;
     if (memberId === null) return;
-    const key = STORAGE_KEYS.labOpenWrites.key(clusterId, memberId);
-    const isOwn = (scope: string): boolean => this.#added.key === key && this.#added.scopes.has(scope);
-    const earlier = new Set(
-      union(
-        this.saved(clusterId, memberId).filter((scope) => !isOwn(scope)),
-        [],
-      ),
-    );
-    const own = this.scopes.filter((scope) => !earlier.has(scope));
-    this.#added = { key, scopes: new Set(own) };
-    if (earlier.size + own.length === 0) this.storage.removeItem(key);
-    else this.storage.setItem(key, JSON.stringify([...earlier, ...own]));
+    const storage = this.platform.browserStorage;
+    const busyKey = STORAGE_KEYS.labBusyWrites.key(clusterId, memberId);
+    // If the member's previous page was killed while it was busy, the outcomes of its writes are unknown.
+    const unknown = busyKey === this.#busyKey ? this.#unknown : [...this.#read(busyKey), ...this.#unknown];
+    this.#busyKey = busyKey;
+    if (unknown.length > 0) {
+      const all = union(this.saved(clusterId, memberId), unknown);
+      storage.setItem(STORAGE_KEYS.labOpenWrites.key(clusterId, memberId), JSON.stringify(all));
+    }
+    if (this.#busy.length === 0) storage.removeItem(busyKey);
+    else storage.setItem(busyKey, JSON.stringify(this.#busy));
   }
 
-  /** The scopes that the member's pages have saved. */
-  saved(clusterId: string, memberId: string): string[] {
-    return JSON.parse(
-      this.storage.getItem(STORAGE_KEYS.labOpenWrites.key(clusterId, memberId)) ?? '[]',
-    ) as string[];
+  #read(key: BrowserKey): string[] {
+    return JSON.parse(this.platform.browserStorage.getItem(key) ?? '[]') as string[];
   }
 }
 
@@ -100,7 +117,17 @@ export function scopesOf({ algorithm, instructions }: Call & { f: 'write' }): st
   return changes.map(({ key }) => scopeOfKey(algorithm, key));
 }
 
-function union(some: readonly string[], others: readonly string[]): readonly string[] {
-  const all = new Set([...some, ...others]);
-  return all.size > MAX_SCOPES || all.has(ALL_KEYS) ? [ALL_KEYS] : [...all];
+const coversAll = (wide: readonly string[], scopes: readonly string[]): boolean =>
+  scopes.every((scope) => covers(wide, scope));
+
+/** More than `max` scopes are replaced with their common prefix, which covers them all. */
+function union(some: readonly string[], others: readonly string[], max = MAX_SCOPES): readonly string[] {
+  const all = [...new Set([...some, ...others])];
+  return all.length > max ? [all.reduce(commonPrefix)] : all;
+}
+
+function commonPrefix(one: string, other: string): string {
+  let length = 0;
+  while (length < one.length && one[length] === other[length]) length += 1;
+  return one.slice(0, length);
 }

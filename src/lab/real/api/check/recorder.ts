@@ -9,7 +9,7 @@ import { OpenWrites, scopesOf } from './open-writes.ts';
 
 export interface RecorderDeps {
   readonly journal: Journal;
-  readonly platform: Pick<Platform, 'browserStorage' | 'createSecret'>;
+  readonly platform: Pick<Platform, 'browserStorage' | 'clock' | 'createSecret'>;
   clusterId(): string;
   /** This tab's member, or null if none has been started yet. */
   member(): LabHandle | null;
@@ -33,7 +33,7 @@ export class CallRecorder {
 
   constructor(readonly deps: RecorderDeps) {
     this.page = deps.platform.createSecret();
-    this.openWrites = new OpenWrites(deps.platform.browserStorage, () => this.#owner());
+    this.openWrites = new OpenWrites(deps.platform, () => this.#owner());
     // Enter before reading the journal. Either `start` then waits for this page, or this page finds the check.
     this.#following = deps.journal.enter(this.page, () => void this.follow());
     this.#entering = this.follow().finally(() => (this.#entering = null));
@@ -157,6 +157,7 @@ export class CallRecorder {
 
   #onPageHide(): void {
     this.#isClosed = true;
+    this.openWrites.onPageHide();
     this.#noteState();
   }
 }

@@ -12,7 +12,7 @@ afterEach(() => vi.unstubAllGlobals());
 const nextTask = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 /** A single page. Each append takes one task, and the page does not hear its own announcements. */
-async function openPage() {
+async function openPage(stored = new Map<string, string>()) {
   vi.stubGlobal('addEventListener', () => undefined);
   const entries: Entry[] = [];
   const journal: Journal = {
@@ -28,14 +28,15 @@ async function openPage() {
   let clusterId = 'first';
   let member: unknown = null;
   const listeners: (() => void)[] = [];
-  const stored = new Map<string, string>();
+  const setItem = vi.fn(stored.set.bind(stored));
   const recorder: CallRecorder = new CallRecorder({
     journal,
     platform: {
       createSecret: () => crypto.randomUUID(),
+      clock: { after: (_: number, callback: () => void) => setImmediate(callback) },
       browserStorage: {
         getItem: (key: string) => stored.get(key),
-        setItem: stored.set.bind(stored),
+        setItem,
         removeItem: stored.delete.bind(stored),
       },
     } as unknown as RecorderDeps['platform'],
@@ -56,7 +57,21 @@ async function openPage() {
     member = { isTakenOver: false, memberId };
     for (const listener of listeners) listener();
   };
-  return { entries, recorder, startCheck, become, moveTo: (id: string) => (clusterId = id) };
+  /** What a check would learn from the member's next page, if this one were killed now. */
+  const leftFor: (memberId: string) => Promise<string[]> = async (memberId) => {
+    const next = await openPage(new Map(stored));
+    next.become(memberId);
+    return next.recorder.openWrites.saved('first', memberId);
+  };
+  return {
+    entries,
+    recorder,
+    startCheck,
+    become,
+    leftFor,
+    setItem,
+    moveTo: (id: string) => (clusterId = id),
+  };
 }
 
 it('stores a call before it runs, and the new state and the result before it returns', async () => {
@@ -100,23 +115,23 @@ it('leaves no check running after a failed start', async () => {
 });
 
 it('saves a write that began before the page had a member, once it has one', async () => {
-  const { recorder, become } = await openPage();
+  const { recorder, become, leftFor } = await openPage();
   void recorder.unrecorded(['raft:x'], () => new Promise<object>(() => undefined));
   await nextTask();
   become('A');
-  expect(recorder.openWrites.saved('first', 'A')).toEqual(['raft:x']);
+  expect(await leftFor('A')).toEqual(['raft:x']);
 });
 
 it('saves a write that ended as unknown while the page had no member, once it has one', async () => {
-  const { recorder, become } = await openPage();
+  const { recorder, become, leftFor } = await openPage();
   await recorder.unrecorded(['raft:x'], () => Promise.resolve({ outcome: 'unknown' }));
   await nextTask();
   become('A');
-  expect(recorder.openWrites.saved('first', 'A')).toEqual(['raft:x']);
+  expect(await leftFor('A')).toEqual(['raft:x']);
 });
 
 it('saves a write that began while its member restarted', async () => {
-  const { recorder, become } = await openPage();
+  const { recorder, become, leftFor } = await openPage();
   become('A');
   await recorder.unrecorded(['raft:earlier'], () => Promise.resolve({ outcome: 'ok' }));
   await nextTask();
@@ -124,44 +139,65 @@ it('saves a write that began while its member restarted', async () => {
   void recorder.unrecorded(['raft:x'], () => new Promise<object>(() => undefined));
   await nextTask();
   become('A');
-  expect(recorder.openWrites.saved('first', 'A')).toEqual(['raft:x']);
+  expect(await leftFor('A')).toEqual(['raft:x']);
 });
 
 it('forgets a write that failed while its member restarted', async () => {
-  const { recorder, become } = await openPage();
+  const { recorder, become, leftFor } = await openPage();
   become('A');
   await recorder.unrecorded(['raft:x'], async () => {
     await nextTask();
-    expect(recorder.openWrites.saved('first', 'A')).toEqual(['raft:x']);
+    expect(await leftFor('A')).toEqual(['raft:x']);
     become(null);
     return { outcome: 'failed' };
   });
   await nextTask();
   become('A');
-  expect(recorder.openWrites.saved('first', 'A')).toEqual([]);
+  expect(await leftFor('A')).toEqual([]);
 });
 
 it.each([
   ['is in flight', () => new Promise<object>(() => undefined)],
   ['ended as unknown', () => Promise.resolve({ outcome: 'unknown' })],
 ])('saves a write that %s for the page’s next member too', async (_, write) => {
-  const { recorder, become } = await openPage();
+  const { recorder, become, leftFor } = await openPage();
   become('A');
   void recorder.unrecorded(['raft:x'], write);
   await nextTask();
   become('B');
-  expect(recorder.openWrites.saved('first', 'B')).toEqual(['raft:x']);
+  expect(await leftFor('B')).toEqual(['raft:x']);
 });
 
 it('saves nothing when the status changes, but neither the member nor its writes', async () => {
-  const { recorder, become } = await openPage();
-  const save = vi.spyOn(recorder.openWrites, 'save');
+  const { recorder, become, setItem } = await openPage();
   become('A');
   void recorder.unrecorded(['raft:x'], () => new Promise<object>(() => undefined));
   await nextTask();
   for (const member of ['A', null, 'A']) become(member);
-  expect(save).toHaveBeenCalledOnce();
+  expect(setItem).toHaveBeenCalledOnce();
 });
+
+it.each([1, 256])(
+  'saves nothing for a steady load of %i writes in flight, once it covers their keys',
+  async (width) => {
+    const { recorder, become, leftFor, setItem } = await openPage();
+    become('A');
+    let next = 0;
+    let left: string[] = [];
+    const write = async (key: number): Promise<object> => {
+      await nextTask();
+      if (key === 999) left = await leftFor('A');
+      return { outcome: 'ok' };
+    };
+    const loop = async (): Promise<void> => {
+      while (next < 1000) await recorder.unrecorded([`abd:k${next}\0`], write.bind(null, next++));
+    };
+    await Promise.all(Array.from({ length: width }, loop));
+    expect([setItem.mock.calls.length, left]).toEqual([9, ['abd:k']]);
+    await nextTask();
+    expect(await leftFor('A')).toEqual([]);
+  },
+);
 
 it('leaves malformed arguments of `cluster` to the library', async () => {
   const { recorder } = await openPage();
@@ -171,7 +207,7 @@ it('leaves malformed arguments of `cluster` to the library', async () => {
   await expect(cluster.transact(null as never)).rejects.toThrow('from the library');
 });
 
-it('remembers 500 keys with unknown writes, apart from those of tests, and then suspects all keys', async () => {
+it('remembers 500 keys with unknown writes, apart from those of tests, and then their common prefix', async () => {
   const { recorder } = await openPage();
   const unknown = () => Promise.reject(Object.assign(new Error('timed out'), { outcome: 'unknown' }));
   const data = { get: unknown, entries: unknown, watch: unknown, put: unknown };
@@ -181,5 +217,5 @@ it('remembers 500 keys with unknown writes, apart from those of tests, and then 
   for (let key = 0; key < 500; key += 1) await put(String(key));
   expect(recorder.openWrites.scopes).toHaveLength(500);
   await put('one more');
-  expect(recorder.openWrites.scopes).toEqual(['']);
+  expect(recorder.openWrites.scopes).toEqual(['raft:']);
 });

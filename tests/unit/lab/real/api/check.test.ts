@@ -123,9 +123,19 @@ it('a write gets no verdict if another tab may have overwritten it before that t
   expect(verdictOn([joined, ...get('2')], [joined, ...put('1'), STARTED])).toBe('not linearizable');
 });
 
-it('a tab that forgot which of its writes are open prevents a verdict on any key', () => {
-  expect(verdictOn([{ kind: 'joined', openWrites: [''] }, ...put('1')])).toContain('Start a new cluster');
-});
+it.each([
+  ['', 'Start a new cluster'],
+  ['custom:x', 'Start a new cluster'],
+  ['custom:y', 'not linearizable'],
+  ['abd:', 'not linearizable'],
+])(
+  'earlier open writes with the prefix "%s" withhold only a violation that they may explain',
+  (scope, verdict) => {
+    const joined: EntryBody = { kind: 'joined', openWrites: [scope] };
+    expect(verdictOn([joined, ...put('1'), ...get('1')])).toBe('linearizable');
+    expect(verdictOn([joined, ...put('1'), ...get('0')])).toContain(verdict);
+  },
+);
 
 describe('the history', () => {
   const UNKNOWN: CallResult = { outcome: 'unknown', code: 'timed-out', reason: '' };
