@@ -17,6 +17,7 @@ const CONFIG = '^src/shared/config/(node-config|option-names|parse-url|ticks)\\.
 const FAULT_RULE = '^src/shared/config/fault-rule\\.ts$';
 const TEXT = '^src/shared/text/';
 const TEXTS = '^src/lab/texts/';
+const LAB_MODEL = '^src/lab/(model|playback|node)/';
 const TAB = '^src/tab/index\\.ts$';
 const LIBRARY = '^src/rooms/library/';
 const PROTOCOL = '^signaling/protocol/';
@@ -124,8 +125,14 @@ const BUNDLES = [
   never(
     'texts-are-below-the-views',
     { path: TEXTS },
-    { path: '^src/lab/(common|diagram|inspect)/' },
+    { path: '^src/lab/', pathNot: [TEXTS, LAB_MODEL] },
     'The views import the texts, so the types that the texts need are in the model.',
+  ),
+  never(
+    'model-is-below-the-texts',
+    { path: LAB_MODEL },
+    { path: '^src/lab/', pathNot: LAB_MODEL },
+    'The texts import its types.',
   ),
   never(
     'protocol-is-for-both-ends',

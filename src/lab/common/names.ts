@@ -1,3 +1,10 @@
+import type { Algorithm } from '../model/api.ts';
+import { abd, custom, raft } from '../texts/model.ts';
+
+export function algorithmName(algorithm: Algorithm): string {
+  return { raft, abd, custom }[algorithm];
+}
+
 const HUES = [215, 50, 305, 150, 15, 260, 95, 335, 180, 30];
 
 /** Derives a hue from a name, to distinguish tabs. The colour is always shown together with the name. */

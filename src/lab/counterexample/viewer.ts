@@ -1,7 +1,7 @@
 import { LitElement, html, nothing, css } from 'lit';
 import { customElement } from 'lit/decorators.js';
 import { guard } from 'lit/directives/guard.js';
-import { ALGORITHMS } from '../model/algorithms.ts';
+import { algorithmName } from '../common/names.ts';
 import { controls } from '../common/look/controls.ts';
 import { icon } from '../common/look/icons.ts';
 import { ShowPlayer, stageOf } from '../diagram/show-player.ts';
@@ -205,7 +205,7 @@ export class CounterexampleViewer extends LitElement {
     const { steps, members, violation } = recording;
     const { show } = this.#player;
     // The stage draws the algorithm that its sentence names first.
-    const sentence = `${ALGORITHMS[members[0]?.algorithm ?? 'raft'].name}: ${show.clip.sentence}`;
+    const sentence = `${algorithmName(members[0]?.algorithm ?? 'raft')}: ${show.clip.sentence}`;
     return html`<main>
       <header>
         <h1>${text.title(violation.invariant)}</h1>

@@ -1,14 +1,7 @@
 import type { Algorithm } from './api.ts';
-import * as names from '../texts/model.ts';
 import type { Picture } from './view.ts';
 import type { Setup } from '../../sim/steered/script.ts';
 import { ALGORITHM_IDS, isAlgorithm, isBuiltIn, TRAITS } from '../../harness/cluster/algorithms.ts';
-
-export const ALGORITHMS = {
-  raft: { name: names.raft, ...TRAITS.raft },
-  abd: { name: names.abd, ...TRAITS.abd },
-  custom: { name: names.custom, ...TRAITS.custom },
-} as const satisfies Record<Algorithm, unknown>;
 
 /** The algorithms that the page offers. */
 export function algorithmsIn({ algorithmFile }: Pick<Picture, 'algorithmFile'>): Algorithm[] {
@@ -17,7 +10,7 @@ export function algorithmsIn({ algorithmFile }: Pick<Picture, 'algorithmFile'>):
 
 /** Whether the algorithm has compare-and-swap. For a user's module, the members' reports decide. */
 export function offersCas(algorithm: Algorithm, { live }: Pick<Picture, 'live'>): boolean {
-  if (isBuiltIn(algorithm)) return ALGORITHMS[algorithm].hasCas;
+  if (isBuiltIn(algorithm)) return TRAITS[algorithm].hasCas;
   return live.nodes.some(({ detail }) => detail.custom?.hasCas === true);
 }
 

@@ -1,6 +1,6 @@
 import { LOG_LEVELS, type PageConfig, type ConfigLogLevel } from '../../shared/config/schema.ts';
 import type { NodeNotice } from '../../node/contract/contract.ts';
-import { FaultNotices, type PresentFaults, type NewNotice } from '../model/fault-notices.ts';
+import { FaultNotices, type PresentFaults, type NewNotice } from '../notices/fault-notices.ts';
 import { pageTime } from '../model/page-time.ts';
 import type { Notice, ClientCall, FollowCall } from '../model/view.ts';
 

@@ -4,7 +4,7 @@ import { algorithmsIn, busyAlgorithm } from '../model/algorithms.ts';
 import { hasLog, isAlgorithm, isBuiltIn } from '../../harness/cluster/algorithms.ts';
 import type { ReadEntry } from '../inspect/logs/entry.ts';
 import { messageOf } from '../../core/common/error-text.ts';
-import { clusterOf } from '../model/news.ts';
+import { clusterOf } from '../notices/news.ts';
 import type { PageController } from '../model/page-controller.ts';
 import type { OpenPairing } from '../model/pairing.ts';
 import type { Fatal } from '../site/start-error.ts';

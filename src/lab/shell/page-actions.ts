@@ -4,7 +4,7 @@ import { messageOf } from '../../core/common/error-text.ts';
 import type { Action } from '../common/action.ts';
 import { isAsked, type PageCommand } from '../model/commands.ts';
 import type { ClassHost } from '../classroom/class-host.ts';
-import { NEWS_MS } from '../model/news.ts';
+import { NEWS_MS } from '../notices/news.ts';
 import type { PageController } from '../model/page-controller.ts';
 import type { Confirmation } from '../texts/confirmation.ts';
 import type { LockRequests } from '../use/lock-requests.ts';

@@ -6,7 +6,7 @@ import type { SimFlight } from '../../sim/nodes/network.ts';
 import type { TracedRun } from '../../sim/steered/traced-run.ts';
 import { nameOf } from '../../sim/world/world.ts';
 import type { FaultRule, LinkCounters, MemberStatus, Status } from '../model/api.ts';
-import { FaultNotices } from '../model/fault-notices.ts';
+import { FaultNotices } from '../notices/fault-notices.ts';
 import type { MessageView } from '../model/simulation.ts';
 import type { Notice, Picture } from '../model/view.ts';
 import type { StatesExcerpt } from '../node/contract.ts';

@@ -1,6 +1,6 @@
 import { LitElement, css, html, nothing } from 'lit';
 import { customElement, property, query } from 'lit/decorators.js';
-import { ALGORITHMS } from '../model/algorithms.ts';
+import { TRAITS } from '../../harness/cluster/algorithms.ts';
 import { repeat } from '../common/look/repeat.ts';
 import type { Algorithm } from '../model/api.ts';
 import { ActionEvent } from '../common/action.ts';
@@ -153,7 +153,7 @@ export class ClientPanel extends LitElement {
 }
 
 function callRow({ operation, result }: OperationRecord, showsValue: boolean, hasLeader: boolean): unknown {
-  const needsLeader = !hasLeader && ALGORITHMS[algorithmOfOperation(operation)].hasLeader;
+  const needsLeader = !hasLeader && TRAITS[algorithmOfOperation(operation)].hasLeader;
   const outcome = result?.outcome;
   const found = showsValue && outcome !== undefined ? text.found(outcome) : nothing;
   return html`<li aria-atomic="true">

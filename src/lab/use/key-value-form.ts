@@ -2,8 +2,7 @@ import type WaButton from '@awesome.me/webawesome/dist/components/button/button.
 import type WaInput from '@awesome.me/webawesome/dist/components/input/input.js';
 import { LitElement, css, html } from 'lit';
 import { customElement, property, query, state } from 'lit/decorators.js';
-import { ALGORITHMS } from '../model/algorithms.ts';
-import { isBuiltIn } from '../../harness/cluster/algorithms.ts';
+import { isBuiltIn, TRAITS } from '../../harness/cluster/algorithms.ts';
 import { ActionEvent } from '../common/action.ts';
 import { controls } from '../common/look/controls.ts';
 import type { PageOperation, OperationRecord } from '../model/operation.ts';
@@ -168,7 +167,7 @@ export class KeyValueForm extends LitElement {
   ];
 
   override render(): unknown {
-    const { hasLog } = ALGORITHMS[this.algorithm];
+    const { hasLog } = TRAITS[this.algorithm];
     const { key = '', value = '', expected = '', consistency } = this.#memory.before;
     return html`
       ${methodForm(this.workload)}
@@ -255,7 +254,7 @@ export class KeyValueForm extends LitElement {
           algorithm,
           key,
           consistency:
-            ALGORITHMS[algorithm].hasLog && this.consistency?.value === 'local' ? 'local' : 'linearizable',
+            TRAITS[algorithm].hasLog && this.consistency?.value === 'local' ? 'local' : 'linearizable',
         };
       case 'put':
         return { kind, algorithm, key, value };

@@ -1,6 +1,6 @@
 import { html, nothing, svg, css } from 'lit';
 import { keyed } from 'lit/directives/keyed.js';
-import { ALGORITHMS, algorithmsIn } from '../../model/algorithms.ts';
+import { algorithmsIn } from '../../model/algorithms.ts';
 import { hasLog } from '../../../harness/cluster/algorithms.ts';
 import { icon } from '../../common/look/icons.ts';
 import { fitLabel, shortKey, shortValue, writeLabel } from '../../common/entry-label.ts';
@@ -8,6 +8,7 @@ import type { ClientCall } from '../../model/view.ts';
 import { edgeOf, positionOf } from '../layout/places.ts';
 import type { StageScene } from './scene.ts';
 import { CLIENT, pillLabel } from './traffic/tokens.ts';
+import { algorithmName } from '../../common/names.ts';
 import * as text from '../../texts/stage.ts';
 import { asksFor, slowMotion } from '../../texts/narration.ts';
 import type { Algorithm } from '../../model/api.ts';
@@ -213,7 +214,7 @@ export function algorithmSwitch({ host, choice, picture, algorithm }: StageScene
       title=${text.aboutAlgorithms[one]}
       @click=${() => choose(one)}
     >
-      ${ALGORITHMS[one].name}
+      ${algorithmName(one)}
     </button>`;
   return html`<div class="algorithms" role="group" aria-label=${text.name}>
     ${algorithmsIn(picture).map(button)}

@@ -10,7 +10,7 @@ import { replay } from '../../texts/narration.ts';
 import * as text from '../../texts/narration.ts';
 import * as belowText from '../../texts/stage.ts';
 import { nobody } from '../../texts/diagram.ts';
-import { NEWS_MS } from '../../model/news.ts';
+import { NEWS_MS } from '../../notices/news.ts';
 import type { Moments } from '../../playback/moments.ts';
 import type { Figure } from '../layout/places.ts';
 import { hasLeader } from '../../../harness/cluster/algorithms.ts';

@@ -7,7 +7,8 @@ import { countOf, endOf } from '../../../harness/engine/report.ts';
 import { TESTS, whyUnfit, type TestDescription, type TestName } from '../../../harness/engine/catalog.ts';
 import type { TestView } from '../../model/view.ts';
 import * as text from '../../texts/tests.ts';
-import { algorithmName, titleOf } from './words.ts';
+import { algorithmName } from '../../common/names.ts';
+import { titleOf } from './words.ts';
 
 export interface TestTable {
   readonly test: TestView | null;

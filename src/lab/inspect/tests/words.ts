@@ -1,5 +1,5 @@
 import { PRESETS } from '../../../instruments/proxy/presets.ts';
-import { ALGORITHMS } from '../../model/algorithms.ts';
+import { algorithmName } from '../../common/names.ts';
 import { hasLog } from '../../../harness/cluster/algorithms.ts';
 import { capitalized, sentence } from '../../texts/format.ts';
 import { countOf, endOf } from '../../../harness/engine/report.ts';
@@ -45,10 +45,6 @@ export function shownVerdict(test: TestView | null): ShownVerdict {
 
 export function titleOf(test: string): string {
   return text.titles[test] ?? test;
-}
-
-export function algorithmName(algorithm: TestView['algorithm']): string {
-  return ALGORITHMS[algorithm].name;
 }
 
 export function faultName({ kind, member }: { kind: string; member: string | null }): string {

@@ -7,7 +7,7 @@ import type { Span } from '../../model/api.ts';
 import type { EventGap } from '../../model/view.ts';
 import type { Crash, Moments } from '../../playback/moments.ts';
 import type { SpanSummary } from '../../model/findings.ts';
-import { faultName } from '../../model/fault-notices.ts';
+import { faultName } from '../../notices/fault-notices.ts';
 import * as text from '../../texts/timeline.ts';
 
 type RoleChange = Extract<TraceEvent, { readonly kind: 'role' }>;

@@ -1,7 +1,7 @@
 import { messageOf } from '../../../../core/common/error-text.ts';
 import { STORAGE_KEYS } from '../../../../shared/base/storage-keys.ts';
 import type { Platform } from '../../../../tab/index.ts';
-import { describeRules } from '../../../model/fault-notices.ts';
+import { describeRules } from '../../../notices/fault-notices.ts';
 import type { LabHandle } from '../../tabs/lab-handle.ts';
 import type { Call, CallResult, EntryBody, RecordCall, TabState } from './entries.ts';
 import type { Journal } from './journal.ts';

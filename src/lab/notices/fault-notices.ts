@@ -1,5 +1,5 @@
-import type { FaultRule } from './api.ts';
-import type { Notice, PageView, ShownNodeState } from './view.ts';
+import type { FaultRule } from '../model/api.ts';
+import type { Notice, PageView, ShownNodeState } from '../model/view.ts';
 import { faultSentence } from '../texts/model.ts';
 import * as text from '../texts/model.ts';
 import type { PresetName } from '../../instruments/proxy/presets.ts';

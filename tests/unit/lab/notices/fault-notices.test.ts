@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { isolation } from '../../../../src/instruments/proxy/presets.ts';
 import type { FaultRule } from '../../../../src/lab/model/api.ts';
-import { FaultNotices } from '../../../../src/lab/model/fault-notices.ts';
+import { FaultNotices } from '../../../../src/lab/notices/fault-notices.ts';
 import type { ShownNodeState } from '../../../../src/lab/model/view.ts';
 import { elected } from '../simulated/support.ts';
 

@@ -1,4 +1,4 @@
-import type { PageView } from './view.ts';
+import type { PageView } from '../model/view.ts';
 
 /**
  * The rule for messages about something that has happened: good news disappears after `NEWS_MS`, and no message is shown

@@ -1,6 +1,6 @@
 import type { ReactiveControllerHost } from 'lit';
 import { expect, it } from 'vitest';
-import { clusterOf } from '../../../../src/lab/model/news.ts';
+import { clusterOf } from '../../../../src/lab/notices/news.ts';
 import type { SimulatedView } from '../../../../src/lab/model/simulation.ts';
 import type { PageView } from '../../../../src/lab/model/view.ts';
 import { OperationRecords } from '../../../../src/lab/use/operation-records.ts';
