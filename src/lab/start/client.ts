@@ -155,7 +155,7 @@ export class ClientPanel extends LitElement {
 function callRow({ operation, result }: OperationRecord, showsValue: boolean, hasLeader: boolean): unknown {
   const needsLeader = !hasLeader && TRAITS[algorithmOfOperation(operation)].hasLeader;
   const outcome = result?.outcome;
-  const found = showsValue && outcome !== undefined ? text.found(outcome) : nothing;
+  const found = showsValue && outcome !== undefined ? text.returned(outcome) : nothing;
   return html`<li aria-atomic="true">
     <span class="call" title=${describeOperation(operation)}>${briefly(operation)} ${found}</span>
     ${result === null ? html`<span class="soft">${needsLeader ? text.waitsForLeader : text.waits}</span>` : resultView(result)}

@@ -49,7 +49,7 @@ export const noMethodCalls = 'Press a method to call it.';
 export const waits = 'waiting for a majority…';
 export const waitsForLeader = 'waiting for a leader…';
 
-export function found(outcome: PageOutcome): string {
+export function returned(outcome: PageOutcome): string {
   if ('value' in outcome) return `→ ${formatValue(outcome.value)}`;
   return 'result' in outcome && outcome.result !== null ? `→ ${resultText(outcome.result)}` : '';
 }
