@@ -1,3 +1,5 @@
+import { shrinkList } from '../../../shared/base/shrink.ts';
+
 /** The limits on shrinking one failure: the number of replays, and their total virtual time. */
 const MAX_REPLAYS = 24;
 const MAX_VIRTUAL_MS = 1_200_000;
@@ -10,8 +12,8 @@ interface Replayed {
 }
 
 /**
- * Omits progressively smaller groups of faults while the run still fails, as in delta debugging. `isMinimal` means that
- * removing any one remaining fault no longer reproduces the failure.
+ * Omits faults while the run still fails. `isMinimal` means that removing any one remaining fault no longer reproduces
+ * the failure.
  */
 export async function shrink<R extends Replayed>(
   failed: R,
@@ -21,22 +23,20 @@ export async function shrink<R extends Replayed>(
   const tried = new Set<string>();
   let smallest = failed;
   let spentMs = 0;
-  for (;;) {
-    const keep = subsetsOf(smallest.numbers).find((subset) => !tried.has(subset.join()));
-    if (keep === undefined || tried.size >= MAX_REPLAYS || spentMs >= MAX_VIRTUAL_MS)
-      return { smallest, isMinimal: keep === undefined };
+  let isMinimal = true;
+  const fails = async (numbers: readonly number[]): Promise<boolean> => {
+    // A replay can end before its last faults, which then need no try of their own.
+    const keep = numbers.filter((number) => smallest.numbers.includes(number));
+    if (keep.length === smallest.numbers.length) return true;
+    if (tried.has(keep.join())) return false;
+    isMinimal = tried.size < MAX_REPLAYS && spentMs < MAX_VIRTUAL_MS;
+    if (!isMinimal) return false;
     tried.add(keep.join());
     const run = await replay(keep);
     spentMs += run.endedAtMs;
     if (failsAlike(run)) smallest = run;
-  }
-}
-
-/** The subsets to try: first omitting all faults, then each half, each quarter and so on. */
-function subsetsOf(numbers: readonly number[]): number[][] {
-  const subsets: number[][] = [];
-  for (let size = numbers.length; size > 0; size = size === 1 ? 0 : Math.ceil(size / 2))
-    for (let at = 0; at < numbers.length; at += size)
-      subsets.push([...numbers.slice(0, at), ...numbers.slice(at + size)]);
-  return subsets;
+    return smallest === run;
+  };
+  if (!(await fails([]))) await shrinkList(failed.numbers, fails, () => isMinimal);
+  return { smallest, isMinimal };
 }
