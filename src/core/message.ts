@@ -7,7 +7,7 @@ interface Probe {
   readonly to: MemberId;
   /** A pong repeats the nonce of its ping. */
   readonly nonce: number;
-  /** Set if the sender's browser has no storage space left. Sent only to servers that support `FULL_DISK_VERSION`. */
+  /** Set if the sender's browser has no storage space left. */
   readonly isDiskFull?: true;
   /**
    * Present in the ping rounds of a quiescent room, where `nonce` is the round number. Sent only to nodes that have

@@ -2,6 +2,8 @@ import type { MemberId } from '../../src/core/common/ids.ts';
 import { encodeTransaction, type Instruction } from '../../src/core/kv/instruction.ts';
 import type { Message } from '../../src/core/message.ts';
 import { firstConfiguration } from '../../src/core/raft/configuration.ts';
+import type { Configuration } from '../../src/core/raft/log-entry.ts';
+import type { Failure } from '../../src/shared/base/results.ts';
 import type { OperationResult } from '../../src/core/raft/message.ts';
 import { MOVING_VOTES, PROFILES, type Profile } from '../../src/core/raft/profiles.ts';
 import { createRandom } from '../../src/core/common/random.ts';
@@ -13,17 +15,16 @@ import type { Carrier } from '../../src/node/transport/link.ts';
 import { MemberLink } from '../../src/node/transport/member-link.ts';
 import { WITHOUT_STAMPS } from '../../src/node/transport/stamps.ts';
 import { loadEarlierNode, type NodeCode } from './release-node.ts';
-import { id, options } from './core-cluster.ts';
+import { configuration, id, options } from './core-cluster.ts';
 import { ManualClock } from './manual-clock.ts';
 import { decodeResult } from '../../src/core/kv/transaction.ts';
-import { rejectTooNew } from '../../src/node/calls/version-gate.ts';
 
 /** What a tab runs: release 2.0.0, or this one. A number is the cluster version that this one reads. */
 export type Release = '2.0.0' | number;
 
 const versionOf = (release: Release): number => (release === '2.0.0' ? 6 : release);
 
-interface Tab extends Pick<Replica, 'raft' | 'driver' | 'values' | 'session'> {
+interface Tab extends Pick<Replica, 'raft' | 'driver' | 'values' | 'session' | 'calls'> {
   readonly release: Release;
   readonly Link: NodeCode['MemberLink'];
   /** Why the node has stopped. */
@@ -38,8 +39,19 @@ export class ReleaseCluster {
   readonly clock = new ManualClock();
   readonly tabs = new Map<string, Tab>();
   isLost: (message: Message) => boolean = () => false;
+  /** The timeout of writes. */
+  timeoutMs = 5000;
   /** Outlives the tabs. */
   readonly #disks = new Map<string, MemoryStorage>();
+
+  /** Gives each of these voters the log of a cluster that is still at the first cluster version. */
+  async storeOldCluster(names: string): Promise<void> {
+    for (const name of names) {
+      const disk = new MemoryStorage();
+      this.#disks.set(name, disk);
+      await found(disk, configuration(names));
+    }
+  }
 
   /** Opens a tab, or reloads it. `founds`: it founds the cluster. */
   async open(name: string, release: Release, founds = false): Promise<void> {
@@ -47,7 +59,7 @@ export class ReleaseCluster {
     this.close(name);
     const disk = this.#disks.get(name) ?? new MemoryStorage();
     this.#disks.set(name, disk);
-    if (founds) await found(disk, id(name));
+    if (founds) await found(disk, firstConfiguration(id(name), ['A', 'B', 'C']));
     const links: Tab['links'] = new Map();
     const tab: Tab = {
       release,
@@ -95,26 +107,23 @@ export class ReleaseCluster {
     return this.#disks.get(name)?.load();
   }
 
-  async put(name: string, key: string, val: string): Promise<OperationResult['outcome']> {
-    const results: OperationResult[] = [];
-    const command = encodeTransaction([{ op: 'SET', key, val }]);
-    this.tab(name).session.command(command, 5000, (result) => results.push(result));
-    await this.until(() => results.length > 0);
-    return results[0]?.outcome ?? 'unknown';
+  async put(name: string, key: string, val: string): Promise<boolean | string | undefined> {
+    const [result] = await this.transact(name, [{ op: 'SET', key, val }]);
+    return result === true ? 'ok' : result;
   }
 
   /** Starts all transactions without waiting, each in its own task. Returns for each whether it was applied, or why it has no result. */
   async transact(name: string, ...transactions: Instruction[][]): Promise<(boolean | string)[]> {
-    const { raft, session } = this.tab(name);
+    const { calls, session } = this.tab(name);
     const results: (boolean | string)[] = transactions.map(() => 'pending');
     for (const [at, command] of transactions.map(encodeTransaction).entries()) {
-      const tooNew = rejectTooNew(raft, command);
-      if (tooNew !== null) results[at] = tooNew.code;
-      else
-        session.command(command, 5000, (result) => {
-          results[at] =
-            result.outcome === 'ok' ? decodeResult(result.value).applied : `${result.outcome} ${result.code}`;
-        });
+      const end = (result: OperationResult | Failure): void => {
+        results[at] =
+          result.outcome === 'ok' ? decodeResult(result.value).applied : `${result.outcome} ${result.code}`;
+      };
+      const deadline = this.clock.now() + this.timeoutMs;
+      const send = (): void => session.add({ bytes: command, deadline, onResult: end });
+      calls.write({ bytes: command, needsOwner: false, deadline, send, fail: end });
       this.clock.advance(0);
     }
     await this.until(() => !results.includes('pending'));
@@ -190,13 +199,13 @@ function lasting(disk: MemoryStorage): Storage {
   };
 }
 
-async function found(disk: MemoryStorage, member: MemberId): Promise<void> {
-  const configuration = firstConfiguration(member, ['A', 'B', 'C']);
+/** Like the lab of 2.0.0, this starts at the first cluster version. */
+async function found(disk: MemoryStorage, first: Configuration): Promise<void> {
   await disk.write({
     snapshot: null,
     compactTo: null,
     truncateFrom: null,
     hardState: { term: 1, votedFor: null, commitIndex: 0 },
-    entries: [{ index: 1, term: 1, payload: { kind: 'configuration', configuration } }],
+    entries: [{ index: 1, term: 1, payload: { kind: 'configuration', configuration: first } }],
   });
 }

@@ -1,6 +1,6 @@
 import { afterTimeout } from '../../src/shared/base/deadline.ts';
 import { encodeTransaction } from '../../src/core/kv/instruction.ts';
-import { ORDER_VERSION } from '../../src/core/common/cluster-version.ts';
+import { CLUSTER_VERSION } from '../../src/core/common/cluster-version.ts';
 import { commandsOf, joinReplies } from '../../src/core/raft/batch.ts';
 import type { FailureCode, OperationResult } from '../../src/core/raft/message.ts';
 import { createState } from '../../src/node/replica/replica.ts';
@@ -32,21 +32,19 @@ export class Rig {
   open = 0;
   readonly session: NodeSession;
 
-  constructor(clusterVersion = ORDER_VERSION, maxPending = 10_000) {
+  constructor(maxPending = 10_000) {
     const {
       clock,
       state: { machine, values },
     } = this;
-    machine.upgrade(clusterVersion, 1);
+    machine.upgrade(CLUSTER_VERSION, 1);
     values.listener = { onSet: (key) => this.applied.push(Number(key)), onRestored: () => undefined };
     this.session = new NodeSession({
       limits: SESSION_LIMITS,
       clock,
       request: this.#request,
       maxPending,
-      clusterVersion: () => machine.clusterVersion,
       takesBatches: () => this.takesBatches,
-      storedValue: () => null,
     });
     this.session.prepare(1000);
     this.flush();

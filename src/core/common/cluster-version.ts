@@ -14,6 +14,12 @@ export const FIRST_CLUSTER_VERSION = 1;
  */
 export const CLUSTER_VERSION = 6;
 
+/**
+ * The lowest cluster version in which this release writes. Every release that may share a cluster with this one supports
+ * it. Lower versions occur only in stored data, and until the first upgrade of a lab cluster that 2.0.0 has created.
+ */
+export const MIN_WRITE_VERSION = 6;
+
 /** From this cluster version on there are revisions, ephemeral keys, and locks. */
 export const COORDINATION_VERSION = 2;
 
@@ -28,9 +34,6 @@ export const JSON_VERSION = 4;
 
 /** From this cluster version on, the reply to a failed condition holds only the start of each string. */
 export const SHORT_REPLY_VERSION = 4;
-
-/** A server that supports this cluster version can decode pings that report a full disk. */
-export const FULL_DISK_VERSION = 4;
 
 /**
  * From this cluster version on, a cluster stores its voting policy. A server that supports this version can also choose

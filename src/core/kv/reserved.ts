@@ -28,9 +28,3 @@ export function isUserData(key: string): boolean {
 export function isHidden(key: string, from: string): boolean {
   return key.startsWith(RESERVED) && !from.startsWith(RESERVED);
 }
-
-/**
- * A condition that is always true, but requires `RANGE_VERSION`. Transactions that write reserved keys can include it
- * to fail in older clusters, where an app's prefix delete could remove those keys.
- */
-export const HIDES_KEYS = { op: 'ASSERT_RANGE', key: '', from: '', to: '', count: 0, revision: 0 } as const;

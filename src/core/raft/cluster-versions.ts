@@ -2,6 +2,7 @@ import type { MemberId } from '../common/ids.ts';
 import {
   encodeVersionOnlySnapshot,
   FIRST_CLUSTER_VERSION,
+  MIN_WRITE_VERSION,
   versionOfSnapshot,
   NewerVersionError,
 } from '../common/cluster-version.ts';
@@ -55,6 +56,8 @@ export function nextVersion(raft: Raft, leadership: Leadership, at = raft.ticks)
   if (options.level <= current || log.termAt(raft.commitIndex) !== raft.term) return null;
   // Append nothing during a leadership transfer: the target could lose its election if it lacked the new entry.
   if (isTransferring(raft)) return null;
+  // Writes wait for this version, and an absent member can only return with a release that supports it.
+  if (current < MIN_WRITE_VERSION && options.level >= MIN_WRITE_VERSION) return MIN_WRITE_VERSION;
   const maxSilenceTicks = options.replaceVoterTicks ?? MAX_SILENCE_MS / options.tickMs;
   const there = allMembers(configurationInForce(raft).configuration).filter(
     ({ id }) => id === raft.id || silentTicks(leadership, id, at) <= maxSilenceTicks,

@@ -94,12 +94,9 @@ export function encodeEnvelope(envelope: Envelope): Uint8Array {
   });
 }
 
-/**
- * Compresses an encoded envelope if the cluster version allows it, and if that saves enough. Returns the same
- * bytes otherwise.
- */
-export function compressEnvelope(bytes: Uint8Array, clusterVersion: number): Uint8Array {
-  const compressed = clusterVersion >= COMPRESSION_VERSION ? compress(bytes) : null;
+/** Compresses an encoded envelope if that saves enough. Returns the same bytes otherwise. */
+export function compressEnvelope(bytes: Uint8Array): Uint8Array {
+  const compressed = compress(bytes);
   if (compressed === null) return bytes;
   return encoded((writer) => {
     writer.byte(COMPRESSED);

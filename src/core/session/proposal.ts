@@ -13,15 +13,15 @@ export function isUrgent(operation: Operation): boolean {
   return more === undefined && command.length <= MAX_URGENT_BYTES && !mayBeOrdered(command);
 }
 
-/**
- * Prepares an operation for the leader by compressing large commands. `clusterVersion` must come from an applied entry,
- * which guarantees that no later leader uses a lower version.
- */
-export function proposalOf(operation: Operation, clusterVersion: number): Operation {
+/** Prepares an operation for the leader by compressing large commands. */
+export function proposalOf(operation: Operation): Operation {
   if (operation.kind !== 'command') return operation;
   const { command, more } = operation;
-  const compressed = (bytes: Uint8Array): Uint8Array => compressEnvelope(bytes, clusterVersion);
-  return { ...operation, command: compressed(command), ...(more && { more: more.map(compressed) }) };
+  return {
+    ...operation,
+    command: compressEnvelope(command),
+    ...(more && { more: more.map(compressEnvelope) }),
+  };
 }
 
 /**

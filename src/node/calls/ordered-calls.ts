@@ -1,21 +1,20 @@
 import { leftMsOf, timeoutUntil, type Deadline, type Timeout } from '../../shared/base/deadline.ts';
 import { decodeTransaction, encodeTransaction } from '../../core/kv/instruction.ts';
-import { type Raft, configurationInForce } from '../../core/raft/state.ts';
+import type { Raft } from '../../core/raft/state.ts';
+import { versionInForce } from '../../core/raft/cluster-versions.ts';
 import { CallQueue, type QueuedCall } from './call-queue.ts';
 import type { Clock } from '../../shared/base/clock.ts';
 import type { Lease } from '../session/lease.ts';
 import type { OnRead, OrderedReads } from './ordered-reads.ts';
 import type { Failure } from '../../shared/base/results.ts';
 import { isWorthTrying, NOT_HANDED_OVER, type NodeSession, type Request } from '../session/session.ts';
-import { isUpgradeDue, rejectTooNew } from './version-gate.ts';
-import type { KeyValueMachine } from '../../core/kv/machine.ts';
-import { COORDINATION_VERSION } from '../../core/common/cluster-version.ts';
-import { allMembers } from '../../core/raft/configuration.ts';
+import type { SessionMachine } from '../../core/session/machine.ts';
+import { MIN_WRITE_VERSION } from '../../core/common/cluster-version.ts';
 
 export interface OrderedCallsDeps {
   readonly clock: Clock;
   readonly raft: Raft;
-  readonly values: Pick<KeyValueMachine, 'hasRevisions'>;
+  readonly machine: Pick<SessionMachine, 'clusterVersion'>;
   readonly request: Request;
   readonly lease: Lease;
   readonly session: Pick<NodeSession, 'prepare'>;
@@ -35,16 +34,19 @@ export interface WriteCall {
 }
 
 const RETRY_MS = 500;
-/** How long to wait for a new leader to raise the cluster version, which it does if all members support that. */
-const UPGRADE_MS = 500;
+
+const NOT_UPGRADED: Failure = {
+  outcome: 'failed',
+  code: 'older-tabs',
+  reason: 'The leading tab runs an older release, and has not upgraded this cluster yet. Reload that tab.',
+};
 
 /**
  * Starts the calls of this tab in their order (docs/decisions/consensus.md). A write may have to wait for the lease, or until
- * the node knows the cluster version.
+ * the cluster is upgraded to `MIN_WRITE_VERSION`.
  */
 export class OrderedCalls {
   readonly queue: CallQueue;
-  #clusterVersion: 'unknown' | 'requested' | 'known' = 'unknown';
   /** The call for which the lease is being opened. */
   #opener: QueuedCall | null = null;
 
@@ -54,7 +56,6 @@ export class OrderedCalls {
 
   read(timeout: Timeout, done: OnRead): void {
     const start = (left: Timeout): boolean => {
-      if (this.#isCreating) return false;
       this.deps.reads.read(left, done);
       return true;
     };
@@ -70,56 +71,33 @@ export class OrderedCalls {
     const call: QueuedCall = {
       timeout: timeoutUntil(write.deadline, this.deps.clock.now()),
       start: (left) => this.#start(write, call, left),
-      fail: (failure) => write.fail(failure),
+      fail: (failure) =>
+        write.fail(failure === NOT_HANDED_OVER && this.#isUpgradeLate ? NOT_UPGRADED : failure),
     };
     this.queue.add(call);
     return call;
   }
 
   #start(write: WriteCall, call: QueuedCall, left: Timeout): boolean {
-    if (this.#isCreating) return false;
-    const tooNew = rejectTooNew(this.deps.raft, write.bytes);
-    if (tooNew !== null) {
-      if (!this.#knowsClusterVersion()) return false;
-      write.fail(tooNew);
-    } else if (write.needsOwner) {
+    const { raft, machine } = this.deps;
+    // A newcomer cannot know the version until it has the state, which may be large. It sends its write anyway, and a
+    // leader rejects what the version does not allow. Locks and ephemeral keys are useless without the state.
+    const isSentBlind = raft.log.lastIndex === 0 && !write.needsOwner;
+    if (machine.clusterVersion < MIN_WRITE_VERSION && !isSentBlind) return false;
+    if (write.needsOwner) {
       const owner = this.#owner(call, left);
       if (owner === null) return false;
       write.bytes = ownedBy(write.bytes, owner);
-      write.send();
-    } else {
-      write.send();
     }
+    write.send();
     return true;
   }
 
-  /**
-   * True if this node is the only member of a new cluster that has not enabled revisions yet. Calls wait until it has,
-   * because enabling revisions would renumber any earlier writes.
-   */
-  get #isCreating(): boolean {
-    const { raft, values } = this.deps;
-    if (values.hasRevisions || raft.options.level < COORDINATION_VERSION) return false;
-    const members = allMembers(configurationInForce(raft).configuration);
-    return members.length === 1 && members[0]?.id === raft.id;
-  }
-
-  /**
-   * Whether the cluster version in this node's log is current. If not, starts a read to catch up. The version is out of
-   * date while a node joins, and briefly after the last tab of an older release reloads.
-   */
-  #knowsClusterVersion(): boolean {
-    const { clock, request, raft, lease } = this.deps;
-    if (this.#clusterVersion === 'known' && isUpgradeDue(raft)) this.#clusterVersion = 'unknown';
-    if (this.#clusterVersion !== 'unknown') return this.#clusterVersion === 'known';
-    this.#clusterVersion = 'requested';
-    request({ kind: 'read' }, lease.ttlMs, ({ outcome }) => {
-      clock.after(UPGRADE_MS, () => {
-        this.#clusterVersion = outcome === 'ok' ? 'known' : 'unknown';
-        this.queue.resume();
-      });
-    });
-    return false;
+  /** Whether a working leader keeps the cluster at an old version, as one of 2.0.0 does while a member is absent. */
+  get #isUpgradeLate(): boolean {
+    const { raft } = this.deps;
+    const hasLeader = raft.leader !== null && raft.log.termAt(raft.commitIndex) === raft.term;
+    return hasLeader && versionInForce(raft) < MIN_WRITE_VERSION;
   }
 
   /** Returns the lease's session id. If there is no lease yet, starts opening one and returns null. */

@@ -9,8 +9,6 @@ const VALID_MS = 3 * REPORT_MS;
 
 export interface FullDisksDeps {
   readonly clock: Clock;
-  /** Whether the member runs a release that can decode the `isDiskFull` flag. */
-  readsReports(member: MemberId): boolean;
   /** Pings all linked members now. */
   pingAll(): void;
   onChange(): void;
@@ -45,10 +43,9 @@ export class FullDisks {
     this.deps.onChange();
   }
 
-  /** Sets `isDiskFull` on an outgoing ping or pong if this node's disk is full and the receiver supports the flag. */
+  /** Sets `isDiskFull` on an outgoing ping or pong if this node's disk is full. */
   marked(message: PingMessage): PingMessage {
-    const isMarked = this.#reporting !== null && this.deps.readsReports(message.to);
-    return isMarked ? { ...message, isDiskFull: true } : message;
+    return this.#reporting === null ? message : { ...message, isDiskFull: true };
   }
 
   receive(report: Pick<PingMessage, 'from' | 'isDiskFull'>): void {

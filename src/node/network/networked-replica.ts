@@ -1,10 +1,9 @@
 import type { NodeConfig } from '../../shared/config/node-config.ts';
 import type { MemberId } from '../../core/common/ids.ts';
-import { FULL_DISK_VERSION } from '../../core/common/cluster-version.ts';
 import type { Message } from '../../core/message.ts';
 import { allMembers, findMember } from '../../core/raft/configuration.ts';
 import { joinRejection } from '../../core/raft/membership.ts';
-import { versionInForce, versionOf } from '../../core/raft/cluster-versions.ts';
+import { versionInForce } from '../../core/raft/cluster-versions.ts';
 import { timeoutsFor } from '../../core/raft/pace.ts';
 import { hearsQuorum } from '../../core/raft/replication.ts';
 import { configurationInForce, isFull, snapshotIndex } from '../../core/raft/state.ts';
@@ -106,7 +105,6 @@ export class NetworkedReplica<S = never> {
     this.#comeback = new Comeback(this.core.raft, this.core.driver);
     this.#fullDisks = new FullDisks({
       clock,
-      readsReports: (member) => versionOf(this.core.raft, member) >= FULL_DISK_VERSION,
       pingAll: () => this.pinger.pingAll(),
       onChange: () => this.#onFullDisks(),
     });

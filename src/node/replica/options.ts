@@ -51,8 +51,8 @@ export function raftOptions(
 
 /**
  * Creates a cluster with this member as its only voter, by writing the first configuration to an empty store. The
- * configuration is stored together with `initialState` if there is one, and is otherwise followed by `firstPayloads` in
- * the log. This data is committed once it is stored, because a sole voter is a quorum.
+ * configuration is stored together with `initialState` if there is one, and is otherwise followed in the log by the
+ * newest cluster version and `firstPayloads`. This data is committed once it is stored, because a sole voter is a quorum.
  */
 export async function bootstrapCluster(
   storage: Storage,
@@ -69,7 +69,11 @@ export async function bootstrapCluster(
     return;
   }
   const configuration = firstConfiguration(memberId, names);
-  const payloads: Payload[] = [{ kind: 'configuration', configuration }, ...firstPayloads];
+  const payloads: Payload[] = [
+    { kind: 'configuration', configuration },
+    { kind: 'level', level: CLUSTER_VERSION },
+    ...firstPayloads,
+  ];
   await storage.write({
     hardState: { term: 1, votedFor: null, commitIndex: 0 },
     snapshot: null,

@@ -178,7 +178,7 @@ export function createReplica(parts: NodeParts): Replica {
   const surroundings = { ...parts, driver, machine, onEvent, tickMs: options.tickMs };
   const registers = parts.registers?.({ ...surroundings, onStep: hooks.onRegisterStep }) ?? null;
   const request: Request = (operation, timeout, onResult, onLost) =>
-    driver.request(proposalOf(operation, machine.clusterVersion), timeout, onResult, onLost);
+    driver.request(proposalOf(operation), timeout, onResult, onLost);
   // Bypass `request`, which compresses commands, because observers have already compressed theirs.
   const proxy = new ObserverProxy(
     raft,
@@ -190,9 +190,7 @@ export function createReplica(parts: NodeParts): Replica {
     request,
     limits: parts.limits ?? SESSION_LIMITS,
     maxPending: options.maxPendingRequests,
-    clusterVersion: () => machine.clusterVersion,
     takesBatches: () => takesBatches(raft),
-    storedValue: (key) => values.get(key),
   };
   const session = new NodeSession(sessionDeps);
   const expiry = new Expiry(clock, raft, machine, request);

@@ -1,7 +1,5 @@
 import { afterTimeout, deadlineOf, dueAt, timeoutUntil, type Timeout } from '../../shared/base/deadline.ts';
 import { encodeTransaction } from '../../core/kv/instruction.ts';
-import { hasJsonConditions, withStringConditions } from '../../core/kv/json-fallback.ts';
-import { JSON_VERSION, ORDER_VERSION } from '../../core/common/cluster-version.ts';
 import { openingRequest, requestInSession } from '../../core/session/client.ts';
 import { encodeEnvelope, ReplyDecoder, type Reply } from '../../core/session/envelope.ts';
 import { MAX_BATCH_COMMANDS, splitReplies } from '../../core/raft/batch.ts';
@@ -54,12 +52,8 @@ export interface SessionDeps {
   readonly limits: SessionLimits;
   /** How many commands may be pending. Further ones fail as `overloaded`. */
   readonly maxPending: number;
-  /** The cluster version as of the last applied entry. No future leader can have a lower version. */
-  clusterVersion(): number;
   /** Whether the current leader takes several commands as one request. */
   takesBatches(): boolean;
-  /** Reads this node's own copy of a key. */
-  readonly storedValue: (key: string) => string | null;
 }
 
 /**
@@ -83,7 +77,6 @@ export class NodeSession {
   #isSending = false;
   #isSendPlanned = false;
   #isBackingOff = false;
-  #isReading = false;
   readonly #queue = new CommandQueue();
   /** Batches that may need a deadline timer. `#sendQueued` sets one for each that has no request in flight. */
   readonly #untimed: Batch[] = [];
@@ -143,7 +136,7 @@ export class NodeSession {
       const mayHaveExpired = this.#id !== null && this.#idleMs() > IDLE_SHARE * limits.sessionTtlMs;
       if (mayHaveExpired) this.#probe ??= this.#queue.takeSequence();
     }
-    const mayBatch = this.deps.clusterVersion() >= ORDER_VERSION && this.deps.takesBatches();
+    const mayBatch = this.deps.takesBatches();
     const open = mayBatch ? this.#queue.openBatch() : null;
     if (open !== null && fits(command, open, limits.commandBatchBytes)) {
       this.#queue.extend(open, command);
@@ -196,41 +189,15 @@ export class NodeSession {
   #advance(): boolean {
     const { first, cursor: batch } = this.#queue;
     if (first === null || batch === null) return false;
-    if (this.#isOpening || this.#isBackingOff || this.#isReading) return false;
-    const clusterVersion = this.deps.clusterVersion();
+    if (this.#isOpening || this.#isBackingOff) return false;
     const now = this.deps.clock.now();
     const timeout = timeoutUntil(batch.deadline, now);
     if (dueAt(batch.deadline) <= now) this.#timeOut(batch);
     else if (this.#id === null || this.#probe !== null) this.#open(timeout);
     else if (this.#window.awaitsReply(batch)) this.#queue.cursor = batch.next;
-    // Before `ORDER_VERSION`, the state machine does not enforce command order, so send one command at a time.
-    else if (batch !== first && clusterVersion < ORDER_VERSION) return false;
-    else if (clusterVersion < JSON_VERSION && hasJsonConditions(batch.commands[0].bytes))
-      this.#replaceJsonConditions(batch, timeout);
     else if (!this.#window.admits(batch, first.sequence, this.#queue.sentBytes)) return false;
     else this.#send(batch, operationOf(batch, this.#id, first.sequence), timeout);
     return true;
-  }
-
-  /**
-   * Converts JSON conditions to string comparisons for a cluster older than `JSON_VERSION`, where each batch has one
-   * command. The conversion uses this replica's values, so a linearizable read first brings it up to date. If the
-   * cluster turns out to have been upgraded, the command stays unchanged.
-   */
-  #replaceJsonConditions(batch: Batch, timeout: Timeout): void {
-    const [command] = batch.commands;
-    this.#isReading = true;
-    this.deps.request({ kind: 'read' }, timeout, (result) => {
-      this.#isReading = false;
-      if (result.outcome !== 'ok') {
-        if (!batch.isEnded)
-          this.#end([batch], isWorthTrying(result) ? NOT_HANDED_OVER : { ...result, outcome: 'failed' });
-      } else if (this.deps.clusterVersion() < JSON_VERSION) {
-        command.bytes = withStringConditions(command.bytes, this.deps.storedValue);
-        batch.bytes = command.bytes.length;
-      }
-      this.#sendQueued();
-    });
   }
 
   #send(batch: Batch, operation: CommandOperation, timeout: Timeout): void {

@@ -41,7 +41,7 @@ export {
   type Bounds,
   type KeyRange,
 } from '../../core/kv/range.ts';
-export { HIDES_KEYS, RESERVED, VERSION_MARKERS, versionMarkerOf } from '../../core/kv/reserved.ts';
+export { RESERVED, VERSION_MARKERS, versionMarkerOf } from '../../core/kv/reserved.ts';
 export { byKey, inRangeOrder, unchangedIn, type ItemView } from '../../node/contract/item-view.ts';
 export { scopeId, type KeyScope } from '../../node/contract/key-scope.ts';
 export { extentOf } from '../../node/contract/windows.ts';

@@ -1,4 +1,8 @@
-import { CLUSTER_VERSION } from '../../core/common/cluster-version.ts';
+import {
+  CLUSTER_VERSION,
+  FIRST_CLUSTER_VERSION,
+  MIN_WRITE_VERSION,
+} from '../../core/common/cluster-version.ts';
 import { drawOne, createRandom, nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import { MAX_MEMBERS } from '../../core/raft/log-entry.ts';
 import type { ProfileName } from '../../core/raft/profiles.ts';
@@ -95,6 +99,8 @@ export interface Mix {
   readonly privateFiles: boolean;
   /** The cluster versions that nodes support at first. Each node is later reloaded with the newest one. */
   readonly levels: readonly number[];
+  /** The members begin with a log of writes from each cluster version up to this one, instead of an empty log. */
+  readonly storedLevel?: number;
   /** From this cluster version on, the state has a field that older nodes do not know. */
   readonly laterLevel?: number;
   /** The cluster is interactive. It runs registers alongside Raft, and sends fewer heartbeats. */
@@ -347,19 +353,19 @@ const AMPLE_STATE = { maxStateBytes: 1_000_000 };
  */
 const BURSTS = { hasBursts: true, appendBytes: 2048 };
 
-/**
- * Some runs mix nodes of several cluster versions, so that logs contain the entries of each version, as stored logs do.
- * Half of the runs with locks start at the first version, which has no locks.
- */
-function versionsOf(seed: number, algorithm: SimAlgorithm): Pick<Mix, 'levels' | 'laterLevel'> {
-  if (algorithm === 'coordination')
-    return { levels: seed % 16 < 8 ? [1, 2, 3, 4, CLUSTER_VERSION] : [CLUSTER_VERSION] };
-  // A quarter of the runs with bursts begin with a state machine that does not enforce command order.
-  if (algorithm === 'raft' && seed % 20 === 12) return { levels: [3, 4, CLUSTER_VERSION] };
-  if (seed % 16 !== 13) return { levels: [CLUSTER_VERSION] };
-  // Mixes this release with the previous one, or with an imaginary later one.
-  const laterLevel = seed % 32 === 13 ? CLUSTER_VERSION + 1 : CLUSTER_VERSION;
-  return { levels: [laterLevel - 1, laterLevel], laterLevel };
+/** Some runs begin with the log of an earlier release. Others mix this release with an imaginary later one. */
+function versionsOf(
+  seed: number,
+  algorithm: SimAlgorithm,
+): Pick<Mix, 'levels' | 'storedLevel' | 'laterLevel'> {
+  const hasOldLog = algorithm === 'coordination' ? seed % 16 < 8 : algorithm === 'raft' && seed % 20 === 12;
+  if (hasOldLog) {
+    const storedLevel = nextInteger(createRandom(seed ^ 0x01d), FIRST_CLUSTER_VERSION, MIN_WRITE_VERSION - 1);
+    return { levels: [CLUSTER_VERSION], storedLevel };
+  }
+  if (algorithm === 'coordination' || seed % 16 !== 13) return { levels: [CLUSTER_VERSION] };
+  const laterLevel = CLUSTER_VERSION + 1;
+  return { levels: [CLUSTER_VERSION, laterLevel], laterLevel };
 }
 
 /** One run in 256 has the maximum number of members. Such runs are rare because they are slow to simulate. */

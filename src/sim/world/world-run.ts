@@ -33,12 +33,12 @@ export function createWorld(
 ): World {
   const { seed, nodes, mutant, profile } = options;
   const mix = drawMix(seed, nodes, options.algorithm, profile);
-  // A mutant's state machine cannot act as the simulated later release, so use only real cluster versions. Otherwise
+  // A mutant's state machine cannot act as the simulated later release, so use only the real cluster version. Otherwise
   // the run would fail even without the mutant's bug.
   const isTooNew = mutant?.machine !== undefined && mix.laterLevel !== undefined;
   return new World({
     seed,
-    mix: isTooNew ? { ...mix, levels: [4, CLUSTER_VERSION] } : mix,
+    mix: isTooNew ? { ...mix, levels: [CLUSTER_VERSION] } : mix,
     faults: options.faults ?? keptFaults(seed, options.algorithm, options.keep, profile),
     mutant,
     narrate: options.narrate ?? null,

@@ -7,7 +7,7 @@ import { compareTags, type Tag } from '../../core/abd/register.ts';
 import { isRaftMessage, MESSAGE_TYPES, type Message } from '../../core/message.ts';
 import { findMember, voters as votersOf } from '../../core/raft/configuration.ts';
 import type { RaftOptions } from '../../core/raft/interface.ts';
-import type { Configuration, Member } from '../../core/raft/log-entry.ts';
+import type { Configuration, Member, Payload } from '../../core/raft/log-entry.ts';
 import type { Operation, OperationResult } from '../../core/raft/message.ts';
 import { PROFILES } from '../../core/raft/profiles.ts';
 import { configurationInForce, configurationUpTo } from '../../core/raft/state.ts';
@@ -34,6 +34,7 @@ import type { Steering } from '../nodes/steering.ts';
 import { TraceHash } from '../../instruments/trace/events/hash.ts';
 import type { SimTraces } from '../common/traces.ts';
 import { VoterLinks } from '../nodes/voter-links.ts';
+import { oldLog } from './old-log.ts';
 
 export interface WorldOptions {
   readonly seed: number;
@@ -57,8 +58,8 @@ const NEVER_TICKS = 100_000;
 const REJOIN_MS = 2000;
 /** How long a page may take to greet another one. */
 const GREETING_MS = 500;
-/** All tabs have the later release after this time. Locks and ephemeral keys exist only from then on. */
-const RELOADED_MS = { raft: 50_000, abd: 50_000, coordination: 20_000 };
+/** All tabs have the later release after this time. */
+const RELOADED_MS = 50_000;
 /** The maximum length of a chain of promises from a storage to its driver. */
 const LONGEST_CHAIN = 16;
 const TYPE_CODE = new Map<string, number>(MESSAGE_TYPES.map((type, code) => [type, code]));
@@ -236,14 +237,16 @@ export class World {
       onBreach: (error) => this.invariants.violate('contract of the store', String(error)),
     });
     if (firstConfiguration !== null) {
+      const payloads: Payload[] = [
+        { kind: 'configuration', configuration: firstConfiguration },
+        ...(mix.storedLevel === undefined ? [] : oldLog(mix.storedLevel)),
+      ];
       disk.bootstrap({
         hardState: { term: 1, votedFor: null, commitIndex: 0 },
         snapshot: null,
         compactTo: null,
         truncateFrom: null,
-        entries: [
-          { index: 1, term: 1, payload: { kind: 'configuration', configuration: firstConfiguration } },
-        ],
+        entries: payloads.map((payload, at) => ({ index: at + 1, term: 1, payload })),
       });
     }
     const node = new SimNode({
@@ -268,7 +271,7 @@ export class World {
     this.#nodes.set(id, node);
     this.#everyone.set(id, node);
     if (!this.#mixesReleases) return;
-    const reloadedAt = nextInteger(this.#releases, 0, RELOADED_MS[mix.algorithm]);
+    const reloadedAt = nextInteger(this.#releases, 0, RELOADED_MS);
     this.#reloadIn(node, Math.max(0, reloadedAt - this.scheduler.now));
   }
 

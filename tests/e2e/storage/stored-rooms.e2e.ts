@@ -1,4 +1,5 @@
 import type { Page } from '@playwright/test';
+import { CLUSTER_VERSION } from '../../../src/core/common/cluster-version.ts';
 import type * as GuestLibrary from '../../../src/rooms/library/guest.ts';
 import type * as Library from '../../../src/rooms/library/index.ts';
 import { addActions, run } from '../support/app-rules.ts';
@@ -155,7 +156,7 @@ test('the lab opens the cluster of 0.0.1', async ({ context, server }) => {
 });
 
 for (const release of ['0.1.0', '0.2.0'])
-  test(`two of three voters commit the entry that ${release} left uncommitted at its cluster version`, async ({
+  test(`two of three voters commit what ${release} left uncommitted, and upgrade its cluster version`, async ({
     tabOf,
   }) => {
     const stored = new StoredBrowsers(`uncommitted-${release}`);
@@ -164,8 +165,11 @@ for (const release of ['0.1.0', '0.2.0'])
     await ada.open(stored.notes);
     expect(await keysOf(ada, 'local')).toEqual(['before']);
     await bob.open(stored.notes);
-    await bob.put('after');
+    // The write needs the upgrade, and would time out if the leader waited a minute for the absent voter.
+    await bob.page.evaluate(() => appCluster.put('after', 'yes', { timeoutMs: 30_000 }));
     for (const tab of [ada, bob]) expect(await keysOf(tab)).toEqual(['after', 'before', 'uncommitted']);
+    const { node } = await bob.page.evaluate(() => appCluster.diagnose());
+    expect(node?.level).toBe(CLUSTER_VERSION);
   });
 
 test('a room that 0.2.0 left without a quorum accepts writes', async ({ tabOf }) => {

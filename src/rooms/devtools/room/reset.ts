@@ -1,6 +1,6 @@
 import { INVITATIONS_PREFIX, NAMES_PREFIX } from '../../library/contract/room-keys.ts';
 import { deletionOf, FAILURES_KEY, TIMERS_PREFIX } from '../../library/actions/stored-state.ts';
-import { HIDES_KEYS, VERSION_KEY, VERSION_MARKERS, type Instruction } from '../../library/addon.ts';
+import { VERSION_KEY, VERSION_MARKERS, type Instruction } from '../../library/addon.ts';
 import type { MemberTarget } from './target.ts';
 import { failureOf, type WriteFailure } from './write-outcome.ts';
 
@@ -13,7 +13,6 @@ export type ResetResult = { readonly outcome: 'ok' } | WriteFailure;
  * members listen for guests, so that a guest learns that its link has ended instead of waiting for a host forever.
  */
 const RESET: readonly Instruction[] = [
-  HIDES_KEYS,
   { op: 'DELETE_PREFIX', key: TIMERS_PREFIX },
   { op: 'DELETE_PREFIX', key: INVITATIONS_PREFIX },
   { op: 'DELETE_PREFIX', key: NAMES_PREFIX },

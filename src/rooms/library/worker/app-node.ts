@@ -1,5 +1,4 @@
 import { sleep } from '../../../shared/base/clock.ts';
-import { RANGE_VERSION } from '../../../core/common/cluster-version.ts';
 import type { Payload } from '../../../core/raft/log-entry.ts';
 import { encodeEnvelope } from '../../../core/session/envelope.ts';
 import type { RoomApi, RoomConfig, RoomStatus } from '../contract/room-contract.ts';
@@ -82,15 +81,8 @@ export function createRoomWorker(platform: RoomWorkerPlatform, kind: AppKind = A
   };
 }
 
-/**
- * Returns a new room's initial log entries. The first sets the cluster version that leaders need to write their marks.
- * The second records the voting policy, and is omitted for the default policy.
- */
+/** Returns the entry that records a new room's voting policy, or none for the default policy. */
 function firstPayloads({ voting, servers }: RoomConfig): Payload[] {
-  const version: Payload = { kind: 'level', level: RANGE_VERSION };
-  if (voting.quorum === 'fixed' && voting.voters === servers.length) return [version];
-  return [
-    version,
-    { kind: 'command', command: encodeEnvelope({ kind: 'voting', policy: voting }), timeMs: 0 },
-  ];
+  if (voting.quorum === 'fixed' && voting.voters === servers.length) return [];
+  return [{ kind: 'command', command: encodeEnvelope({ kind: 'voting', policy: voting }), timeMs: 0 }];
 }

@@ -135,7 +135,7 @@ describe('a compressed command', () => {
   const value = json(60 * KB);
   const set = encodeTransaction([{ op: 'SET', key: 'a', val: value }]);
   const envelope = encodeEnvelope({ kind: 'plain', command: set });
-  const compressed = compressEnvelope(envelope, COMPRESSION_VERSION);
+  const compressed = compressEnvelope(envelope);
 
   it('is a fifth of the size and has the same effect', () => {
     expect(compressed.length).toBeLessThan(envelope.length / 5);
@@ -169,9 +169,8 @@ describe('a compressed command', () => {
     });
   });
 
-  it('is created, decoded and appended only if the cluster version supports it', () => {
+  it('is decoded and appended only if the cluster version supports it', () => {
     const before = COMPRESSION_VERSION - 1;
-    expect(compressEnvelope(envelope, before)).toBe(envelope);
     expect(whyUnreadable(compressed, before)).toMatch(/older version/);
     expect(whyUnreadable(compressed, COMPRESSION_VERSION)).toBeNull();
     const values = new KeyValueMachine();

@@ -3,12 +3,11 @@ import { FullDisks } from '../../../../src/node/driver/full-disks.ts';
 import { id } from '../../../support/core-cluster.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
-it('a full disk is reported every second, but not to a release that cannot read the report', () => {
+it('a full disk is reported every second, until it has space again', () => {
   const clock = new ManualClock();
   const reports: string[] = [];
   const disks: FullDisks = new FullDisks({
     clock,
-    readsReports: (member) => member === id('B'),
     pingAll: () => {
       for (const name of ['B', 'C']) {
         const { isDiskFull = false } = disks.marked({ type: 'ping', from: id('A'), to: id(name), nonce: 1 });
@@ -21,7 +20,7 @@ it('a full disk is reported every second, but not to a release that cannot read 
   clock.advance(1000);
   disks.setOwn(false);
   clock.advance(5000);
-  expect(reports).toEqual(['B true', 'C false', 'B true', 'C false', 'B false', 'C false']);
+  expect(reports).toEqual(['B true', 'C true', 'B true', 'C true', 'B false', 'C false']);
 });
 
 function rig(): { clock: ManualClock; disks: FullDisks; changes: boolean[] } {
@@ -29,7 +28,6 @@ function rig(): { clock: ManualClock; disks: FullDisks; changes: boolean[] } {
   const changes: boolean[] = [];
   const disks: FullDisks = new FullDisks({
     clock,
-    readsReports: () => true,
     pingAll: () => undefined,
     onChange: () => changes.push(disks.isAnyFull),
   });

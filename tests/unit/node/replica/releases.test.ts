@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
+import { CLUSTER_VERSION, FIRST_CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { versionInForce } from '../../../../src/core/raft/cluster-versions.ts';
 import type { Member } from '../../../../src/core/raft/log-entry.ts';
 import { ReleaseCluster, type Release } from '../../../support/release-cluster.ts';
@@ -48,6 +48,59 @@ const swap = (from: unknown, to: unknown): Instruction[] =>
     JSON_CODEC,
     NODE_DEFAULTS.limits,
   );
+
+describe('a cluster at the first version, whose third voter is absent,', () => {
+  const steps: Instruction[][] = [
+    [{ op: 'SET', key: 'k', val: '{"a":1,"b":2}' }],
+    swap({ b: 2, a: 1 }, 'done'),
+  ];
+
+  async function ledBy(leader: Release, follower: Release): Promise<ReleaseCluster> {
+    const cluster = new ReleaseCluster();
+    await cluster.storeOldCluster('ABC');
+    await cluster.open('A', leader);
+    await cluster.open('B', follower);
+    cluster.tab('A').driver.campaign();
+    cluster.timeoutMs = 1000;
+    return cluster;
+  }
+
+  it.each(['A', 'B'])('is upgraded at once, and then applies the writes that %s has held', async (name) => {
+    const cluster = await ledBy(CLUSTER_VERSION, CLUSTER_VERSION);
+    expect(versionInForce(cluster.tab(name).raft)).toBe(FIRST_CLUSTER_VERSION);
+    expect(await cluster.transact(name, ...steps)).toEqual([true, true]);
+    await cluster.open('C', CLUSTER_VERSION);
+    await cluster.until(() => cluster.tab('C').values.get('k') === '"done"');
+  });
+
+  it('fails a held write as `no-leader` if it has no quorum', async () => {
+    const cluster = await ledBy(CLUSTER_VERSION, CLUSTER_VERSION);
+    cluster.isLost = () => true;
+    expect(await cluster.transact('B', ...steps)).toEqual(['failed no-leader', 'failed no-leader']);
+  });
+
+  it.runIf(hasReleases())('is upgraded at once with a follower of 2.0.0, which can write', async () => {
+    const cluster = await ledBy(CLUSTER_VERSION, OLD);
+    expect(await cluster.transact('A', ...steps)).toEqual([true, true]);
+    expect(await cluster.transact('B', ...steps)).toEqual([true, true]);
+  });
+
+  it.runIf(hasReleases()).each<[string, (cluster: ReleaseCluster) => Promise<void>]>([
+    [
+      'stops waiting',
+      (cluster) => cluster.until(() => versionInForce(cluster.tab('A').raft) === CLUSTER_VERSION),
+    ],
+    ['sees the voter return', (cluster) => cluster.open('C', CLUSTER_VERSION)],
+    ['is reloaded', (cluster) => cluster.open('A', CLUSTER_VERSION)],
+  ])('fails writes as `older-tabs` until its leader of 2.0.0 %s', async (_, end) => {
+    const cluster = await ledBy(OLD, CLUSTER_VERSION);
+    expect(await cluster.transact('B', ...steps)).toEqual(['failed older-tabs', 'failed older-tabs']);
+    expect(contents(cluster, 'A')).toEqual({});
+    await end(cluster);
+    cluster.timeoutMs = 5000;
+    expect(await cluster.transact('B', ...steps)).toEqual([true, true]);
+  });
+});
 
 describe.runIf(hasReleases())('a follower whose leader runs release 2.0.0', () => {
   it('keeps the order of its writes when one is lost', async () => {

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { ORDER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { encodeMessage } from '../../../../src/core/message-codec.ts';
 import { createRandom, drawOne, nextInteger } from '../../../../src/core/common/random.ts';
 import { SESSION_TTL_MS } from '../../../../src/node/session/session.ts';
@@ -67,14 +66,8 @@ describe('commands issued in one task', () => {
     },
   );
 
-  it('are sent one at a time to a cluster that does not enforce ordering', () => {
-    const rig = new BatchRig(ORDER_VERSION - 1);
-    rig.task(3);
-    expect(rig.sizes).toEqual([1]);
-  });
-
   it('count individually towards the pending command limit', () => {
-    const rig = new BatchRig(ORDER_VERSION, 2);
+    const rig = new BatchRig(2);
     rig.task(3);
     rig.flush();
     rig.task(2);

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { ORDER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 import { createRandom, drawOne, nextInteger } from '../../../../src/core/common/random.ts';
 import { MAX_REPLIES } from '../../../../src/core/session/machine.ts';
 import { SESSION_TTL_MS } from '../../../../src/node/session/session.ts';
@@ -39,22 +38,19 @@ describe('a node’s commands', () => {
     ]);
   });
 
-  it.each([1, 3, 4])(
-    'wait for a slow command until its deadline, then prevent it from applying (cluster version %i)',
-    (clusterVersion) => {
-      const rig = new Rig(clusterVersion);
-      rig.put(1, 100, 'x'.repeat(20_000));
-      rig.put();
-      const slow = rig.take();
-      rig.flush();
-      rig.clock.advance(99);
-      expect([rig.applied, rig.wire]).toEqual([[], []]);
-      rig.clock.advance(1);
-      rig.flush();
-      rig.deliver(slow);
-      expect([rig.applied, rig.outcomes]).toEqual([[1], ['unknown timed-out', 'ok']]);
-    },
-  );
+  it('wait for a slow command until its deadline, then prevent it from applying', () => {
+    const rig = new Rig();
+    rig.put(1, 100, 'x'.repeat(20_000));
+    rig.put();
+    const slow = rig.take();
+    rig.flush();
+    rig.clock.advance(99);
+    expect([rig.applied, rig.wire]).toEqual([[], []]);
+    rig.clock.advance(1);
+    rig.flush();
+    rig.deliver(slow);
+    expect([rig.applied, rig.outcomes]).toEqual([[1], ['unknown timed-out', 'ok']]);
+  });
 
   it('fence off an unknown-outcome command between two pending ones, even after a snapshot', () => {
     const rig = new Rig();
@@ -107,8 +103,9 @@ describe('a node’s commands', () => {
   });
 
   it('fail if they find the queue full, or time out in it', () => {
-    const rig = new Rig(3, 2);
-    rig.put();
+    const rig = new Rig(2);
+    // The first command fills the send window.
+    rig.put(1, 5000, 'x'.repeat(2 * 1024 * 1024));
     rig.put(2, 100);
     rig.clock.advance(100);
     expect(rig.outcomes).toEqual(['', 'failed no-leader', 'failed overloaded']);
@@ -148,14 +145,13 @@ describe('a node’s commands', () => {
     }
   });
 
-  it('stay in order and report correct outcomes under random faults, expiry and cluster version upgrades', () => {
+  it('stay in order and report correct outcomes under random faults and expiry', () => {
     for (const seed of upTo(200)) {
-      const rig = new Rig(3 + (seed % 2));
+      const rig = new Rig();
       const random = createRandom(seed);
       const { machine } = rig.state;
       const copies: Sent[] = [];
-      for (const step of upTo(300)) {
-        if (step === 150) machine.upgrade(ORDER_VERSION, rig.entries);
+      for (let step = 0; step < 300; step += 1) {
         const draw = nextInteger(random, 0, 99);
         const copy = drawOne(random, copies.slice(-20));
         if (draw < 20) rig.put(1, nextInteger(random, 1, 500));

@@ -9,7 +9,6 @@ import {
 } from '../../../../src/core/session/envelope.ts';
 import { NodeSession, SESSION_LIMITS, type Request } from '../../../../src/node/session/session.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
-import { CLUSTER_VERSION } from '../../../../src/core/common/cluster-version.ts';
 
 interface Asked {
   readonly envelope: Envelope;
@@ -36,9 +35,7 @@ function rig(): {
     clock,
     request,
     maxPending: 100,
-    clusterVersion: () => CLUSTER_VERSION,
     takesBatches: () => false,
-    storedValue: () => null,
   });
   const put = (timeoutMs = 1000): OperationResult[] => {
     const results: OperationResult[] = [];

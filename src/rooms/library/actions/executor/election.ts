@@ -1,6 +1,5 @@
 import {
   EXECUTOR_KEY,
-  HIDES_KEYS,
   RECEIPTS_PREFIX,
   unchangedIn,
   VERSION_KEY,
@@ -137,8 +136,6 @@ export class ExecutorElection {
     const collected = Math.max(executorOf(context)?.collected ?? 0, ...stale.map(({ revision }) => revision));
     const wasBlocked = reason === 'blocked' && executorOf(context)?.hasWatchdog !== true;
     const instructions = [
-      // Makes the transaction fail if the cluster version is too old to hide reserved keys from apps.
-      HIDES_KEYS,
       isUnchanged(EXECUTOR_KEY),
       isUnchanged(VERSION_KEY),
       ...stale.flatMap(({ key }) => [isUnchanged(key), deletionOf(key)]),

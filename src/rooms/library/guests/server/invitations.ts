@@ -2,7 +2,7 @@ import { deadlineOf, timeoutUntil, type Timeout } from '../../../../shared/base/
 import { checkValue } from '../../../../shared/base/text-checks.ts';
 import type { Instruction } from '../../../../core/kv/instruction.ts';
 import { rangeOfPrefix } from '../../../../core/kv/range.ts';
-import { GUESTS, HIDES_KEYS } from '../../../../core/kv/reserved.ts';
+import { GUESTS } from '../../../../core/kv/reserved.ts';
 import { GUEST_ID } from '../../contract/invitation-terms.ts';
 import { GUEST_KEYS_KEY, NAMES_PREFIX } from '../../contract/room-keys.ts';
 import { byKey, unchangedIn, type ItemView } from '../../../../node/contract/item-view.ts';
@@ -195,7 +195,7 @@ export class Invitations<V> {
     const storedKeys = items.get(GUEST_KEYS_KEY);
     const keys = storedKeys === undefined ? await network.createGuestKeys() : guestKeysIn(storedKeys);
     const nameKey = terms.name === null ? null : NAMES_PREFIX + terms.name;
-    const instructions: Instruction[] = [HIDES_KEYS, unchangedIn(items, GUEST_KEYS_KEY)];
+    const instructions: Instruction[] = [unchangedIn(items, GUEST_KEYS_KEY)];
     if (nameKey !== null)
       instructions.push(unchangedIn(items, nameKey), { op: 'SET', key: nameKey, val: terms.id });
     if (storedKeys === undefined)
