@@ -2,12 +2,11 @@ import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { promisify } from 'node:util';
-import { ROOT } from '../../scripts/setup/setup.mjs';
 import { DEFAULT_SEEDS, type SweepReport } from '../../src/sim/module/sweep.ts';
 import { HELD_OUT } from '../../tests/fixtures/algorithms/held-out.ts';
 import { CLASSIC, CORRECT, OTHER } from '../../tests/fixtures/algorithms/variants.ts';
 import { rowOf, type BenchContext, type Benchmark, type Measured, type Row } from './benchmark.ts';
+import { buildPackage, PACKAGED_COMMAND } from './package.ts';
 
 const STARTS = 10;
 const QUICK_SEEDS = 20;
@@ -27,7 +26,7 @@ export const algorithms: Benchmark = {
   isLong: true,
   importsSources: true,
   run: async (context) => {
-    await promisify(execFile)(process.execPath, [join(ROOT, 'scripts/build-package.mjs')]);
+    await buildPackage();
     const directory = await mkdtemp(join(tmpdir(), 'tabraft-algorithms-'));
     try {
       return await measure(context, (name, text, from = 1) =>
@@ -99,7 +98,7 @@ async function measure({ isQuick }: BenchContext, sweepOf: Sweep): Promise<Row[]
 async function sweep(context: BenchContext, file: string, text: string, from: number): Promise<Swept> {
   context.checkInterrupt();
   await writeFile(file, text);
-  const args = [join(ROOT, 'lib/command.js'), 'sim', '--algorithm', file, '--from', String(from), '--json'];
+  const args = [PACKAGED_COMMAND, 'sim', '--algorithm', file, '--from', String(from), '--json'];
   if (context.isQuick) args.push('--seeds', String(QUICK_SEEDS));
   const begun = performance.now();
   // The command's exit code repeats the verdict in its output.

@@ -17,6 +17,8 @@ const SETTLE_MS = 1000;
 
 export interface ClusterOptions {
   readonly tabs: number;
+  /** The file of a module that the lab also runs. */
+  readonly algorithmFile?: string;
 }
 
 /** Tabs of the lab on their own server. They have their own origin, and so share no storage with another cluster. */

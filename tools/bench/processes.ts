@@ -37,6 +37,11 @@ export async function reportedUnder(root: number): Promise<ProcessUse[]> {
   return processes;
 }
 
+/** Returns the CPU time of a process and all its descendants so far. */
+export async function cpuMsUnder(root: number): Promise<number> {
+  return (await reportedUnder(root)).reduce((sum, { cpuMs }) => sum + cpuMs, 0);
+}
+
 /** Returns the descendants that can run a tab. */
 export async function renderersUnder(root: number): Promise<ProcessUse[]> {
   return (await reportedUnder(root)).filter(({ isRenderer }) => isRenderer);

@@ -56,14 +56,20 @@ export class Testbed {
   }
 
   /** Opens a cluster of `tabs` settled members of the lab. With 0 tabs, it starts only the server. */
-  async openCluster({ tabs }: ClusterOptions): Promise<ClusterTabs> {
+  async openCluster({ tabs, algorithmFile }: ClusterOptions): Promise<ClusterTabs> {
     this.#checkOpen();
     const distDir = await (this.#productDir ??= this.#buildProduct());
     const loadScript = await this.loadScript();
     const browser = await this.browser();
     const configFile = join(this.root, 'config.json');
     const { startServer } = await this.#server();
-    const server = await startServer({ port: 0, host: null, distDir, configFile });
+    const server = await startServer({
+      port: 0,
+      host: null,
+      distDir,
+      configFile,
+      algorithmFile: algorithmFile ?? null,
+    });
     const cluster = new ClusterTabs(browser, server, loadScript);
     return cluster.prepare(() => cluster.growTo(tabs));
   }

@@ -1,5 +1,6 @@
 import { interleave, rowOf, type BenchContext, type Benchmark, type Row } from './benchmark.ts';
 import type { ClusterTabs } from './cluster-tabs.ts';
+import { labCallRows } from './lab-calls.ts';
 import { load, PAGE_REPLICATION, pageReplication, warmUp, WRITE_BYTES } from './loads.ts';
 import { inLibrary, named, type Stage } from './stage.ts';
 
@@ -24,7 +25,7 @@ const THROUGH_FOLLOWER = `${nameOf(USUAL_DEPTH)} through a follower`;
 export const throughput: Benchmark = {
   name: 'throughput',
   about:
-    'writes per second with 16, 256 and 2,048 in flight, with 256 of 4 KiB, and with 256 through a follower',
+    'writes per second with 16, 256 and 2,048 in flight, of 4 KiB, through a follower, and with each of the lab’s algorithms',
   pairedLoads: [
     ...DEPTHS.map(
       (depth) => ({ ...depth, figure: nameOf(depth), through: 'leader', of: 'perSecond' }) as const,
@@ -37,6 +38,7 @@ export const throughput: Benchmark = {
       for (const depth of DEPTHS) rows.push(...(await throughputRows(context, stage, depth)));
       rows.push(await followerRow(context, stage));
     });
+    rows.push(...(await labCallRows(context)));
     await using lab = await context.testbed.openCluster({ tabs: 3 });
     return [...rows, await scriptRow(context, lab), await performanceTestRow(context, lab)];
   },
