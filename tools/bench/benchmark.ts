@@ -10,6 +10,8 @@ export interface Benchmark {
   readonly findMissing?: () => string | null;
   /** The method, which `--results` prints below the table. */
   readonly note?: string;
+  /** Draws a conclusion from the benchmark's rows. Its lines are printed below the table. */
+  readonly conclude?: (rows: readonly Row[]) => string[];
   /** The writes that `--against` runs in pairs. Absent: it runs the whole benchmark in each build. */
   readonly pairedLoads?: readonly PairedLoad[];
   /** The benchmark imports the code that it measures. `--against` therefore runs the commit's own benchmark. */

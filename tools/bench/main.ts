@@ -12,7 +12,15 @@ import { BENCHMARKS } from './catalog.ts';
 import { findCommit, type Commit } from './earlier.ts';
 import { HEADLINE_BENCHMARKS, HEADLINE_DEFAULTS } from './headlines.ts';
 import type { Testbed } from './testbed.ts';
-import { comparisonOf, machine, savedResultsOf, savedTargetsOf, tableOf, type Results } from './report.ts';
+import {
+  comparisonOf,
+  conclusionOf,
+  machine,
+  savedResultsOf,
+  savedTargetsOf,
+  tableOf,
+  type Results,
+} from './report.ts';
 import { readSaved, save, writePages } from './save.ts';
 
 const LONG = BENCHMARKS.filter(({ isLong }) => isLong);
@@ -257,9 +265,12 @@ function resultsOf(rows: readonly Row[], isQuick: boolean): Results {
   };
 }
 
-function report(rows: readonly Row[], { isQuick, json, before, commit }: Options): void {
+function report(rows: readonly Row[], { chosen, isQuick, json, before, commit }: Options): void {
   const results = resultsOf(rows, isQuick);
-  const table = commit === null ? tableOf(rows, before) : comparisonOf(rows, commit.name);
+  const table =
+    commit === null
+      ? [...tableOf(rows, before), ...chosen.flatMap((benchmark) => conclusionOf(benchmark, rows))]
+      : comparisonOf(rows, commit.name);
   if (json) console.log(JSON.stringify(results, null, 2));
   else console.log([results.machine, '', ...table].join('\n'));
 }

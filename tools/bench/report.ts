@@ -26,12 +26,17 @@ export function machine(): string {
   return `${cpus().length} cores, ${cpus()[0]?.model ?? 'an unknown CPU'}, ${systemType()}, Node ${process.version}`;
 }
 
-const HEADINGS = ['', 'median', 'min', 'max', 'runs', 'baseline', 'ratio', 'target', ''];
+const HEADINGS = ['', 'median', 'min', 'max', 'runs', 'baseline', 'ratio', 'range', 'target', ''];
 
 /** `before`: earlier results. Their ratios get a separate column. */
 export function tableOf(rows: readonly Row[], before: Results | null): string[] {
   const headings = before === null ? HEADINGS : [...HEADINGS, 'vs. earlier'];
   return aligned([headings, ...rows.map((row) => cellsOf(row, before))]);
+}
+
+export function conclusionOf({ name, conclude }: Benchmark, rows: readonly Row[]): string[] {
+  const lines = conclude?.(rows.filter(({ benchmark }) => benchmark === name)) ?? [];
+  return lines.length === 0 ? [] : ['', ...lines];
 }
 
 export function originOf({ release, measured, machine }: SavedRow): string {
@@ -40,12 +45,13 @@ export function originOf({ release, measured, machine }: SavedRow): string {
 
 /** The output of `--results`: the saved table and the method of each benchmark. */
 export function savedResultsOf(saved: readonly SavedRow[], benchmarks: readonly Benchmark[]): string[] {
-  return benchmarks.flatMap(({ name, about, note }) => {
+  return benchmarks.flatMap((chosen) => {
+    const { name, about, note } = chosen;
     const rows = saved.filter(({ benchmark }) => benchmark === name);
     const figures =
       rows[0] === undefined
         ? [`No saved results. To measure them: npm run bench -- ${name}`]
-        : [originOf(rows[0]), '', ...tableOf(rows, null)];
+        : [originOf(rows[0]), '', ...tableOf(rows, null), ...conclusionOf(chosen, rows)];
     return [`${name}: ${about}`, ...figures, '', ...(note === undefined ? [] : [note, ''])];
   });
 }
@@ -78,7 +84,7 @@ export function comparisonOf(rows: readonly Row[], commit: string): string[] {
       baseline === undefined ? 'new' : `${short(baseline.value)} ${unit}`,
       baseline === undefined ? '' : range(baseline),
       times(ratios?.value ?? ratio),
-      ratios === undefined ? '' : `${ratios.min.toFixed(2)} – ${ratios.max.toFixed(2)}`,
+      rangeOf(ratios),
       isRegression ? 'regression' : '',
     ];
   });
@@ -100,7 +106,7 @@ function aligned(lines: readonly (readonly string[])[]): string[] {
 }
 
 function cellsOf(row: Row, before: Results | null): string[] {
-  const { benchmark, figure, unit, value, min, max, runs, ratio, target, met } = row;
+  const { benchmark, figure, unit, value, min, max, runs, ratio, ratios, target, met } = row;
   const cells = [
     `${benchmark}: ${figure}`,
     `${short(value)} ${unit}`,
@@ -111,6 +117,7 @@ function cellsOf(row: Row, before: Results | null): string[] {
       .map((each) => `${short(each.value)}  (${each.what})`)
       .join(', '),
     times(ratio),
+    rangeOf(ratios),
     target ?? '',
     met === undefined ? '' : met ? 'met' : 'not met',
   ];
@@ -125,8 +132,14 @@ export function findSame(earlier: readonly Row[], row: Row): Row | undefined {
 }
 
 /** Formats a ratio. A baseline of zero has none: the ratio is then infinite, or null in JSON. */
-function times(ratio: number | undefined): string {
+export function times(ratio: number | undefined): string {
   return ratio !== undefined && Number.isFinite(ratio) ? `${ratio.toFixed(2)} ×` : '';
+}
+
+/** Formats the range of a ratio. */
+export function rangeOf(ratios: Spread | undefined): string {
+  if (ratios === undefined || !Number.isFinite(ratios.max)) return '';
+  return `${ratios.min.toFixed(2)} – ${ratios.max.toFixed(2)}`;
 }
 
 /** Rounds to three digits, because the measurements are less precise than that. */

@@ -1,68 +1,73 @@
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, rm, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { ROOT } from '../../../scripts/setup/setup.mjs';
-import type { BenchContext } from '../benchmark.ts';
+import type { Page } from 'playwright';
+import { WORKLOADS } from '../../../src/harness/workloads/all.ts';
 import { drawHistory } from '../history.ts';
-import { fill } from '../loads.ts';
+import { exampleOf, PACKAGED_COMMAND } from '../package.ts';
 import { timed, type Timing } from './job.ts';
 
-const SIZES = { operations: 20_000, seeds: 3, writes: 1000 };
+const SIZES = { operations: 17_000, seeds: 2, moduleSeeds: 11 };
 
-/** Times the commands in their own processes, including their start. */
-export async function inCommands(context: BenchContext, scale: number): Promise<Timing[]> {
-  const directory = await mkdtemp(join(tmpdir(), 'tabraft-commands-'));
-  const time = async (name: string, size: number, ...args: string[]): Promise<Timing> => {
-    const command = ['--import', 'tsx', ...args];
-    return {
-      name,
-      size,
-      ms: await timed(() => promisify(execFile)(process.execPath, command, { cwd: ROOT })),
-    };
+/** Times the packaged commands in their own processes, including their start. */
+export async function inCommands(scale: number): Promise<Timing[]> {
+  const sweepOf = (example: string): string => `sim --algorithm ${example}.js, N seeds`;
+  const sweep = async (name: string, neighbor: string, algorithm: string, size: number): Promise<Timing> => {
+    const ms = await timeCommand('sim', '--algorithm', algorithm, '--seeds', String(size));
+    return { name, neighbor, size, ms };
   };
-  try {
-    const operations = SIZES.operations * scale;
-    const seeds = SIZES.seeds * scale;
-    const writes = SIZES.writes * scale;
-    const history = join(directory, 'history');
-    const logs = join(directory, 'logs');
-    const merged = join(directory, 'merged');
+  const timings = [
+    await timeCheck(SIZES.operations * scale),
+    await sweep('sim, N seeds', sweepOf('raft'), 'raft', SIZES.seeds * scale),
+  ];
+  for (const example of ['raft', ...Object.keys(WORKLOADS)]) {
+    const neighbor = sweepOf(example === 'register' ? 'raft' : 'register');
+    timings.push(await sweep(sweepOf(example), neighbor, exampleOf(example), SIZES.moduleSeeds * scale));
+  }
+  return timings;
+}
+
+function timeCheck(size: number): Promise<Timing> {
+  return inDirectory(async (directory) => {
+    const file = join(directory, 'history');
     const events = drawHistory({
       clients: 7,
       keys: 20,
       reads: 0.7,
       unknown: 0.0005,
-      operations,
-      seed: scale,
+      operations: size,
+      seed: size,
     });
-    await writeFile(history, Array.from(events, (event) => JSON.stringify(event)).join('\n'));
-    await saveTraces(context, writes, logs);
-    return [
-      await time('check, N operations', operations, 'src/cli/commands/check.ts', history),
-      await time('sim, N seeds', seeds, 'tests/sim/main.ts', '--seeds', String(seeds)),
-      await time(
-        'monitor, N writes',
-        writes,
-        'scripts/tools/monitor.ts',
-        '--log-dir',
-        logs,
-        '--output',
-        merged,
-      ),
-    ];
-  } finally {
-    await rm(directory, { recursive: true, force: true });
-  }
+    await writeFile(file, Array.from(events, (event) => JSON.stringify(event)).join('\n'));
+    const ms = await timeCommand('check', file);
+    return { name: 'check, N operations', neighbor: 'checker: N operations of register', size, ms };
+  });
 }
 
-async function saveTraces({ testbed }: BenchContext, writes: number, directory: string): Promise<void> {
-  await using cluster = await testbed.openCluster({ tabs: 3 });
-  await cluster.run(await cluster.follower(), fill(writes, 64));
-  await mkdir(directory);
-  for (const [at, page] of cluster.pages.entries()) {
-    const trace = await page.evaluate(() => window.tabraft.trace.export('jsonl'));
-    await writeFile(join(directory, `${at}.trace.jsonl`), trace);
+/** Saves the traces of these tabs, and times their merge. */
+export function timeMonitor(pages: readonly Page[]): Promise<{ ms: number; bytes: number }> {
+  return inDirectory(async (directory) => {
+    for (const [at, page] of pages.entries()) {
+      const trace = await page.evaluate(() => window.tabraft.trace.export('jsonl'));
+      await writeFile(join(directory, `${at}.trace.jsonl`), trace);
+    }
+    const merged = join(directory, 'merged');
+    const ms = await timeCommand('monitor', directory, '--output', merged);
+    return { ms, bytes: (await stat(merged)).size };
+  });
+}
+
+function timeCommand(...args: string[]): Promise<number> {
+  return timed(() => promisify(execFile)(process.execPath, [PACKAGED_COMMAND, ...args]));
+}
+
+async function inDirectory<T>(use: (directory: string) => Promise<T>): Promise<T> {
+  const directory = await mkdtemp(join(tmpdir(), 'tabraft-commands-'));
+  try {
+    return await use(directory);
+  } finally {
+    await rm(directory, { recursive: true, force: true });
   }
 }

@@ -1,54 +1,115 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Locator, Page } from 'playwright';
 import { untilReady } from '../../../src/cli/drive/browser.ts';
 import type { BenchContext } from '../benchmark.ts';
+import { openAlgorithms } from '../lab-calls.ts';
 import { fill } from '../loads.ts';
-import { timed, type Timing } from './job.ts';
+import { until } from '../until.ts';
+import { timeMonitor } from './commands.ts';
+import { timed, type AtBothSizes } from './job.ts';
 
-const WRITES = 1000;
+const WRITES = 1100;
 const TIMEOUT_MS = 60_000;
-/** Playwright's own waits poll too rarely to time anything. */
-const POLL_MS = 10;
 
-/** Each view of the page, and something that it shows once it has its data. */
-const VIEWS: Readonly<Record<string, (page: Page) => Locator>> = {
-  data: (page) => page.locator('tabraft-data').getByText('bench-0'),
-  logs: (page) => page.locator('tabraft-logs .box'),
-  timeline: (page) => page.getByRole('application', { name: /space-time diagram/i }),
+const TAB_EXPORT = 'exporting the tab’s trace after N writes';
+const CLUSTER_EXPORT = 'exporting the cluster’s trace after N writes';
+
+/** Each view of the page. `find` returns something that it shows once it has its data. */
+const VIEWS: Readonly<Record<string, { neighbor: string; find: (page: Page) => Locator }>> = {
+  timeline: {
+    neighbor: 'logs',
+    find: (page) => page.getByRole('application', { name: /space-time diagram/i }),
+  },
+  logs: { neighbor: 'data', find: (page) => page.locator('tabraft-logs .box') },
+  data: { neighbor: 'logs', find: (page) => page.locator('tabraft-data').getByText('bench-0') },
 };
 
-export async function inScripts({ testbed }: BenchContext, scale: number): Promise<Timing[]> {
-  await using cluster = await testbed.openCluster({ tabs: 3 });
+export async function inScripts({ testbed }: BenchContext, atBothSizes: AtBothSizes): Promise<void> {
+  await using cluster = await openAlgorithms(testbed);
   const page = await cluster.follower();
   await cluster.prepareLoads(page);
-  return await page.evaluate((times) => window.bench.timeScripts(times), scale);
+  await atBothSizes((scale) => page.evaluate((times) => window.bench.timeScripts(times), scale));
 }
 
-export async function inLabPage({ testbed }: BenchContext, scale: number): Promise<Timing[]> {
+export async function inLabPage({ testbed }: BenchContext, atBothSizes: AtBothSizes): Promise<void> {
   await using cluster = await testbed.openCluster({ tabs: 3 });
-  const page = await cluster.follower();
-  const size = WRITES * scale;
-  await cluster.run(page, fill(size, 64));
-  const exportAll = (): Promise<number> =>
-    page.evaluate(async () => (await window.tabraft.trace.export('text', 'cluster')).length);
-  const timings = [{ name: 'exporting the trace of N writes', size, ms: await timed(exportAll) }];
-  for (const [view, find] of Object.entries(VIEWS)) {
-    const url = new URL(page.url());
-    url.search = `?view=${view}`;
-    const ms = await timed(async () => {
-      await page.goto(url.href);
-      await untilVisible(find(page).first());
-      await untilReady(page, TIMEOUT_MS);
-    });
-    timings.push({ name: `loading ?view=${view} after N writes`, size, ms });
-  }
-  return timings;
+  await atBothSizes(async (scale) => {
+    const page = await cluster.follower();
+    const size = WRITES * scale;
+    await cluster.run(page, fill(size, 64));
+    const exports = [
+      { name: TAB_EXPORT, neighbor: CLUSTER_EXPORT, ...(await timeExport(page, 'node')) },
+      { name: CLUSTER_EXPORT, neighbor: TAB_EXPORT, ...(await timeExport(page, 'cluster')) },
+      {
+        name: 'tabraft monitor after N writes',
+        neighbor: CLUSTER_EXPORT,
+        ...(await timeMonitor(cluster.pages)),
+      },
+    ];
+    const waits = [
+      { name: 'Why? after N writes', neighbor: loading('timeline'), ms: await timeWhy(page) },
+      { name: 'a node’s restart after N writes', neighbor: loading('data'), ms: await timeRestart(page) },
+    ];
+    for (const [view, { neighbor, find }] of Object.entries(VIEWS))
+      waits.push({
+        name: loading(view),
+        neighbor: loading(neighbor),
+        ms: await timeLoading(page, view, find(page)),
+      });
+    return [
+      ...exports.map(({ bytes, ...timing }) => ({
+        ...timing,
+        size,
+        per: { count: bytes / 1e6, unit: 'ms/MB' },
+      })),
+      ...waits.map((timing) => ({ ...timing, size, per: { count: 1, unit: 'ms' } })),
+    ];
+  });
 }
 
-async function untilVisible(locator: Locator): Promise<void> {
-  const deadline = performance.now() + TIMEOUT_MS;
-  while (!(await locator.isVisible())) {
-    if (performance.now() > deadline) throw new Error(`The page does not show ${String(locator)}.`);
-    await pause(POLL_MS);
-  }
+function loading(view: string): string {
+  return `loading ?view=${view} after N writes`;
+}
+
+function timeExport(page: Page, scope: 'node' | 'cluster'): Promise<{ ms: number; bytes: number }> {
+  return page.evaluate(async (of) => {
+    const start = performance.now();
+    const { length } = await window.tabraft.trace.export('text', of);
+    return { ms: performance.now() - start, bytes: length };
+  }, scope);
+}
+
+/** Makes a write whose outcome is unknown, and times its explanation. */
+async function timeWhy(page: Page): Promise<number> {
+  await page.getByRole('navigation', { name: 'Views' }).getByRole('button', { name: 'Use' }).click();
+  for (const label of ['Key', 'Value'])
+    await page.locator('tabraft-data').getByLabel(label, { exact: true }).fill('why');
+  await page.getByRole('button', { name: 'Write while cut off' }).click();
+  const why = page.getByRole('button', { name: /^Why\?/ });
+  await untilVisible(why);
+  await untilReady(page, TIMEOUT_MS);
+  return timed(async () => {
+    await why.press('Enter');
+    await untilVisible(page.getByRole('button', { name: 'Check again' }));
+  });
+}
+
+function timeRestart(page: Page): Promise<number> {
+  return timed(async () => {
+    await page.evaluate(() => window.tabraft.node.restart());
+    await untilReady(page, TIMEOUT_MS);
+  });
+}
+
+function timeLoading(page: Page, view: string, content: Locator): Promise<number> {
+  const url = new URL(page.url());
+  url.search = `?view=${view}`;
+  return timed(async () => {
+    await page.goto(url.href);
+    await untilVisible(content.first());
+    await untilReady(page, TIMEOUT_MS);
+  });
+}
+
+function untilVisible(locator: Locator): Promise<void> {
+  return until(() => locator.isVisible(), `The page does not show ${String(locator)}.`);
 }

@@ -42,7 +42,8 @@ async function show(
 export const REACT_JOBS: readonly Job<Subject<Cluster>>[] = [
   {
     name: `a list of N rows, and ${EDITS} additions`,
-    size: 200,
+    neighbor: 'N components with a key each, and a write to each',
+    size: 190,
     async prepare(subject, size, prefix) {
       await fill(subject, size, prefix);
       const add = async (): Promise<void> => {
@@ -53,7 +54,8 @@ export const REACT_JOBS: readonly Job<Subject<Cluster>>[] = [
   },
   {
     name: 'N components with a key each, and a write to each',
-    size: 200,
+    neighbor: 'member: N views, and a write to each',
+    size: 190,
     prepare({ room }, size, prefix) {
       const cells = keysOf(prefix, size).map((name) => createElement(Cell, { key: name, name }));
       return () => show(room, cells, size, () => forKeys(prefix, size, (key) => room.put(key, 'new')));

@@ -1,7 +1,7 @@
 import { withActions } from '../../../src/rooms/library/actions/index.ts';
 import type { Guest } from '../../../src/rooms/library/guest.ts';
 import type { Cluster, LiveView } from '../../../src/rooms/library/index.ts';
-import { expectCount, forKeys, keysOf, type Job } from './job.ts';
+import { expectCount, forKeys, keysOf, nextTo, type Job } from './job.ts';
 
 const VALUE = 'v'.repeat(100);
 const KEYS_PER_ACTION = 1000;
@@ -24,6 +24,10 @@ export function actionsOf(room: Cluster | Guest) {
       },
     },
   });
+}
+
+export function subjectOf<Room extends Cluster | Guest>(room: Room): Subject<Room> {
+  return { room, actions: actionsOf(room) };
 }
 
 export async function fill({ actions }: Subject<unknown>, size: number, prefix: string): Promise<void> {
@@ -61,7 +65,8 @@ async function underView(
 export const GUEST_JOBS: readonly Job<Subject<Cluster | Guest>>[] = [
   {
     name: 'N reads',
-    size: 150,
+    neighbor: 'window.tabraft: N reads with raft',
+    size: 170,
     prepare:
       ({ room }, size, prefix) =>
       () =>
@@ -69,7 +74,8 @@ export const GUEST_JOBS: readonly Job<Subject<Cluster | Guest>>[] = [
   },
   {
     name: 'a range of N keys',
-    size: 500,
+    neighbor: 'opening a view of N keys',
+    size: 650,
     async prepare(subject, size, prefix) {
       await fill(subject, size, prefix);
       return async () => expectCount((await subject.room.entries({ prefix })).length, size);
@@ -77,7 +83,8 @@ export const GUEST_JOBS: readonly Job<Subject<Cluster | Guest>>[] = [
   },
   {
     name: 'opening a view of N keys',
-    size: 500,
+    neighbor: 'a range of N keys',
+    size: 650,
     async prepare(subject, size, prefix) {
       await fill(subject, size, prefix);
       return async () => {
@@ -89,7 +96,8 @@ export const GUEST_JOBS: readonly Job<Subject<Cluster | Guest>>[] = [
   },
   {
     name: 'a watch of N changes',
-    size: 400,
+    neighbor: 'N writes under a view',
+    size: 450,
     async prepare(subject, size, prefix) {
       await fill(subject, 1, `${prefix}first-`);
       const changes = subject.room.watch({ prefix })[Symbol.asyncIterator]();
@@ -103,7 +111,8 @@ export const GUEST_JOBS: readonly Job<Subject<Cluster | Guest>>[] = [
   },
   {
     name: 'N actions under a view',
-    size: 18,
+    neighbor: 'N writes under a view',
+    size: 21,
     prepare: (subject, size, prefix) =>
       underView(subject, size, prefix, () =>
         forKeys(prefix, size, (key) => subject.actions.run('write', [key])),
@@ -111,7 +120,8 @@ export const GUEST_JOBS: readonly Job<Subject<Cluster | Guest>>[] = [
   },
   {
     name: 'N timers',
-    size: 18,
+    neighbor: 'N actions under a view',
+    size: 21,
     prepare: (subject, size, prefix) =>
       underView(subject, size, prefix, () =>
         forKeys(prefix, size, (key) => subject.actions.run('schedule', key)),
@@ -119,24 +129,41 @@ export const GUEST_JOBS: readonly Job<Subject<Cluster | Guest>>[] = [
   },
 ];
 
-export const MEMBER_JOBS: readonly Job<Subject<Cluster>>[] = [
+/** These need no actions. With actions, each write carries a condition on their version. */
+export const PLAIN_JOBS: readonly Job<{ readonly room: Cluster }>[] = [
   {
     name: 'N writes',
-    size: 1000,
+    neighbor: 'window.tabraft: N writes with raft',
+    size: 700,
     prepare:
       ({ room }, size, prefix) =>
       () =>
         forKeys(prefix, size, (key) => room.put(key, VALUE)),
   },
   {
+    name: 'N edits',
+    neighbor: 'N writes',
+    size: 190,
+    prepare:
+      ({ room }, size, prefix) =>
+      () =>
+        forKeys(prefix, size, (key) => room.update(key, (value = VALUE) => value)),
+  },
+];
+
+export const MEMBER_JOBS: readonly Job<Subject<Cluster>>[] = [
+  ...nextTo('member without actions', PLAIN_JOBS),
+  {
     name: 'N writes under a view',
-    size: 1000,
+    neighbor: 'N writes',
+    size: 700,
     prepare: (subject, size, prefix) =>
       underView(subject, size, prefix, () => forKeys(prefix, size, (key) => subject.room.put(key, VALUE))),
   },
   {
     name: 'N views, and a write to each',
-    size: 200,
+    neighbor: 'N writes under a view',
+    size: 190,
     prepare:
       ({ room }, size, prefix) =>
       async () => {
@@ -148,7 +175,8 @@ export const MEMBER_JOBS: readonly Job<Subject<Cluster>>[] = [
   },
   {
     name: 'N transactions',
-    size: 200,
+    neighbor: 'N edits',
+    size: 190,
     prepare:
       ({ room }, size, prefix) =>
       () =>
@@ -158,7 +186,8 @@ export const MEMBER_JOBS: readonly Job<Subject<Cluster>>[] = [
   },
   {
     name: 'N concurrent updates of one key',
-    size: 100,
+    neighbor: 'N edits',
+    size: 130,
     prepare:
       ({ room }, size, prefix) =>
       () =>
@@ -168,7 +197,8 @@ export const MEMBER_JOBS: readonly Job<Subject<Cluster>>[] = [
   },
   {
     name: 'deleting N keys',
-    size: 1000,
+    neighbor: 'N writes',
+    size: 900,
     async prepare(subject, size, prefix) {
       await fill(subject, size, prefix);
       return () => subject.room.delete({ prefix });
@@ -176,7 +206,8 @@ export const MEMBER_JOBS: readonly Job<Subject<Cluster>>[] = [
   },
   {
     name: 'N shared holders of a lock',
-    size: 200,
+    neighbor: 'N presences',
+    size: 170,
     prepare:
       ({ room }, size, prefix) =>
       () => {
@@ -192,7 +223,8 @@ export const MEMBER_JOBS: readonly Job<Subject<Cluster>>[] = [
   },
   {
     name: 'N waiters for a lock',
-    size: 30,
+    neighbor: 'N shared holders of a lock',
+    size: 27,
     prepare:
       ({ room }, size, prefix) =>
       () =>
@@ -200,7 +232,8 @@ export const MEMBER_JOBS: readonly Job<Subject<Cluster>>[] = [
   },
   {
     name: 'N presences',
-    size: 50,
+    neighbor: 'N writes under a view',
+    size: 70,
     prepare:
       ({ room }, size, prefix) =>
       async () => {
@@ -210,5 +243,5 @@ export const MEMBER_JOBS: readonly Job<Subject<Cluster>>[] = [
         for (const presence of presences) presence.close();
       },
   },
-  ...GUEST_JOBS.map((job) => ({ ...job, size: Math.max(job.size, 200) })),
+  ...GUEST_JOBS.map((job) => ({ ...job, size: Math.max(job.size, 190) })),
 ];
