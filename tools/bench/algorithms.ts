@@ -3,8 +3,6 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { DEFAULT_SEEDS, type SweepReport } from '../../src/sim/module/sweep.ts';
-import { HELD_OUT } from '../../tests/fixtures/algorithms/held-out.ts';
-import { CLASSIC, CORRECT, OTHER } from '../../tests/fixtures/algorithms/variants.ts';
 import { rowOf, type BenchContext, type Benchmark, type Measured, type Row } from './benchmark.ts';
 import { buildPackage, PACKAGED_COMMAND } from './package.ts';
 
@@ -39,6 +37,9 @@ export const algorithms: Benchmark = {
 };
 
 async function measure({ isQuick }: BenchContext, sweepOf: Sweep): Promise<Row[]> {
+  // These read files beside their sources, which the tests' bundle of this command cannot find.
+  const { HELD_OUT } = await import('../../tests/fixtures/algorithms/held-out.ts');
+  const { CLASSIC, CORRECT, OTHER } = await import('../../tests/fixtures/algorithms/variants.ts');
   const sweepAll = async (modules: Record<string, string>, starts = 1): Promise<Map<string, Swept[]>> => {
     const all = new Map<string, Swept[]>();
     for (const [name, text] of Object.entries(modules)) {
