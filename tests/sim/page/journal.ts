@@ -36,10 +36,10 @@ export class SimJournal {
           this.#entries = [begun];
           return true;
         }),
-      append: (entry) =>
+      append: (entries) =>
         use(() => {
           if (this.isFull) throw new DOMException('', 'QuotaExceededError');
-          this.#entries.push(structuredClone(entry));
+          this.#entries.push(...structuredClone(entries));
         }),
       read: () => use(() => [...this.#entries]),
       take: () => use(() => this.#entries.splice(0)),

@@ -9,8 +9,8 @@ import {
 } from '../../../../instruments/check/linearizability.ts';
 import { hasLog, isBuiltIn } from '../../../../harness/cluster/algorithms.ts';
 import { scriptOf } from '../../../../shared/base/script-keys.ts';
-import { covers, entriesOf, scopeOfKey, type Entry, type TabState } from './entries.ts';
-import { isAnswer, keysOf, type RecordedCall, type UsedKey } from './history.ts';
+import { covers, entriesOf, isAnswer, scopeOfKey, type Entry, type TabState } from './entries.ts';
+import { keysOf, type RecordedCall, type UsedKey } from './history.ts';
 
 /** The reasons why a history may lack a write. Each function returns a sentence with a remedy, or null. */
 

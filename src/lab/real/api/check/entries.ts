@@ -26,6 +26,11 @@ export type Call =
 
 export type CallResult = ReadResult | WriteResult | StatesResult;
 
+/** Whether the operation took place. A failed assertion counts, because it has observed the state. */
+export function isAnswer(result: CallResult | null): boolean {
+  return result !== null && (!('reason' in result) || result.code === 'assertion');
+}
+
 /** Runs a call, and records it if a check is running. `run` must take its arguments from the call that it gets. */
 export type RecordCall = <C extends Call, R extends CallResult>(
   call: C,

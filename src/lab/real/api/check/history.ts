@@ -3,7 +3,7 @@ import type { RecordedAnswer, RecordedRequest } from '../../../../instruments/ch
 import type { RequestedChange, StoreCondition } from '../../../../instruments/check/history/store-request.ts';
 import { hasLog } from '../../../../harness/cluster/algorithms.ts';
 import type { Algorithm, LabInstruction } from '../../../model/api.ts';
-import { entriesOf, type Call, type CallResult, type Entry, type TabState } from './entries.ts';
+import { entriesOf, isAnswer, type Call, type CallResult, type Entry, type TabState } from './entries.ts';
 
 /** Translates a check's journal into the checker's history (docs/testing/checker.md). */
 
@@ -70,11 +70,6 @@ export function callsOf(entries: readonly Entry[]): RecordedCall[] {
 
 function instructionsOf(call: Call): string {
   return call.f === 'write' ? JSON.stringify(call.instructions, ['op', 'key', 'val']) : '';
-}
-
-/** Whether the operation took place. A failed assertion counts, because it has observed the state. */
-export function isAnswer(result: CallResult | null): boolean {
-  return result !== null && (!('reason' in result) || result.code === 'assertion');
 }
 
 /** The keys that the call names. */

@@ -14,7 +14,8 @@ export interface Journal {
   current(): Promise<string | null>;
   /** Replaces all entries with `begun`. Resolves with false, and changes nothing, if a check is running. */
   begin(begun: Entry): Promise<boolean>;
-  append(entry: Entry): Promise<void>;
+  /** Appends all of the entries or none. */
+  append(entries: readonly Entry[]): Promise<void>;
   read(): Promise<Entry[]>;
   /** Removes and returns all entries in one step, which ends the check. */
   take(): Promise<Entry[]>;
@@ -26,11 +27,29 @@ const LOCK_PREFIX = `${NAME}/`;
 const STORE = 'entries';
 const FIRST = (): IDBKeyRange => IDBKeyRange.lowerBound(0);
 
-type Database = IDBPDatabase<{ [STORE]: { key: number; value: Entry } }>;
+/** A row costs more CPU time than a call, so a batch of entries shares one. */
+type Row = Entry & { readonly batch?: readonly Entry[] };
+type Database = IDBPDatabase<{ [STORE]: { key: number; value: Row } }>;
+
+/** The row's own kind makes a page of 2.0.0 that opens during the check refuse a verdict, instead of missing the batch. */
+function asOneRow(entries: readonly Entry[]): readonly Row[] {
+  const last = entries.at(-1);
+  if (last === undefined || entries.length === 1) return entries;
+  return [{ kind: 'unrecorded-write', check: last.check, page: last.page, atMs: last.atMs, batch: entries }];
+}
+
+const entriesIn = (row: Row): readonly Entry[] => row.batch ?? [row];
+
+async function locksOfPages(): Promise<Required<LockInfo>[]> {
+  const { held = [] } = await navigator.locks.query();
+  return held.filter((lock): lock is Required<LockInfo> => lock.name?.startsWith(LOCK_PREFIX) === true);
+}
 
 export class BrowserJournal implements Journal {
   readonly #channel = new BroadcastChannel(NAME);
   #database: Promise<Database> | null = null;
+  /** As of the last `current`. A page of 2.0.0 cannot read batches, and differs in that its lock is exclusive. */
+  #allReadBatches = false;
 
   enter(page: string, onChange: () => void): Promise<void> {
     this.#channel.onmessage = onChange;
@@ -39,13 +58,12 @@ export class BrowserJournal implements Journal {
         resolve();
         return new Promise((release) => addEventListener('pagehide', release));
       };
-      navigator.locks.request(LOCK_PREFIX + page, hold).catch(reject);
+      navigator.locks.request(LOCK_PREFIX + page, { mode: 'shared' }, hold).catch(reject);
     });
   }
 
   async pages(): Promise<string[]> {
-    const { held = [] } = await navigator.locks.query();
-    return held.flatMap(({ name }) => (name?.startsWith(LOCK_PREFIX) ? name.slice(LOCK_PREFIX.length) : []));
+    return (await locksOfPages()).map(({ name }) => name.slice(LOCK_PREFIX.length));
   }
 
   announce(): void {
@@ -55,6 +73,7 @@ export class BrowserJournal implements Journal {
   async current(): Promise<string | null> {
     // Opening would create the database in every browser that visits the lab.
     if (!(await indexedDB.databases()).some(({ name }) => name === NAME)) return null;
+    this.#allReadBatches = (await locksOfPages()).every(({ mode }) => mode === 'shared');
     const first = await (await this.#open()).get(STORE, FIRST());
     return first?.kind === 'begun' ? first.check : null;
   }
@@ -69,21 +88,22 @@ export class BrowserJournal implements Journal {
     return (await Promise.all([replace(), done]))[0];
   }
 
-  async append(entry: Entry): Promise<void> {
+  async append(entries: readonly Entry[]): Promise<void> {
     const transaction = (await this.#open()).transaction(STORE, 'readwrite');
-    const adding = transaction.store.add(entry);
-    // Commit at once, so that a page that freezes or unloads now neither blocks the others nor loses the entry.
+    const rows = this.#allReadBatches ? asOneRow(entries) : entries;
+    const adding = rows.map((row) => transaction.store.add(row));
+    // Commit at once, so that a page that freezes or unloads now neither blocks the others nor loses entries.
     transaction.commit();
-    await Promise.all([adding, transaction.done]);
+    await Promise.all([...adding, transaction.done]);
   }
 
   async read(): Promise<Entry[]> {
-    return (await this.#open()).getAll(STORE);
+    return (await (await this.#open()).getAll(STORE)).flatMap(entriesIn);
   }
 
   async take(): Promise<Entry[]> {
     const { store, done } = (await this.#open()).transaction(STORE, 'readwrite');
-    return (await Promise.all([store.getAll(), store.clear(), done]))[0];
+    return (await Promise.all([store.getAll(), store.clear(), done]))[0].flatMap(entriesIn);
   }
 
   #open(): Promise<Database> {

@@ -3,7 +3,17 @@ import { STORAGE_KEYS } from '../../../../shared/base/storage-keys.ts';
 import type { Platform } from '../../../../tab/index.ts';
 import { describeRules } from '../../../notices/fault-notices.ts';
 import type { LabHandle } from '../../tabs/lab-handle.ts';
-import type { Call, CallResult, EntryBody, RecordCall, TabState } from './entries.ts';
+import { batched } from './batched.ts';
+import {
+  entriesOf,
+  isAnswer,
+  type Call,
+  type CallResult,
+  type Entry,
+  type EntryBody,
+  type RecordCall,
+  type TabState,
+} from './entries.ts';
 import type { Journal } from './journal.ts';
 import { OpenWrites, scopesOf } from './open-writes.ts';
 
@@ -30,6 +40,8 @@ export class CallRecorder {
   #statesStored: Promise<void> = Promise.resolve();
   #lastCall = 0;
   #isClosed = false;
+  readonly #storeCall = batched<Entry>((calls) => this.#store(calls));
+  readonly #storeResult = batched<Entry>((results) => this.#storeResults(results));
 
   constructor(readonly deps: RecorderDeps) {
     this.page = deps.platform.createSecret();
@@ -83,20 +95,23 @@ export class CallRecorder {
     if (check === null) return this.#run(call, run);
     this.#lastCall += 1;
     const id = this.#lastCall;
-    await this.append(check, { kind: 'call', id, call });
+    await this.#storeCall(this.#entryOf(check, { kind: 'call', id, call }));
     // The write must be part of any check that has begun in the meantime.
     if (this.#check !== check) return this.#record(call, run);
     let result: R | null = null;
     try {
-      result = await this.#run(call, run);
-      // The result may depend on a new member or instance, so the journal must show those first.
-      if (!('reason' in result) || result.code === 'assertion') await this.refresh();
-      return result;
+      return (result = await this.#run(call, run));
     } finally {
-      // Leave the call open if a state is missing, because a crash can undo the report of that in `labCheckError`.
-      await this.#statesStored;
-      await this.append(check, { kind: 'result', id, result });
+      await this.#storeResult(this.#entryOf(check, { kind: 'result', id, result }));
     }
+  }
+
+  async #storeResults(results: readonly Entry[]): Promise<void> {
+    // An answer may depend on a new member or instance, so the journal must show those first.
+    if (entriesOf(results, 'result').some(({ result }) => isAnswer(result))) await this.refresh();
+    // Leave the calls open if a state is missing, because a crash can undo the report of that in `labCheckError`.
+    await this.#statesStored;
+    await this.#store(results);
   }
 
   /** Records the node's current state, which may be newer than its last report. */
@@ -105,10 +120,18 @@ export class CallRecorder {
     this.#noteState();
   }
 
-  /** Throws if the entry cannot be stored, so that a caller never acts on a result that the history lacks. */
-  async append(check: string, body: EntryBody): Promise<void> {
+  append(check: string, body: EntryBody): Promise<void> {
+    return this.#store([this.#entryOf(check, body)]);
+  }
+
+  #entryOf(check: string, body: EntryBody): Entry {
+    return { ...body, check, page: this.page, atMs: Date.now() };
+  }
+
+  /** Throws if the entries cannot be stored, so that a caller never acts on a result that the history lacks. */
+  async #store(entries: readonly Entry[]): Promise<void> {
     try {
-      await this.deps.journal.append({ ...body, check, page: this.page, atMs: Date.now() });
+      await this.deps.journal.append(entries);
     } catch (cause) {
       this.#onLost(cause);
       const problem = `The running check cannot store its history (${nameOf(cause)}).`;

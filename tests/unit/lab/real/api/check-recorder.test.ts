@@ -21,7 +21,7 @@ async function openPage(stored = new Map<string, string>()) {
     announce: () => undefined,
     current: () => Promise.resolve(entries[0]?.check ?? null),
     begin: (begun) => Promise.resolve(entries.push(begun) === 1),
-    append: (entry) => nextTask().then(() => void entries.push(entry)),
+    append: (batch) => nextTask().then(() => void entries.push(...batch)),
     read: () => Promise.resolve([...entries]),
     take: () => Promise.resolve(entries.splice(0)),
   };
@@ -84,6 +84,26 @@ it('stores a call before it runs, and the new state and the result before it ret
   });
   expect(entries.map(({ kind }) => kind).join(' ')).toBe('begun state joined started call state result');
   expect(entriesOf(entries, 'state').map(({ state }) => state.clusterId)).toEqual(['first', 'second']);
+});
+
+it('stores concurrent calls together, but a late result only after the state that it has seen', async () => {
+  const { entries, recorder, startCheck, moveTo } = await openPage();
+  await startCheck();
+  entries.length = 0;
+  const append = vi.spyOn(recorder.deps.journal, 'append');
+  const read = async (_: unknown, at: number): Promise<void> => {
+    const isStored = (kind: 'call' | 'result') => entriesOf(entries, kind).some(({ id }) => id === at + 1);
+    await recorder.record({ f: 'get', algorithm: 'raft', key: 'x' }, async () => {
+      expect(isStored('call')).toBe(true);
+      if (at >= 50) await nextTask().then(() => moveTo('second'));
+      return { outcome: 'ok', value: null } as const;
+    });
+    expect(isStored('result')).toBe(true);
+  };
+  await Promise.all(Array.from({ length: 100 }, read));
+  expect(append.mock.calls.map(([batch]) => `${batch.length} ${batch[0]?.kind}`).join(', ')).toMatch(
+    /^100 call, 50 result, 1 state(, \d+ result){1,2}$/,
+  );
 });
 
 it('stores no result after a state was lost, until the next check', async () => {
