@@ -235,7 +235,10 @@ export class LinkTable<S = never> {
     const session = this.#sessions.get(link);
     session?.onGreeted();
     const member = session?.member ?? null;
-    if (member !== null) this.handlers.onCapabilities(member, capabilities);
+    if (member !== null) {
+      if (capabilities.joins === true) session?.inviteJoining();
+      this.handlers.onCapabilities(member, capabilities);
+    }
     this.guard?.onGreeted(link);
   }
 

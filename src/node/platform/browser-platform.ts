@@ -1,5 +1,6 @@
 import { createId } from '../../shared/base/base64url.ts';
 import { deviceClock } from '../../shared/base/clock.ts';
+import { inNextTask } from '../../shared/base/next-task.ts';
 import { inShortTasks } from '../storage/tasks.ts';
 import { BroadcastNetwork } from '../transport/broadcast.ts';
 import type { WorkerPlatform } from './platform.ts';
@@ -8,7 +9,7 @@ import { deleteMember, listMembers, openMember } from './stores.ts';
 import { WORKER_LIMITS } from './worker-limits.ts';
 
 export const BROWSER_WORKER: WorkerPlatform = {
-  clock: deviceClock,
+  clock: { ...deviceClock, inNextTask },
   limits: WORKER_LIMITS,
   randomSeed: () => crypto.getRandomValues(new Uint32Array(1))[0] ?? 0,
   createId,

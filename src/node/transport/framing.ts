@@ -3,7 +3,7 @@ import { MAX_FRAME_BYTES } from './link.ts';
 
 /** A frame's first byte is its version, which covers both its layout and its messages. */
 export const FRAME_VERSION = 4;
-const HEADER_BYTES = 2;
+export const HEADER_BYTES = 2;
 /** The header of a part: the number of its message (4 bytes) and its position in the message (2 bytes). */
 const PART_HEADER_BYTES = 6;
 const MAX_MESSAGE_BYTES = 32 * 1024 * 1024;
@@ -18,6 +18,7 @@ const MAX_MESSAGE_BYTES = 32 * 1024 * 1024;
  * - `summary`: describes the sender's replica. It is sent only to nodes that compare replicas.
  * - `ack`: a flow control acknowledgement, which holds its sender's time in milliseconds.
  * - `preload`, `discard`, `lastWithReferences`: see `preloads.ts`.
+ * - `joined`: see `joining-carrier.ts`.
  */
 export const FrameKind = {
   hello: 0,
@@ -29,6 +30,7 @@ export const FrameKind = {
   preload: 6,
   discard: 7,
   lastWithReferences: 8,
+  joined: 9,
 } as const;
 export type FrameKind = (typeof FrameKind)[keyof typeof FrameKind];
 
@@ -42,8 +44,12 @@ export function beginFrame(writer: Writer, kind: FrameKind): void {
  * Whether the frame is the hello of an unsupported release. Releases up to 1.0.0 send it in version 2, and nothing else
  * tells 1.0.0 from 2.0.0.
  */
-export function isOlderHello([version = 0, kind]: Uint8Array): boolean {
-  return version < FRAME_VERSION && kind === FrameKind.hello;
+export function isOlderHello(frame: Uint8Array): boolean {
+  return (frame[0] ?? 0) < FRAME_VERSION && frame[1] === FrameKind.hello;
+}
+
+export function isJoined(frame: Uint8Array): boolean {
+  return frame[0] === FRAME_VERSION && frame[1] === FrameKind.joined;
 }
 
 /** The bit in a frame's second byte that requests an `ack`. */
@@ -86,7 +92,7 @@ export class Assembler {
    */
   receive(bytes: Uint8Array): Received | null {
     if (bytes.length > MAX_FRAME_BYTES) this.#fail(`a frame has more than ${MAX_FRAME_BYTES} bytes`);
-    const [version = 0] = bytes;
+    const version = bytes[0] ?? 0;
     if (version !== FRAME_VERSION)
       this.#fail(`a frame has version ${version}, and this tab reads ${FRAME_VERSION}`);
     const kind = wantsAck(bytes) ? (bytes[1] ?? 0) - WANTS_ACK : bytes[1];
@@ -113,6 +119,8 @@ export class Assembler {
         return { kind: 'preload', body };
       case FrameKind.discard:
         return { kind: 'discard', body };
+      case FrameKind.joined:
+        return this.#fail('a joined frame is malformed');
       default:
         this.#fail(`${kind ?? 'nothing'} is not a kind of frame`);
     }

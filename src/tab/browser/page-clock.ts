@@ -1,4 +1,5 @@
 import { deviceClock, type DeviceClock } from '../../shared/base/clock.ts';
+import { inNextTask } from '../../shared/base/next-task.ts';
 
 /** The browser's `scheduler.postTask`, which serves as a real timer because fake clocks do not replace it. */
 interface TaskScheduler {
@@ -59,22 +60,4 @@ function withoutStepsBack(read: () => number): () => number {
     last = time;
     return time + steppedMs;
   };
-}
-
-const waiting = new Set<() => void>();
-let channel: MessageChannel | undefined;
-
-/** Calls back once, after the tasks that are queued now. */
-export function inNextTask(callback: () => void): void {
-  if (waiting.size === 0) {
-    const { port1, port2 } = (channel ??= new MessageChannel());
-    port1.onmessage = () => {
-      port1.onmessage = null;
-      const due = [...waiting];
-      waiting.clear();
-      for (const each of due) each();
-    };
-    port2.postMessage(null);
-  }
-  waiting.add(callback);
 }

@@ -1,6 +1,7 @@
+import { inNextTask } from '../../shared/base/next-task.ts';
 import type { Web } from '../net/web.ts';
 import { hasWebRtc } from '../net/needs.ts';
-import { inNextTask, pageClock } from './page-clock.ts';
+import { pageClock } from './page-clock.ts';
 
 export const browserWeb: Web = {
   clock: pageClock,

@@ -75,6 +75,7 @@ const ControlSchema = v.variant('type', [
       observers: v.exactOptional(v.boolean()),
       batches: v.exactOptional(v.boolean()),
       rests: v.exactOptional(v.boolean()),
+      joins: v.exactOptional(v.boolean()),
     }),
   }),
   /** A signal that a third tab relays while the server is unreachable. `payload` is encrypted. */
@@ -130,7 +131,12 @@ const OWN_TYPES: readonly unknown[] = ControlSchema.options.map(({ entries }) =>
 const Numbered = v.object({ release: v.number() });
 
 /** The capabilities of this page's node. */
-export const OWN_CAPABILITIES: Capabilities = { level: CLUSTER_VERSION, observers: true, batches: true };
+export const OWN_CAPABILITIES: Capabilities = {
+  level: CLUSTER_VERSION,
+  joins: true,
+  observers: true,
+  batches: true,
+};
 
 /** The greeting of this release. `reads` and `frames` are constants that 2.0.0 requires. */
 export function greetingOf(memberId: string, canQuiesce: boolean): object {

@@ -102,6 +102,26 @@ describe('a link between two workers', () => {
     await vi.waitFor(() => expect(a.heard).toEqual(['B reads level 7', 'linked to B']), PATIENCE);
   });
 
+  it.each([
+    ['joins a task’s messages if both pages greet with `joins`', true, 2],
+    ['sends single messages to a tab of 2.0.0', false, 50],
+  ])('%s', async (_, joins, frames) => {
+    const [a, b] = createPair();
+    a.tell({ type: 'use', link: 'ab' });
+    for (const worker of [a, b]) worker.tell({ type: 'reads', link: 'ab', reads: { level: 7, joins } });
+    await until(() => a.heard.length === 2 && b.heard.length === 2);
+    // The pong follows A's invitation.
+    a.table.send(pong, null);
+    await until(() => b.heard.includes('pong of A'));
+    const posted = vi.spyOn(BroadcastChannel.prototype, 'postMessage');
+    onTestFinished(() => posted.mockRestore());
+    for (let nonce = 0; nonce < 50; nonce += 1) b.table.send(ping(nonce), null);
+    await until(() => a.heard.length === 52);
+    expect(a.heard.slice(2)).toEqual(Array(50).fill('ping of B'));
+    const isHello = ({ frame }: { frame: Uint8Array }): boolean => frame[1] === 0;
+    expect(posted.mock.calls.filter(([message]) => !isHello(message))).toHaveLength(frames);
+  });
+
   it('delivers a guarded link’s messages only after the sender’s greeting', async () => {
     const [a, b] = createPair();
     a.table.guard = new GuardedNode('A', []).guard;

@@ -103,7 +103,7 @@ describe('broken sequences of frames', () => {
     ['a frame has version 0, and this tab reads 4', new Uint8Array()],
     ['a frame has version 3, and this tab reads 4', Uint8Array.of(3, 1)],
     ['nothing is not a kind of frame', Uint8Array.of(FRAME_VERSION)],
-    ['9 is not a kind of frame', Uint8Array.of(FRAME_VERSION, 9, 0)],
+    ['99 is not a kind of frame', Uint8Array.of(FRAME_VERSION, 99, 0)],
     ['a part is empty', Uint8Array.of(FRAME_VERSION, 2)],
     ['a part is empty', Uint8Array.of(FRAME_VERSION, 3, 0, 0, 0, 1, 0, 0)],
     [`a frame has more than ${64 * KIB} bytes`, text(MAX_FRAME_BYTES + 1)],

@@ -326,7 +326,7 @@ describe('invalid bytes', () => {
   it.each<[string, Uint8Array<ArrayBuffer>]>([
     ['a frame has version 0, and this tab reads 4', new Uint8Array()],
     ['a frame has version 77, and this tab reads 4', Uint8Array.of(77, 1, 2, 3)],
-    ['9 is not a kind of frame', Uint8Array.of(4, 9)],
+    ['99 is not a kind of frame', Uint8Array.of(4, 99)],
     ['200 is not a type of message', Uint8Array.of(4, 1, 0, 200)],
     ['the data ends too early', Uint8Array.of(4, 1)],
     ['3 is not a known stamp format', Uint8Array.of(4, 1, 3)],

@@ -1,4 +1,5 @@
 import type { Clock } from '../../../../shared/base/clock.ts';
+import { inNextTaskOf } from '../../../../shared/base/next-task.ts';
 import { ReadPromise, type ReadUsage } from './read-promise.ts';
 
 export interface WaitOptions {
@@ -87,12 +88,8 @@ export class PendingReads {
   }
 
   async #nextTask(): Promise<void> {
-    const { clock } = this;
     this.isYielding = true;
-    await new Promise<void>((resolve) => {
-      if (clock.inNextTask === undefined) clock.after(0, resolve);
-      else clock.inNextTask(resolve);
-    });
+    await new Promise<void>((resolve) => inNextTaskOf(this.clock, resolve));
     this.isYielding = false;
   }
 }
