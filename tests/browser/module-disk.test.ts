@@ -1,3 +1,4 @@
+import { openDB } from 'idb';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { deleteDisk, openDisk } from '../../src/lab/node/custom/disk.ts';
 import type { StoredIdentity } from '../../src/node/platform/stores.ts';
@@ -47,4 +48,25 @@ it('a commit that aborts, as on a full disk, fails all its writes, and the next 
   await later;
   disk.close();
   expect(Object.fromEntries((await openDisk(identity, 'one')).rows)).toEqual({ x: '1', y: '2', z: '3' });
+});
+
+it('the values that 2.0.0 stored stay until they are replaced, and 2.0.0 then refuses the database', async () => {
+  const identity = newIdentity();
+  const name = `tabraft-custom/${identity.clusterId}/A`;
+  const old = await openDB(name, 1, {
+    upgrade: (db) => ['values', 'instance'].forEach((store) => db.createObjectStore(store)),
+  });
+  await old.put('instance', 'one', 'last');
+  for (const key of ['x', 'y']) await old.put('values', [key, '1'], ['one', key]);
+  old.close();
+  const disk = await openDisk(identity, 'one');
+  expect(Object.fromEntries(disk.rows)).toEqual({ x: '1', y: '1' });
+  await disk.write('x', '0');
+  await Promise.all([disk.write('x', '2'), disk.write('z', '3')]);
+  disk.close();
+  expect(Object.fromEntries((await openDisk(identity, 'one')).rows)).toEqual({ x: '2', y: '1', z: '3' });
+  await expect(openDB(name, 1)).rejects.toMatchObject({ name: 'VersionError' });
+  const db = await openDB(name);
+  expect(JSON.stringify(await db.getAll('values'))).toBe('[[["x","2"],["z","3"]],["y","1"]]');
+  db.close();
 });

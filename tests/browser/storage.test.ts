@@ -1,5 +1,6 @@
 import { openDB } from 'idb';
 import { concatenate } from '../../src/core/common/bytes.ts';
+import type { MemberId } from '../../src/core/common/ids.ts';
 import { crc32 } from '../../src/core/raft/checksum.ts';
 import type { RaftSnapshot } from '../../src/core/raft/log-entry.ts';
 import { afterEach, describe, expect, it, vi } from 'vitest';
@@ -8,7 +9,11 @@ import {
   listStoredMembers,
   openIndexedDbStorage,
 } from '../../src/node/storage/indexeddb/indexeddb.ts';
-import { DATABASE_VERSION, databaseName } from '../../src/node/storage/indexeddb/member-database.ts';
+import {
+  DATABASE_VERSION,
+  databaseName,
+  PACKS_VERSION,
+} from '../../src/node/storage/indexeddb/member-database.ts';
 import { CHUNK_BYTES } from '../../src/node/storage/chunks.ts';
 import { MemoryStorage } from '../../src/node/storage/memory.ts';
 import { fillReserve, isReserveSpent, releaseReserve, reserveBytes } from '../../src/node/storage/reserve.ts';
@@ -86,7 +91,7 @@ storageContract('memory', () => Promise.resolve({ storage: new MemoryStorage(), 
 
 storageContract('IndexedDB', async () => {
   const identity = newIdentity();
-  return { storage: await open(identity), reopen: () => open(identity) };
+  return { storage: await open(identity), reopen: () => openIndexedDbStorage(identity, unexpected, true) };
 });
 
 describe('IndexedDB storage', () => {
@@ -127,7 +132,7 @@ describe('IndexedDB storage', () => {
     'rejects a database that a newer version has written (must exist: %s)',
     async (mustExist) => {
       const identity = newIdentity();
-      (await openDB(databaseName(identity), DATABASE_VERSION + 1)).close();
+      (await openDB(databaseName(identity), PACKS_VERSION + 1)).close();
       await expect(openIndexedDbStorage(identity, unexpected, mustExist)).rejects.toMatchObject({
         kind: 'newer-version',
         message: expect.stringContaining('newer version of tabraft') as string,
@@ -458,6 +463,53 @@ describe('IndexedDB storage', () => {
     const again = await openIndexedDbStorage(FIXTURE_MEMBERS['0.0.1'], unexpected, true);
     expect((await again.load()).entries.at(-1)?.index).toBe(17);
     await again.close();
+  });
+
+  it('keeps the registers of release 0.0.1 beside newer ones, and hides those from older releases', async () => {
+    const identity = FIXTURE_MEMBERS['0.0.1'];
+    await deleteStoredMember(identity);
+    await restoreDatabase(firstDatabase);
+    const reopen = () => openIndexedDbStorage(identity, unexpected, true);
+    const old = await reopen();
+    const [first] = (await old.loadRegisters()).registers;
+    await old.close();
+    const written = [
+      { ...first!, key: 'new' },
+      { ...first!, value: 'replaced' },
+    ];
+    for (const register of written) {
+      const storage = await reopen();
+      await storage.load();
+      const { registers } = await storage.loadRegisters();
+      await storage.write(batch({ registers: [register] }));
+      await storage.close();
+      const again = await reopen();
+      const others = registers.filter(({ key }) => key !== register.key);
+      expect(new Set((await again.loadRegisters()).registers)).toEqual(new Set([...others, register]));
+      await again.close();
+    }
+    await expect(openDB(databaseName(identity), DATABASE_VERSION)).rejects.toMatchObject({
+      name: 'VersionError',
+    });
+    await deleteStoredMember(identity);
+  });
+
+  it('stores a batch of registers in one record, and notices a changed bit in it', async () => {
+    const identity = newIdentity();
+    const storage = await open(identity);
+    await storage.load();
+    const tag = { counter: 1, writer: 'W'.repeat(16) as MemberId, operation: 2 };
+    await storage.write(batch({ registers: ['a', 'b'].map((key) => ({ key, tag, value: 'v' })) }));
+    await storage.close();
+    const db = await openDB(databaseName(identity));
+    const held = [1, 16, ...Array(16).fill(87), 2, 1, 1, 118];
+    const bytes = Uint8Array.of(2, 1, 97, ...held, 1, 98, ...held);
+    expect(await db.getAll('registers')).toEqual([{ bytes, checksum: crc32(bytes) }]);
+    await db.put('registers', { bytes: bytes.with(-1, 119), checksum: crc32(bytes) }, 1);
+    db.close();
+    const damaged = await openIndexedDbStorage(identity, unexpected, true);
+    await expect(damaged.loadRegisters()).rejects.toMatchObject({ kind: 'corrupt' });
+    await damaged.close();
   });
 
   it('rejects a register that does not parse', async () => {

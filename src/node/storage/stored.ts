@@ -74,7 +74,7 @@ export function extentOf(snapshot: HeldSnapshot | null, entries: readonly LogEnt
   return { snapshotIndex, firstIndex, lastIndex };
 }
 
-function parsed<T>(what: string, parse: () => T): T {
+export function parsed<T>(what: string, parse: () => T): T {
   try {
     return parse();
   } catch (error) {

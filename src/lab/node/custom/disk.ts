@@ -1,13 +1,20 @@
-import { deleteDB, openDB, type DBSchema } from 'idb';
+import { deleteDB, openDB, type DBSchema, type IDBPDatabase } from 'idb';
 import type { Disk } from '../../../harness/module/disk.ts';
 import type { StoredIdentity } from '../../../node/platform/stores.ts';
 import { databaseError } from '../../../node/storage/errors.ts';
+import { Packs, type PackId, type RowShape } from '../../../node/storage/indexeddb/packs.ts';
 import type { FreeSpace } from '../../../node/storage/storage.ts';
 
+type Row = readonly [key: string, json: string];
+
 interface Schema extends DBSchema {
-  values: { key: [instance: string, key: string]; value: [key: string, json: string] };
+  /** Packs of rows. Version 1 stored single rows, under their keys. */
+  values: { key: [instance: string, id: PackId]; value: readonly Row[] | Row };
   instance: { key: 'last'; value: string };
 }
+
+const VERSION = 2;
+const SHAPE: RowShape<Row> = { keyOf: (row) => row[0], sizeOf: (row) => row[0].length + row[1].length };
 
 const nameOf = ({ clusterId, memberId }: StoredIdentity): string => `tabraft-custom/${clusterId}/${memberId}`;
 const rangeOf = (instance: string): IDBKeyRange => IDBKeyRange.bound([instance], [instance, []]);
@@ -21,33 +28,43 @@ export async function openDisk(
   instance: string,
   freeSpace?: FreeSpace,
 ): Promise<Disk> {
-  const db = await openDB<Schema>(nameOf(identity), 1, {
-    upgrade(created) {
-      created.createObjectStore('values');
-      created.createObjectStore('instance');
-    },
-    blocking: () => db.close(),
-  });
-  const last = await db.get('instance', 'last');
   /** Like the node's own storage, this releases the reserve on a full disk, which also stops further growth. */
-  const withSpace = async (write: () => Promise<unknown>): Promise<void> => {
+  const withSpace = async <T>(write: () => Promise<T>): Promise<T> => {
     try {
-      await write();
+      return await write();
     } catch (error) {
       if (databaseError(error).kind !== 'quota') throw error;
       await freeSpace?.();
-      await write();
+      return write();
     }
   };
+  const db: IDBPDatabase<Schema> = await withSpace(() =>
+    openDB<Schema>(nameOf(identity), VERSION, {
+      upgrade(created, oldVersion) {
+        if (oldVersion > 0) return;
+        created.createObjectStore('values');
+        created.createObjectStore('instance');
+      },
+      blocking: () => db.close(),
+    }),
+  );
+  const last = await db.get('instance', 'last');
   // An unchanged module must open without a write, because the disk may be full.
   if (last !== instance) await withSpace(() => db.put('instance', instance, 'last'));
+  const packs = await loadPacks(db, instance);
   const commit = async (rows: ReadonlyMap<string, string>): Promise<void> => {
+    const { puts, deletes, onCommitted } = packs.plan([...rows]);
     const { store, done } = db.transaction('values', 'readwrite', { durability: 'strict' });
-    await Promise.all([...Array.from(rows, (row) => store.put(row, [instance, row[0]])), done]);
+    await Promise.all([
+      ...deletes.map((id) => store.delete([instance, id])),
+      ...Array.from(puts, ([id, pack]) => store.put(pack, [instance, id])),
+      done,
+    ]);
+    onCommitted();
   };
   const batches = new Batches((rows) => withSpace(() => commit(rows)));
   return {
-    rows: await db.getAll('values', rangeOf(instance)),
+    rows: packs.rows,
     replaces:
       last !== undefined && last !== instance && (await db.count('values', rangeOf(last))) > 0 ? last : null,
     write: (key, json) => batches.add(key, json),
@@ -56,6 +73,14 @@ export async function openDisk(
       db.close();
     },
   };
+}
+
+async function loadPacks(db: IDBPDatabase<Schema>, instance: string): Promise<Packs<Row>> {
+  const { store } = db.transaction('values');
+  const range = rangeOf(instance);
+  const [keys, records] = await Promise.all([store.getAllKeys(range), store.getAll(range)]);
+  const stored = keys.map(([, id], at) => [id, typeof id === 'string' ? [records[at]] : records[at]]);
+  return new Packs(SHAPE, stored as [PackId, Row[]][]);
 }
 
 /** Joins the writes that arrive during a commit, because each commit waits for the disk. */

@@ -1,6 +1,5 @@
 import { deleteDB, unwrap, wrap } from 'idb';
-import { encodeRegister } from '../../../core/abd/codec.ts';
-import { NO_REGISTERS, type StoredRegisters } from '../../../core/abd/register.ts';
+import { NO_REGISTERS, type Register, type StoredRegisters } from '../../../core/abd/register.ts';
 import { encodeSnapshotMetadata } from '../../../core/raft/entry-codec.ts';
 import type { LogEntry, HardState, HeldSnapshot } from '../../../core/raft/log-entry.ts';
 import { hasDatabase, listDatabases } from '../databases.ts';
@@ -8,8 +7,10 @@ import { corrupt, databaseError, isTakenAway, noSpace } from '../errors.ts';
 import { checkBatch, type LogExtent } from '../extent.ts';
 import { stageWithSpace, writeWithSpace, type SpaceSources } from '../full-disk.ts';
 import { DatabaseChunks, type ChunkDatabase } from './chunks.ts';
+import type { Packs, PackWrite } from './packs.ts';
 import { reclaimSpace } from './reclaim.ts';
 import { checkRecord, runRecordOf, type RunRecord } from './records.ts';
+import { loadPacks, putPacks } from './registers.ts';
 import { repeatedRead } from './repeated-read.ts';
 import {
   databaseName,
@@ -17,6 +18,7 @@ import {
   openDatabase,
   readIdentity,
   DATABASE_VERSION,
+  PACKS_VERSION,
   type NodeDatabase,
   type NodeSchema,
   type Upgrade,
@@ -32,7 +34,7 @@ import {
   type StoreIdentity,
   type WriteBatch,
 } from '../storage.ts';
-import { decodeRun, decodeSnapshot, decodeStoredRegister, extentOf, hardStateOf } from '../stored.ts';
+import { decodeRun, decodeSnapshot, extentOf, hardStateOf } from '../stored.ts';
 import { inShortTasks } from '../tasks.ts';
 
 type StoreName = 'state' | 'snapshot' | 'pieces' | 'log' | 'replica' | 'registers';
@@ -78,6 +80,8 @@ class IndexedDbStorage implements Storage {
   #runs: { readonly first: number; readonly last: number }[] = [];
   #extent: LogExtent = { snapshotIndex: 0, firstIndex: 1, lastIndex: 0 };
   #hardState: HardState | null = null;
+  /** Null until the registers have been loaded. */
+  #packs: Packs<Register> | null = null;
   #failure: StorageError | null = null;
   /** True if a call has run out of disk space, and no batch has been written since. */
   #lacksSpace = false;
@@ -123,7 +127,8 @@ class IndexedDbStorage implements Storage {
   }
 
   async loadRegisters(): Promise<StoredRegisters> {
-    return this.#readInOrder(() => this.#loadRegisters());
+    const { state, packs } = await this.#readInOrder(() => this.#loadRegisters());
+    return { state, registers: packs.rows };
   }
 
   async write(batch: WriteBatch): Promise<void> {
@@ -206,7 +211,7 @@ class IndexedDbStorage implements Storage {
     return stored === undefined ? null : decodeSnapshot(stored);
   }
 
-  async #loadRegisters(): Promise<StoredRegisters> {
+  async #loadRegisters(): Promise<Pick<StoredRegisters, 'state'> & { readonly packs: Packs<Register> }> {
     const transaction = this.db.transaction(['replica', 'registers'], 'readonly');
     const [states, keys, stored] = await Promise.all([
       transaction.objectStore('replica').getAll('replica'),
@@ -215,9 +220,13 @@ class IndexedDbStorage implements Storage {
       transaction.done,
     ]);
     for (const state of states) checkRecord('replica', state);
-    for (const bytes of stored) checkRecord('registers', bytes);
-    const registers = stored.map((bytes, at) => decodeStoredRegister(keys[at] ?? '', bytes));
-    return { state: states[0] ?? NO_REGISTERS.state, registers };
+    this.#packs = loadPacks(keys, stored);
+    return { state: states[0] ?? NO_REGISTERS.state, packs: this.#packs };
+  }
+
+  async #pack(registers: readonly Register[]): Promise<PackWrite<Register>> {
+    await this.#upgradeTo(PACKS_VERSION);
+    return (this.#packs ?? (await this.#read(() => this.#loadRegisters())).packs).plan(registers);
   }
 
   /**
@@ -260,6 +269,8 @@ class IndexedDbStorage implements Storage {
     if (given.replacesHistory === true) this.#chunks.known.beginHistory();
     const extent = checkBatch(given, this.#extent);
     const batch = await this.#inChunks(given);
+    const { registers = [] } = batch;
+    const packed = registers.length === 0 ? null : await this.#pack(registers);
     const state = this.#stateToPut(batch);
     const stores = storesOf(batch, state, this.db.version);
     if (stores.length === 0) return;
@@ -272,10 +283,12 @@ class IndexedDbStorage implements Storage {
       if (batch.truncateFrom !== null) this.#truncate(transaction, batch.truncateFrom, shortened);
       if (batch.snapshot !== null) await this.#removeChunks(transaction, batch.snapshot, batch.inTransfer);
       this.#put(transaction, batch, state);
+      if (packed !== null) putPacks(transaction.objectStore('registers'), packed);
       if (batch.compactTo !== null) this.#compact(transaction, batch.compactTo);
       // Commit explicitly, so that the browser does not first check back for more requests.
       transaction.commit();
       await done;
+      packed?.onCommitted();
       this.#extent = { ...extent, firstIndex: this.#runs[0]?.first ?? extent.snapshotIndex + 1 };
       if (batch.snapshot !== null)
         this.#chunks.known.replaced(
@@ -309,11 +322,14 @@ class IndexedDbStorage implements Storage {
     chunk: Uint8Array<ArrayBuffer>,
     digest: string,
   ): Promise<number> {
-    if (this.db.version < DATABASE_VERSION) {
-      this.db.close();
-      this.db = await this.upgrade();
-    }
+    await this.#upgradeTo(DATABASE_VERSION);
     return this.#chunks.stage(this.#chunkDatabase, index, offset, chunk, digest);
+  }
+
+  async #upgradeTo(version: number): Promise<void> {
+    if (this.db.version >= version) return;
+    this.db.close();
+    this.db = await this.upgrade(version);
   }
 
   get #chunkDatabase(): ChunkDatabase {
@@ -344,7 +360,7 @@ class IndexedDbStorage implements Storage {
    */
   #put(
     transaction: IDBTransaction,
-    { hardState, snapshot, entries, registers, replica }: WriteBatch,
+    { hardState, snapshot, entries, replica }: WriteBatch,
     state: HardState | null,
   ): void {
     const put = <S extends StoreName>(
@@ -372,7 +388,6 @@ class IndexedDbStorage implements Storage {
       const chunks = this.#chunksOf(snapshot);
       put('snapshot', data === null ? { metadata, pieces: chunks } : { metadata, data }, 'snapshot');
     }
-    for (const register of registers ?? []) put('registers', encodeRegister(register), register.key);
     if (replica !== undefined && replica !== null) put('replica', replica, 'replica');
     if (state !== null) put('state', state, 'hardState');
   }

@@ -6,7 +6,9 @@ import { anotherMembers, databaseError, deleted, newerVersion, olderVersion, tak
 import type { ChunkedSnapshot } from './chunks.ts';
 import { StorageError, type StoreIdentity } from '../storage.ts';
 import type { StoredSnapshot } from '../stored.ts';
+import type { PackId } from './packs.ts';
 import type { RunRecord } from './records.ts';
+import type { RegistersRecord } from './registers.ts';
 import { repeatedRead } from './repeated-read.ts';
 
 /** The database of a member: its layout, its versions, and how it is opened. */
@@ -16,14 +18,18 @@ import { repeatedRead } from './repeated-read.ts';
  * and 4 lack only the store `pieces`.
  */
 export const DATABASE_VERSION = 5;
+/**
+ * The version from which registers are stored in packs. Only the lab stores any, so a database gets this version with
+ * its first register, and 2.0.0 can still open a room's.
+ */
+export const PACKS_VERSION = 6;
 const OLDEST_VERSION = 3;
 
 export interface NodeSchema extends DBSchema {
   identity: { key: 'identity'; value: StoreIdentity & { readonly createdAt: number } };
   state: { key: 'hardState'; value: HardState };
   replica: { key: 'replica'; value: ReplicaState };
-  /** The encoded registers, by key. */
-  registers: { key: string; value: Uint8Array };
+  registers: { key: PackId; value: RegistersRecord };
   snapshot: { key: 'snapshot'; value: StoredSnapshot | ChunkedSnapshot };
   /** The chunks of large snapshots. Exists from version 5 on. */
   pieces: { key: number; value: Uint8Array };
@@ -32,8 +38,8 @@ export interface NodeSchema extends DBSchema {
 }
 
 export type NodeDatabase = IDBPDatabase<NodeSchema>;
-/** Reopens the database at `DATABASE_VERSION`. */
-export type Upgrade = () => Promise<NodeDatabase>;
+/** Reopens the database at a later version. */
+export type Upgrade = (version: number) => Promise<NodeDatabase>;
 
 export const NAME_PREFIX = 'tabraft';
 
@@ -62,7 +68,7 @@ export async function openDatabase(
             transaction.abort();
             return;
           }
-          db.createObjectStore('pieces');
+          if (oldVersion < DATABASE_VERSION) db.createObjectStore('pieces');
           if (oldVersion > 0) return;
           for (const name of ['state', 'snapshot', 'log', 'replica', 'registers'] as const)
             db.createObjectStore(name);
@@ -80,7 +86,7 @@ export async function openDatabase(
   };
   const db = await open(mustExist ? undefined : DATABASE_VERSION, mustExist);
   try {
-    if (db.version > DATABASE_VERSION) throw newerVersion();
+    if (db.version > PACKS_VERSION) throw newerVersion();
     if (db.version < OLDEST_VERSION) throw olderVersion();
     await checkIdentity(db, identity);
   } catch (error) {
@@ -88,7 +94,7 @@ export async function openDatabase(
     throw databaseError(error);
   }
   // An upgrade never recreates the database, which could be deleted unnoticed while it is closed.
-  return [db, () => open(DATABASE_VERSION, true)];
+  return [db, (version) => open(version, true)];
 }
 
 /** Rejects an upgrade that another tab blocks, instead of waiting for that tab. */

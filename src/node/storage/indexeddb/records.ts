@@ -33,7 +33,8 @@ const SHAPES = {
   snapshot: ({ metadata, data, pieces }: Fields) =>
     isBytes(metadata) && (isBytes(data) || Array.isArray(pieces)),
   replica: ({ ready, sealed }: Fields) => [ready, sealed].every(Number.isSafeInteger),
-  registers: isBytes,
+  registers: (record: Fields) =>
+    isBytes(record) || (isBytes(record['bytes']) && record['checksum'] === crc32(record['bytes'])),
 };
 
 /**
