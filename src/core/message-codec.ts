@@ -91,7 +91,7 @@ type MessageOf<T extends MessageType> = Extract<Message, { type: T }>;
 interface Form {
   readonly tag: number;
   readonly type: MessageType;
-  readonly fields: readonly (readonly [string, Field<unknown>])[];
+  readonly fields: readonly { readonly name: string; readonly codec: Field<unknown> }[];
   fits(message: Message): boolean;
 }
 
@@ -101,7 +101,12 @@ function form<T extends MessageType>(
   fields: Fields<Omit<MessageOf<T>, 'type' | keyof Ends>>,
   fits: (message: MessageOf<T>) => boolean = () => true,
 ): Form {
-  return { tag, type, fields: Object.entries(fields), fits };
+  return {
+    tag,
+    type,
+    fields: Object.entries<Field<unknown>>(fields).map(([name, codec]) => ({ name, codec })),
+    fits,
+  };
 }
 
 const term = integer;
@@ -177,15 +182,21 @@ const FORMS = [
   form(33, 'ping', resting, ({ rest }) => rest !== undefined),
   form(34, 'pong', resting, ({ rest }) => rest !== undefined),
 ];
-const BY_TAG = new Map(FORMS.map((each) => [each.tag, each]));
+const BY_TAG = new Map<number, Form>();
+const BY_TYPE = new Map<MessageType, readonly Form[]>();
+
+function register(each: Form): void {
+  if (BY_TAG.has(each.tag)) return;
+  BY_TAG.set(each.tag, each);
+  BY_TYPE.set(each.type, [...(BY_TYPE.get(each.type) ?? []), each]);
+}
+FORMS.forEach(register);
 
 /** Adds the form of the messages of a user's algorithm. Only the lab calls this, so rooms neither bundle nor accept it. */
 export function enableCustomMessages(): void {
   const short = text(64);
   const body = text(MAX_CUSTOM_BYTES);
-  const custom = form(35, 'custom', { instance: short, name: short, call: integer, isResponse: bool, body });
-  if (!BY_TAG.has(custom.tag)) FORMS.push(custom);
-  BY_TAG.set(custom.tag, custom);
+  register(form(35, 'custom', { instance: short, name: short, call: integer, isResponse: bool, body }));
 }
 
 /**
@@ -208,14 +219,13 @@ export function encodeMessage(message: Message): Uint8Array<ArrayBuffer> {
 /** Writes a message. `omitsEnds` leaves out the sender and receiver, if the link already identifies them. */
 export function writeMessage(writer: Writer, message: Message, omitsEnds = false): void {
   const { tag, fields } =
-    FORMS.findLast((each) => each.type === message.type && each.fits(message)) ??
-    broken('each message has a form');
+    BY_TYPE.get(message.type)?.findLast((each) => each.fits(message)) ?? broken('each message has a form');
   writer.byte(tag);
   if (!omitsEnds) {
     writeMemberId(writer, message.from);
     writeMemberId(writer, message.to);
   }
-  for (const [name, each] of fields) each.write(writer, Reflect.get(message, name));
+  for (const { name, codec } of fields) codec.write(writer, Reflect.get(message, name));
 }
 
 /** Throws `DecodeError` for bytes that `encodeMessage` cannot have written. */
@@ -237,7 +247,7 @@ export function readNextMessage(reader: Reader, ends: Ends | null = null): Messa
   if (found === undefined) throw new DecodeError(`${tag} is not a type of message`);
   const { from, to } = ends ?? { from: readMemberId(reader), to: readMemberId(reader) };
   const values: Record<string, unknown> = { type: found.type, from, to };
-  for (const [name, each] of found.fields) values[name] = each.read(reader);
+  for (const { name, codec } of found.fields) values[name] = codec.read(reader);
   const message = values as unknown as Message;
   const problem = whyOutOfRange(message) ?? whyInconsistent(message);
   if (problem !== null) throw new DecodeError(problem);

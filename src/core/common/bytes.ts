@@ -175,14 +175,16 @@ export class Writer {
     // Reserve space before saving the position, because reallocating the buffer can change `#end`.
     this.#reserve(MAX_INTEGER_BYTES + length);
     const start = this.#end;
-    this.integer(length);
+    this.#putInteger(length);
+    const buffer = this.#buffer;
+    const end = this.#end;
     for (let at = 0; at < length; at += 1) {
       const code = value.charCodeAt(at);
       if (code >= 0x80) {
         this.#end = start;
         return false;
       }
-      this.#buffer[this.#end + at] = code;
+      buffer[end + at] = code;
     }
     this.#end += length;
     return true;

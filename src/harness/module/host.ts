@@ -63,6 +63,7 @@ export class CustomHost {
   #current: { readonly key: string; readonly instance: Instance } | null = null;
   #configuration: Configuration | null = null;
   #names = new Map<MemberId, string>();
+  #ids = new Map<string, MemberId>();
   /** The members that have been reported to run another text of the module. */
   readonly #outdated = new Set<MemberId>();
   #isPaused = false;
@@ -86,6 +87,7 @@ export class CustomHost {
     if (configuration === this.#configuration || this.#isClosed) return;
     this.#configuration = configuration;
     this.#names = new Map(allMembers(configuration).map(({ id, name }) => [id, name]));
+    this.#ids = new Map(Array.from(this.#names, ([id, name]) => [name, id]));
     const voters = [...(electorates(configuration)[0] ?? [])].sort();
     const digest = voters.reduce((seed, id) => mixSeed(seed, id), 1).toString(36);
     const key = `${partsOf(this.deps.path).hash}-${digest}`;
@@ -98,7 +100,6 @@ export class CustomHost {
 
   #start(key: string, id: string, voters: readonly MemberId[]): Instance {
     const { deps } = this;
-    const idOf = (name: string): MemberId | undefined => [...this.#names].find((one) => one[1] === name)?.[0];
     this.errors.newest = null;
     const instance = new Instance({
       clock: deps.clock,
@@ -110,9 +111,9 @@ export class CustomHost {
       load: () => deps.load(),
       openDisk: () => deps.openDisk(key),
       isDiskShort: () => deps.isDiskShort(),
-      isMember: (name) => idOf(name) !== undefined,
+      isMember: (name) => this.#ids.has(name),
       send: (name, letter) => {
-        const to = idOf(name);
+        const to = this.#ids.get(name);
         if (to !== undefined)
           deps.send({ type: 'custom', from: deps.memberId, to, instance: key, ...letter });
       },
@@ -126,10 +127,12 @@ export class CustomHost {
   receive(message: CustomMessage): void {
     const from = this.#names.get(message.from);
     if (from === undefined) return;
-    const { hash, file } = partsOf(this.deps.path);
     if (message.instance === this.#current?.key) {
       this.#current.instance.receive(from, message);
-    } else if (!message.instance.startsWith(hash) && !this.#outdated.has(message.from)) {
+      return;
+    }
+    const { hash, file } = partsOf(this.deps.path);
+    if (!message.instance.startsWith(hash) && !this.#outdated.has(message.from)) {
       this.#outdated.add(message.from);
       this.deps.onWarning(`${from} runs another version of ${file}, so it is ignored. Reload all tabs.`);
     }

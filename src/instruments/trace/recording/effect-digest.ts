@@ -1,5 +1,6 @@
 import type { RegisterEffect } from '../../../core/abd/interface.ts';
-import { encodeMessage } from '../../../core/message-codec.ts';
+import { lendEncoded } from '../../../core/common/bytes.ts';
+import { writeMessage } from '../../../core/message-codec.ts';
 import type { Effect } from '../../../core/raft/interface.ts';
 import type { LogEntry, HeldSnapshot } from '../../../core/raft/log-entry.ts';
 import type { Message } from '../../../core/message.ts';
@@ -90,7 +91,10 @@ function addReply(hash: TraceHash, { request, result }: Extract<AnyEffect, { typ
 
 function addMessage(hash: TraceHash, message: Message): void {
   if (message.type !== 'appendRequest') {
-    hash.bytes(encodeMessage(message));
+    lendEncoded(
+      (writer) => writeMessage(writer, message),
+      (bytes) => hash.bytes(bytes),
+    );
     return;
   }
   const { from, to, term, prevIndex, prevTerm, commitIndex, entries } = message;
