@@ -4,7 +4,6 @@ import type { NodeApi, NodeStatus, Role } from '../../node/contract/contract.ts'
 import type { Consistency, Failure, SessionResult, WriteResult } from '../../shared/base/results.ts';
 import type { CustomStatus, LogEntryView, PingResult, RegisterStatus } from '../../harness/cluster/api.ts';
 import type { CustomDetail } from '../../harness/module/host.ts';
-import type { InvokeResult } from '../../harness/workloads/workload.ts';
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
 import type { TraceChunk } from '../../instruments/trace/log/store.ts';
 import type { ScriptRun } from '../../shared/base/script-keys.ts';
@@ -257,7 +256,6 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
   change(kind: 'promote' | 'remove' | 'transfer', name: string, timeoutMs: number): Promise<WriteResult>;
   ping(name: string, timeoutMs: number): Promise<PingResult>;
 
-  customInvoke(f: string, args: readonly unknown[], timeoutMs: number): Promise<InvokeResult>;
   customStatus(timeoutMs: number): Promise<CustomStatus | Failure>;
   stallDisk(ms: number): { outcome: 'ok' };
   /** Returns unless the worker hangs. */

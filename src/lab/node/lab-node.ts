@@ -34,6 +34,7 @@ import type {
   StatesPage,
 } from './contract.ts';
 import type { LogEntryView, PingResult, RegisterStatus } from '../../harness/cluster/api.ts';
+import type { Invoke } from '../../node/operations/node-operations.ts';
 import type { CustomHost } from '../../harness/module/host.ts';
 import { createHost } from './custom/loader.ts';
 import { detailOf, registersOf } from './detail.ts';
@@ -84,7 +85,7 @@ export class LabNode implements HostedReplica<LabStatus> {
   }
 
   get custom(): CustomHost {
-    return this.plug.custom ?? broken('the page calls only a configured algorithm');
+    return moduleOf(this.plug);
   }
 
   get urgentStatusKey(): string {
@@ -317,6 +318,11 @@ class Plug extends InstrumentPlug {
     });
   }
 
+  readonly invoke: Invoke = async ({ f, args }, timeoutMs) => {
+    const result = await moduleOf(this).invoke(f, JSON.parse(args) as unknown[], timeoutMs);
+    return result.outcome === 'ok' ? { outcome: 'ok', value: JSON.stringify(result.result) } : result;
+  };
+
   reviewVoters(): void {
     if (this.#raft !== null) this.custom?.setConfiguration(configurationInForce(this.#raft).configuration);
   }
@@ -392,4 +398,8 @@ function registerOptions(id: MemberId, { timing, limits }: PageConfig): Register
     maxStateBytes: MAX_STATE_BYTES,
     maxTransferBytes: limits.appendBytes,
   };
+}
+
+function moduleOf({ custom }: Plug): CustomHost {
+  return custom ?? broken('the page calls only a configured algorithm');
 }

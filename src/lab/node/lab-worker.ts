@@ -143,7 +143,6 @@ export function createLabWorker(platform: WorkerPlatform): LabNodeApi {
     capturedStates: (capture, from) => host.node.capturedStates(capture, from),
     change: (what, name, timeoutMs) => host.node.change(what, name, timeoutMs),
     ping: (name, timeoutMs) => host.node.ping(name, timeoutMs),
-    customInvoke: (...call) => host.node.custom.invoke(...call),
     customStatus: (timeoutMs) => host.node.custom.status(timeoutMs),
     stallDisk: (ms) => {
       host.node.custom.stallDisk(ms);

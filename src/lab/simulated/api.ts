@@ -78,8 +78,6 @@ function operationDeps(parts: SimulatedParts, name: string): OperationDeps {
       const found = player.run instanceof SteeredRun ? findNode(player.run.world, name) : undefined;
       return Promise.resolve(found === undefined ? [] : entriesIn(found.raft, found.values, from, to));
     },
-    customInvoke: (f: string, args: readonly unknown[], timeoutMs: number) =>
-      player.act(['invoke', name, f, JSON.parse(JSON.stringify(args)) as unknown[], timeoutMs]),
     customStatus: () => {
       const { memberId } = parts.observer().status(name);
       const custom = parts
@@ -132,6 +130,12 @@ async function callAt(
   if (call.method === 'readRegister') return player.act(['read-register', name, call.key, timeoutMs]);
   if (call.method === 'writeRegister')
     return player.act(['write-register', name, call.key, call.value, timeoutMs]);
+  if (call.method === 'invoke') {
+    const result = await player.act(['invoke', name, call.f, JSON.parse(call.args) as unknown[], timeoutMs]);
+    return result !== null && 'result' in result
+      ? { outcome: 'ok', value: JSON.stringify(result.result) }
+      : result;
+  }
   if (call.method !== 'items' || 'limit' in call.of) return reject();
   const keys = [...call.of];
   return player.act(

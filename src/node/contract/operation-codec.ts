@@ -19,6 +19,7 @@ const METHODS = [
   'items',
   'capture',
   'retire',
+  'invoke',
 ] as const;
 const RESPONSES = ['written', 'queues', 'value', 'failed', 'unknown', 'bug', 'items'] as const;
 const ANY_LENGTH = Number.MAX_SAFE_INTEGER;
@@ -62,6 +63,10 @@ export function writeCall(
     case 'writeRegister':
       writer.text(call.key);
       writer.textOrNull(call.value);
+      return;
+    case 'invoke':
+      writer.text(call.f);
+      writer.text(call.args);
   }
 }
 
@@ -93,6 +98,8 @@ export function readCall(reader: Reader): OperationCall {
       return { method, key: reader.text(ANY_LENGTH) };
     case 'writeRegister':
       return { method, key: reader.text(ANY_LENGTH), value: reader.textOrNull(ANY_LENGTH) };
+    case 'invoke':
+      return { method, f: reader.text(ANY_LENGTH), args: reader.text(ANY_LENGTH) };
     default:
       throw new Error('The page called a method that this node does not know.');
   }

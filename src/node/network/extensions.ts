@@ -8,6 +8,7 @@ import type { LinkStamps } from '../transport/stamps.ts';
 import type { SeenWrite } from '../contract/contract.ts';
 import type { NewerData } from '../operations/local-reads.ts';
 import type { StoredState } from '../storage/storage.ts';
+import type { Invoke } from '../operations/node-operations.ts';
 import type { Follow } from '../operations/page-write.ts';
 import type { CreateMachine, NodeHooks, NodeParts, Replica } from '../replica/replica.ts';
 import type { LinkGuard, LinkTable } from './links.ts';
@@ -31,6 +32,7 @@ export interface Instrumentation<S> extends Pick<NodeParts, 'registers' | 'rules
    */
   observe(raft: Raft, deliver: (message: Message, stamp: S | null) => boolean): NodeHooks;
   readonly follow: Follow | null;
+  readonly invoke?: Invoke;
   /** Receives every message that the node sends, and is responsible for its delivery. */
   send(message: Message): void;
   onReceived(message: Message, stamp: S | null): void;

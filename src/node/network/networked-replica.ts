@@ -144,6 +144,7 @@ export class NetworkedReplica<S = never> {
       ...this.core,
       clock,
       follow: instruments?.follow ?? null,
+      invoke: instruments?.invoke,
       localReads,
     });
     this.subscriptions = new Subscriptions(

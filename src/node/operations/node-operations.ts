@@ -19,10 +19,14 @@ import type { Replica } from '../replica/replica.ts';
 import type { Clock } from '../../shared/base/clock.ts';
 import { encodeTransaction } from '../../core/kv/instruction.ts';
 
+/** Runs a call in the lab's module. It never rejects. */
+export type Invoke = (call: CallOf<'invoke'>, timeoutMs: number) => Promise<OperationResultOf<'invoke'>>;
+
 export interface NodeOperationDeps extends Replica {
   readonly clock: Clock;
   /** Traces each operation from its start to its response. Null: this node keeps no trace. */
   readonly follow: Follow | null;
+  readonly invoke?: Invoke | undefined;
   /** While this replica is behind, local reads use the fallback, or else go through the leader. */
   readonly localReads?: Pick<LocalReads, 'isBehind' | 'fallback'>;
 }
@@ -40,6 +44,7 @@ const RETIRED = {
   reason: 'A new member replaces this one.',
 } as const;
 const NO_REGISTERS: Failure = { outcome: 'failed', code: 'invalid', reason: 'This node has no registers.' };
+const NO_MODULE: Failure = { outcome: 'failed', code: 'invalid', reason: 'This node runs no module.' };
 
 type Done<R> = (result: R) => void;
 
@@ -139,6 +144,12 @@ export class NodeOperations implements OperationHandlers {
         leftMsOf(timeout, this.deps.clock.now()),
         onResult,
       );
+  }
+
+  invoke(done: Done<OperationResultOf<'invoke'>>, call: CallOf<'invoke'>, timeout: Timeout): void {
+    const { invoke, clock } = this.deps;
+    if (invoke === undefined) done(NO_MODULE);
+    else void invoke(call, leftMsOf(timeout, clock.now())).then(done);
   }
 
   #isLocal(consistency: Consistency): boolean {

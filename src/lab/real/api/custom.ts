@@ -1,7 +1,7 @@
 import type { Remote } from 'comlink';
 import { checkKey, checkValue } from '../../../shared/base/text-checks.ts';
 import type { PageConfig } from '../../../shared/config/schema.ts';
-import { SILENT, timeoutOf } from '../../../tab/index.ts';
+import { SILENT, timeoutOf, type DataCalls } from '../../../tab/index.ts';
 import type { Failure, LabInstruction, Tabraft } from '../../model/api.ts';
 import { messageOf } from '../../../core/common/error-text.ts';
 import { toJson } from '../../../harness/module/json.ts';
@@ -19,6 +19,12 @@ export type WithNode = <T>(
   call: (node: RemoteNode) => Promise<T | Failure>,
 ) => Promise<T | Failure>;
 
+export interface CustomDeps {
+  readonly config: PageConfig;
+  readonly calls: Pick<DataCalls, 'call'>;
+  readonly record: RecordCall;
+}
+
 const MAX_STALL_MS = 3_600_000;
 
 type KeyArguments = readonly [key: string, first: string | null, second: string | null];
@@ -31,21 +37,18 @@ const KEY_CALLS = new Map<string, (...args: KeyArguments) => Call>([
 ]);
 
 /** Implements `tabraft.custom`, which calls the module that the server was given with `--algorithm`. */
-export function createCustom(
-  { algorithm, limits, timing }: PageConfig,
-  withNode: WithNode,
-  record: RecordCall,
-): Tabraft['custom'] {
+export function createCustom({ config, calls, record }: CustomDeps, withNode: WithNode): Tabraft['custom'] {
+  const { algorithm, limits, timing } = config;
+
   async function ask<T>(
     options: { timeoutMs?: number } | undefined,
     problem: string | null,
-    call: (node: RemoteNode, timeoutMs: number) => Promise<T | Failure>,
-    around = (run: () => Promise<T | Failure>): Promise<T | Failure> => run(),
+    call: (timeoutMs: number) => Promise<T | Failure>,
   ): Promise<T | Failure> {
     const timeoutMs = timeoutOf(options, timing.requestTimeoutMs, (text) => new TypeError(text));
     if (algorithm === undefined || problem !== null)
       return { outcome: 'failed', code: 'invalid', reason: problem ?? NO_MODULE };
-    const result = await around(() => withNode<T>(timeoutMs, (node) => call(node, timeoutMs)));
+    const result = await call(timeoutMs);
     return result === SILENT ? { ...SILENT, reason: aboutHang(algorithm) } : result;
   }
 
@@ -57,15 +60,18 @@ export function createCustom(
     if (typeof f !== 'string' || !Array.isArray(given))
       throw new TypeError('expected a method’s name and an array of its arguments');
     const args: readonly unknown[] = given.slice();
-    const call = (node: RemoteNode, ms: number): Promise<InvokeResult> => node.customInvoke(f, args, ms);
+    const call = async (ms: number): Promise<InvokeResult> => {
+      const result = await calls.call({ method: 'invoke', f, args: JSON.stringify(args) }, ms);
+      return result.outcome === 'ok' ? { outcome: 'ok', result: JSON.parse(result.value) } : result;
+    };
     const callOf = KEY_CALLS.get(f);
     if (callOf?.length !== args.length) return ask(options, whyNoJson(f, args), call);
     const problem = args
       .map((arg, at) => (at === 0 ? checkKey(arg, limits.keyBytes) : checkValue(arg, limits.valueBytes)))
       .find((one) => one !== null);
-    return ask<InvokeResult>(options, problem ?? null, call, async (run) => {
+    return ask<InvokeResult>(options, problem ?? null, async (ms) => {
       let result: InvokeResult = SILENT;
-      await record(callOf(...(args as KeyArguments)), async () => toKeyResult(f, (result = await run())));
+      await record(callOf(...(args as KeyArguments)), async () => toKeyResult(f, (result = await call(ms))));
       return result;
     });
   }
@@ -73,11 +79,11 @@ export function createCustom(
   return {
     invoke,
     ...keyCalls(invoke),
-    status: (options) => ask(options, null, (node, ms) => node.customStatus(ms)),
+    status: (options) => ask(options, null, (ms) => withNode(ms, (node) => node.customStatus(ms))),
     stallDisk(ms) {
       const isValid = typeof ms === 'number' && ms >= 0 && ms <= MAX_STALL_MS;
       const problem = isValid ? null : `ms: expected a number from 0 to ${MAX_STALL_MS}`;
-      return ask(undefined, problem, (node) => node.stallDisk(ms));
+      return ask(undefined, problem, (timeoutMs) => withNode(timeoutMs, (node) => node.stallDisk(ms)));
     },
   };
 }

@@ -123,7 +123,7 @@ export function createOperations(
   return {
     raft: createRaft(deps, withNode),
     abd: createAbd(deps),
-    custom: createCustom(deps.config, withNode, deps.record),
+    custom: createCustom(deps, withNode),
     faults: createFaults(deps),
     ping: (name) => pingMember({ ping, between: (member) => deps.between(member), pingFrom }, name),
   };
