@@ -1,4 +1,5 @@
 import { openDB } from 'idb';
+import type { Register } from '../../src/core/abd/register.ts';
 import { concatenate } from '../../src/core/common/bytes.ts';
 import type { MemberId } from '../../src/core/common/ids.ts';
 import { crc32 } from '../../src/core/raft/checksum.ts';
@@ -471,11 +472,11 @@ describe('IndexedDB storage', () => {
     await restoreDatabase(firstDatabase);
     const reopen = () => openIndexedDbStorage(identity, unexpected, true);
     const old = await reopen();
-    const [first] = (await old.loadRegisters()).registers;
+    const [first] = (await old.loadRegisters()).registers as [Register];
     await old.close();
     const written = [
-      { ...first!, key: 'new' },
-      { ...first!, value: 'replaced' },
+      { ...first, key: 'new' },
+      { ...first, value: 'replaced' },
     ];
     for (const register of written) {
       const storage = await reopen();
@@ -502,7 +503,7 @@ describe('IndexedDB storage', () => {
     await storage.write(batch({ registers: ['a', 'b'].map((key) => ({ key, tag, value: 'v' })) }));
     await storage.close();
     const db = await openDB(databaseName(identity));
-    const held = [1, 16, ...Array(16).fill(87), 2, 1, 1, 118];
+    const held = [1, 16, ...Array<number>(16).fill(87), 2, 1, 1, 118];
     const bytes = Uint8Array.of(2, 1, 97, ...held, 1, 98, ...held);
     expect(await db.getAll('registers')).toEqual([{ bytes, checksum: crc32(bytes) }]);
     await db.put('registers', { bytes: bytes.with(-1, 119), checksum: crc32(bytes) }, 1);

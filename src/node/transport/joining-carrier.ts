@@ -87,10 +87,9 @@ export class JoiningCarrier implements Carrier {
 
   #receive(frame: Uint8Array): void {
     const pieces = isJoined(frame) ? piecesOf(frame) : null;
+    this.#isJoining ||= pieces !== null;
     // The link rejects a malformed frame.
-    if (pieces === null) return this.onFrame(frame);
-    this.#isJoining = true;
-    for (const piece of pieces) this.onFrame(piece);
+    for (const piece of pieces ?? [frame]) this.onFrame(piece);
   }
 }
 

@@ -2,9 +2,9 @@
 export type PackId = number | string;
 
 export interface RowShape<Row> {
-  keyOf(row: Row): string;
+  readonly keyOf: (row: Row) => string;
   /** The approximate number of bytes. */
-  sizeOf(row: Row): number;
+  readonly sizeOf: (row: Row) => number;
 }
 
 /** The requests of one transaction. */
@@ -12,7 +12,7 @@ export interface PackWrite<Row> {
   readonly puts: ReadonlyMap<number, readonly Row[]>;
   readonly deletes: readonly PackId[];
   /** Call it if the transaction commits, before planning the next. */
-  onCommitted(): void;
+  readonly onCommitted: () => void;
 }
 
 interface Pack {
@@ -41,7 +41,11 @@ export class Packs<Row> {
     stored: readonly (readonly [PackId, readonly Row[]])[],
   ) {
     for (const [id, rows] of stored) if (typeof id === 'string') this.#add(id, rows);
-    for (const [id, rows] of stored) if (typeof id === 'number') this.#add((this.#lastId = id), rows);
+    for (const [id, rows] of stored) {
+      if (typeof id === 'string') continue;
+      this.#add(id, rows);
+      this.#lastId = id;
+    }
   }
 
   get rows(): Row[] {
@@ -79,7 +83,9 @@ export class Packs<Row> {
     for (const row of rows) {
       const rowSize = this.shape.sizeOf(row);
       if (size + rowSize > MAX_PACK_SIZE) {
-        packs.set((this.#lastId += 1), (pack = []));
+        this.#lastId += 1;
+        pack = [];
+        packs.set(this.#lastId, pack);
         size = 0;
       }
       pack.push(row);

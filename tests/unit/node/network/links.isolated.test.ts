@@ -118,7 +118,7 @@ describe('a link between two workers', () => {
     for (let nonce = 0; nonce < 50; nonce += 1) b.table.send(ping(nonce), null);
     await until(() => a.heard.length === 52);
     expect(a.heard.slice(2)).toEqual(Array(50).fill('ping of B'));
-    const isHello = ({ frame }: { frame: Uint8Array }): boolean => frame[1] === 0;
+    const isHello = (message: unknown): boolean => (message as { frame: Uint8Array }).frame[1] === 0;
     expect(posted.mock.calls.filter(([message]) => !isHello(message))).toHaveLength(frames);
   });
 

@@ -17,7 +17,7 @@ function open(store: Map<PackId, readonly Row[]>): Packs<Row> {
 
 describe('rows in packs', () => {
   const rows = fc.uniqueArray(
-    fc.tuple(fc.constantFrom(...'abcdefghijkl'), fc.constantFrom(1, 9, 9000, 40_000)),
+    fc.tuple(fc.constantFrom(...'abcdefghijkl'.split('')), fc.constantFrom(1, 9, 9000, 40_000)),
     {
       selector: ([key]) => key,
     },

@@ -83,7 +83,9 @@ describe('a carrier that joins frames', () => {
     const { wire, received } = createEnd();
     wire.onFrame(Uint8Array.from(bytes));
     expect(received).toHaveLength(1);
-    expect(() => new Assembler().receive(received[0]!)).toThrow('a joined frame is malformed');
+    expect(() => new Assembler().receive(received[0] ?? new Uint8Array())).toThrow(
+      'a joined frame is malformed',
+    );
   });
 
   it('delivers exactly the frames that it has accepted, in order', () => {
@@ -92,7 +94,8 @@ describe('a carrier that joins frames', () => {
     const steps = fc.array(fc.oneof(sizes, sizes, fc.constantFrom('task', 'full', 'free')));
     fc.assert(
       fc.property(steps, (list) => {
-        const [a, b] = [createEnd(), createEnd()];
+        const a = createEnd();
+        const b = createEnd();
         const nameOf = (frame: Uint8Array): string => `${frame.length} of ${frame.at(-1)}`;
         const accepted: string[] = [];
         for (const step of [...list, 'free', 'task', [1, 1]] as const) {
