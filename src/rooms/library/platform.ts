@@ -22,6 +22,7 @@ export type { WebCrypto } from '../../tab/net/web.ts';
 
 // Building blocks for implementing a platform
 export { watchWorker } from '../../tab/browser/node-worker.ts';
+export { wrapWorker } from '../../tab/supervisor/wrap-worker.ts';
 export { withOthersAway, withoutRedirect } from '../../tab/supervisor/platform.ts';
 export { guestNetworkOf } from './guests/network/guest-network.ts';
 export type { GuestKeys, GuestNetwork, GuestSide, MemberSearch, Wire } from './guests/network/network.ts';

@@ -399,7 +399,7 @@ export class SimTab {
     // Unlike in a browser, an ended page's promise callbacks still run, so terminate any worker that they start.
     if (!page.isAlive) terminate();
     return {
-      worker: weakly(new WeakRef(endpoint)),
+      worker: endpoint,
       failure: new Promise((resolve) => (onFailure = resolve)),
     };
   }
@@ -425,17 +425,4 @@ export class SimTab {
       },
     };
   }
-}
-
-/**
- * Wraps a port in a weak reference to avoid a memory leak. comlink holds an endpoint until its proxy is garbage
- * collected, and the port refers back to that proxy, so a finished run would never be freed.
- */
-function weakly(port: WeakRef<NodeWorker['worker']>): NodeWorker['worker'] {
-  return {
-    postMessage: (...given) => port.deref()?.postMessage(...given),
-    addEventListener: (...given) => port.deref()?.addEventListener(...given),
-    removeEventListener: () => undefined,
-    terminate: () => port.deref()?.terminate(),
-  };
 }

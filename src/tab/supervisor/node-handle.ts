@@ -1,4 +1,4 @@
-import { transfer, wrap, type Remote } from 'comlink';
+import { transfer, type Remote } from 'comlink';
 import { afterTimeout, type Timeout } from '../../shared/base/deadline.ts';
 import { STORAGE_KEYS, type TabKey } from '../../shared/base/storage-keys.ts';
 import { type NodeConfig, NODE_DEFAULTS } from '../../shared/config/node-config.ts';
@@ -22,6 +22,7 @@ import { adviceOfError, adviceOfStop, RELOAD, type StopAdvice } from './stop-adv
 import type { NodeWorker, PageMesh, Platform } from './platform.ts';
 import { NodeGone, nullIfGone, OperationCalls } from './operation-calls.ts';
 import type { LinkFeatures } from './worker-links.ts';
+import { wrapWorker } from './wrap-worker.ts';
 
 /** The options that the supervisor gives to each run of a node. */
 export interface RunOptions {
@@ -163,7 +164,7 @@ export class NodeHandle<
     });
     const operations = platform.createChannel();
     this.operations = new OperationCalls(operations.port1, platform.clock);
-    this.#api = this.operations.guard(wrap<NodeApi<S, C>>(worker));
+    this.#api = this.operations.guard(wrapWorker<NodeApi<S, C>>(worker));
     const reports = platform.createChannel();
     this.#reports = reports.port1;
     reports.port1.onmessage = ({ data }: MessageEvent<NodeReport<S>>) => this.#onReport(data);

@@ -1,5 +1,4 @@
-import { wrap } from 'comlink';
-import { TEST_HOOK, watchWorker, type NodeWorker, type TestHook } from '../../library/platform.ts';
+import { TEST_HOOK, watchWorker, wrapWorker, type NodeWorker, type TestHook } from '../../library/platform.ts';
 import type { AgentCalls, NodeControl, Uplink } from '../contract/contract.ts';
 import { PageAgent } from '../page/agent.ts';
 import {
@@ -39,7 +38,7 @@ sockets.install();
 
 function startWorker(): NodeWorker {
   const worker = new Worker(new URL(WORKER_PATH, location.origin), { type: 'module', name: 'tabraft' });
-  const { test } = wrap<WorkerCalls>(worker) as unknown as WorkerCalls;
+  const { test } = wrapWorker<WorkerCalls>(worker) as unknown as WorkerCalls;
   const terminate = worker.terminate.bind(worker);
   /** Resolves when the worker is terminated, so that calls to it do not wait forever. */
   const ended = new Promise<void>((resolve) => {
