@@ -49,4 +49,6 @@ export interface OperationRecord {
   lead?: { leader: string | null; term: number };
   /** Explains an `unknown` outcome. Absent until the user asks for it. */
   story?: TraceStory;
+  /** True while the page reads the traces for `story`. */
+  isExplaining?: boolean;
 }

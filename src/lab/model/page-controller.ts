@@ -1,3 +1,5 @@
+import type { TraceEvent } from '../../instruments/trace/events/event.ts';
+import type { Subject } from '../../instruments/trace/story/telling.ts';
 import type { StatesExcerpt } from '../node/contract.ts';
 import type { Tabraft } from './api.ts';
 import type { Classroom } from './classroom.ts';
@@ -17,6 +19,11 @@ export interface PageController {
    * its value. `isOfModule` reads the storage of the user's module instead. Rejects if the node does not answer.
    */
   excerpt(filter: string, limit: number, valueLength: number, isOfModule?: boolean): Promise<StatesExcerpt>;
+  /**
+   * Reads the events of all nodes that an operation's story needs, in causal order and on this device's clock. Rejects
+   * at a deadline. Absent for simulated nodes, whose events are all in the view.
+   */
+  readonly storyEvents?: (subject: Subject) => Promise<readonly TraceEvent[]>;
   /** Connects this tab to another device without a signaling server. Rejects if the tab runs no node. */
   readonly pairing: OpenPairing;
   /** The link by which this page was opened, if it carries another device's code. */

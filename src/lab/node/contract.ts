@@ -5,7 +5,7 @@ import type { Consistency, Failure, SessionResult, WriteResult } from '../../sha
 import type { CustomStatus, LogEntryView, PingResult, RegisterStatus } from '../../harness/cluster/api.ts';
 import type { CustomDetail } from '../../harness/module/host.ts';
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
-import type { TraceChunk } from '../../instruments/trace/log/store.ts';
+import type { ChunkUse, TraceChunk } from '../../instruments/trace/log/store.ts';
 import type { ScriptRun } from '../../shared/base/script-keys.ts';
 
 export type { CustomDetail };
@@ -267,7 +267,7 @@ export interface LabNodeApi extends NodeApi<LabStatus, PageConfig> {
    */
   watchEvents(after: number, limit: number, known: KnownContent): WatchedByPages | null;
   /** Returns the stored chunks for one page of the events after `after`, or null if tracing is off. */
-  traceChunks(after: number, skipsIdle: boolean): StoredChunks | null;
+  traceChunks(after: number, use: ChunkUse): StoredChunks | null;
   /** The recorded inputs to the node's cores as JSON lines, for replay. Null if recording is off. */
   recording(): string | null;
 

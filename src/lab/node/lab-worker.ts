@@ -8,7 +8,7 @@ import { whyNoPrivateFiles } from '../../node/storage/private-files.ts';
 import { deleteStoredTrace, openOpfsTrace } from '../../instruments/trace/log/opfs-store.ts';
 import { countRun, deleteRunCount } from '../../instruments/trace/log/run-counter.ts';
 import { sample } from '../../instruments/trace/events/sample.ts';
-import { MemoryTrace, type TraceStore } from '../../instruments/trace/log/store.ts';
+import { MemoryTrace, type ChunkUse, type TraceStore } from '../../instruments/trace/log/store.ts';
 import { Tracer } from '../../instruments/trace/log/tracer.ts';
 import {
   liveRole,
@@ -69,11 +69,11 @@ class LabKind implements NodeKind<LabNode, LabStatus, PageConfig> {
     return { ...sample(events, limit), after: Math.max(after, covered), last, now: this.#tracer.now() };
   }
 
-  traceChunks(after: number, skipsIdle: boolean): StoredChunks | null {
+  traceChunks(after: number, use: ChunkUse): StoredChunks | null {
     if (this.#tracer === null) return null;
     const { log, seq: newest } = this.#tracer;
     log.flush();
-    return { chunks: log.chunks(after, skipsIdle), newest };
+    return { chunks: log.chunks(after, use), newest };
   }
 
   /** Returns null if tracing is off or the trace storage cannot be opened. The node runs either way. */
@@ -151,7 +151,7 @@ export function createLabWorker(platform: WorkerPlatform): LabNodeApi {
     answer: () => undefined,
     watchEvents,
     recording: () => host.node.recording(),
-    traceChunks: (from, skipsIdle) => kind.traceChunks(from, skipsIdle),
+    traceChunks: (from, use) => kind.traceChunks(from, use),
     pause: () => host.node.pause(),
     resume: () => host.node.resume(),
     campaign: () => host.node.campaign(),

@@ -18,7 +18,7 @@ import type { NodeNotice } from '../../node/contract/contract.ts';
 import type { Tabraft } from '../model/api.ts';
 import { BrowserJournal, type Journal } from './api/check/journal.ts';
 import { invoke } from './api/cluster-port.ts';
-import { createApi, createPort, type ApiDeps } from './api/create-api.ts';
+import { createApi, createPort, traceDepsOf, type ApiDeps } from './api/create-api.ts';
 import { pageTime } from '../model/page-time.ts';
 import { forgetInputs } from '../common/tab-memory.ts';
 import { LabCallLog, NoticeLog } from './logs.ts';
@@ -152,6 +152,9 @@ export class LabController implements PageController {
     if (this.#member === null) throw new Error(NO_NODE);
     return this.#member.excerpt(...query);
   }
+
+  readonly storyEvents: NonNullable<PageController['storyEvents']> = async (subject) =>
+    (await import('./api/story-trace.ts')).storyEvents(traceDepsOf(this.#apiDeps()), subject);
 
   async pairing(): Promise<Pairing> {
     if (this.#member === null) throw new Error(NO_NODE);

@@ -78,6 +78,7 @@ export const meanings = {
 } as const;
 
 export const why = 'Why?';
+export const explaining = 'Collecting traces…';
 export const askAgain = 'Check again';
 export const showInTimeline = 'Show in timeline';
 export const latest = 'Latest outcome';

@@ -53,6 +53,10 @@ export class OperationHistory extends LitElement {
       .what .number {
         flex: none;
       }
+      wa-button[aria-disabled='true'] {
+        margin-inline-end: var(--gap-2);
+        opacity: 0.5;
+      }
       .outcome > * {
         margin-inline-end: var(--gap-2);
       }

@@ -1,20 +1,15 @@
 import type { MemberId } from '../../core/common/ids.ts';
-import { parseTrace } from '../../instruments/trace/events/lines.ts';
 import type { HistoryOperation } from '../../instruments/check/history/history.ts';
 import type { TraceEvent } from '../../instruments/trace/events/event.ts';
 import { storyOf } from '../../instruments/trace/story/story.ts';
-import type { TraceStory, Telling } from '../../instruments/trace/story/telling.ts';
+import type { Subject, TraceStory, Telling } from '../../instruments/trace/story/telling.ts';
 import { storyOfTries } from '../../instruments/trace/story/tried-story.ts';
 import { timeOfDay } from '../common/time-labels.ts';
 import { runsOf } from '../consistency/report.ts';
 import type { OperationRecord } from '../model/operation.ts';
 import type { PageController } from '../model/page-controller.ts';
 import { deviceTime } from '../model/page-time.ts';
-import { timeOf } from '../model/view.ts';
 import * as text from '../texts/use.ts';
-
-/** How much of the trace before an operation to read, to find conditions that were already in effect. */
-const BEFORE_MS = 60_000;
 
 /** Explains an operation's `unknown` outcome from all nodes' traces. */
 export async function storyOfRecord(
@@ -34,7 +29,8 @@ export async function storyOfRecord(
     leader: leader as MemberId | null,
     term: lead?.term ?? 0,
   };
-  return storyOf(await eventsSince(from, controller), asked, tellingOf(controller));
+  const events = await eventsOf({ from, to: asked.to, digest: null }, controller);
+  return storyOf(events, asked, tellingOf(controller));
 }
 
 /** Explains the `unknown` outcome of an operation in one of this page's consistency tests. */
@@ -56,13 +52,13 @@ export async function storyOfTested(
   const [first] = tries;
   const digest = write?.digest ?? null;
   if (first === undefined || digest === null) return { sentences: [text.notKnown], event: null, entry: null };
-  const events = await eventsSince(first.from, controller);
+  const to = Math.max(...tries.map((one) => one.to));
+  const events = await eventsOf({ from: first.from, to, digest }, controller);
   return storyOfTries(events, { key, digest, tries }, tellingOf(controller));
 }
 
-async function eventsSince(from: number, { api, view }: PageController): Promise<readonly TraceEvent[]> {
-  const span = { from: from - BEFORE_MS, to: deviceTime(timeOf(view)) };
-  return parseTrace(await api.trace.export('jsonl', 'cluster', span)).events;
+async function eventsOf(subject: Subject, controller: PageController): Promise<readonly TraceEvent[]> {
+  return controller.storyEvents?.(subject) ?? controller.view.live.events;
 }
 
 function tellingOf({ view: { status } }: PageController): Telling {

@@ -126,16 +126,24 @@ export class OperationRecords {
     const outcome = await runOperation(operation, api);
     onResult?.('result' in outcome ? { ...outcome, value: resultText(outcome.result) } : outcome);
     const result = { outcome, durationMs: Math.max(0, now() - start) };
-    this.#change(this.list.map((other) => (other.id === record.id ? { ...other, result } : other)));
+    this.#update(record.id, { result });
   }
 
   /** Adds an explanation of an operation's `unknown` outcome, based on all nodes' traces. */
   async explain(id: number, controller: PageController): Promise<void> {
-    const { storyOfRecord } = await import('./explain.ts');
     const record = this.list.find((other) => other.id === id);
-    if (!record?.result) return;
-    const story = await storyOfRecord(record, record.result.durationMs, controller);
-    this.#change(this.list.map((other) => (other.id === id ? { ...other, story } : other)));
+    if (!record?.result || record.isExplaining === true) return;
+    this.#update(id, { isExplaining: true });
+    try {
+      const { storyOfRecord } = await import('./explain.ts');
+      this.#update(id, { story: await storyOfRecord(record, record.result.durationMs, controller) });
+    } finally {
+      this.#update(id, { isExplaining: false });
+    }
+  }
+
+  #update(id: number, changes: Partial<OperationRecord>): void {
+    this.#change(this.list.map((record) => (record.id === id ? { ...record, ...changes } : record)));
   }
 
   #change(list: readonly OperationRecord[]): void {
@@ -146,7 +154,7 @@ export class OperationRecords {
 
 /** Saves an operation in flight as `unknown`, because a reload loses its response. */
 function afterReload(record: OperationRecord): OperationRecord {
-  if (record.result !== null) return record;
+  if (record.result !== null) return { ...record, isExplaining: false };
   const reason = text.reloaded;
   const durationMs = pageTime() - record.startedAt;
   return { ...record, result: { outcome: { outcome: 'unknown', code: 'reloaded', reason }, durationMs } };

@@ -39,7 +39,7 @@ export function outcomeView({ operation, result, at }: OperationRecord): Templat
 
 /** Explains an `unknown` outcome, or offers a button that does. It needs a log. */
 export function whyView(record: OperationRecord): unknown {
-  const { id, operation, result, story } = record;
+  const { id, operation, result, story, isExplaining = false } = record;
   const isTold = hasLog(algorithmOfOperation(operation));
   if (result?.outcome.outcome !== 'unknown' || !isTold) return nothing;
   const ask = ({ currentTarget }: Event): void => {
@@ -52,12 +52,17 @@ export function whyView(record: OperationRecord): unknown {
   const caption = story ? text.askAgain : label(text.why, text.whyOf(describeOperation(operation)));
   // The same button serves both states, so that it keeps the focus.
   return html`${story ? html`<p class="story">${story.sentences.join(' ')}</p>` : nothing}
-    <wa-button appearance=${story ? 'plain' : 'outlined'} size="s" @click=${ask}>${caption}</wa-button>
+    <wa-button appearance=${story ? 'plain' : 'outlined'} size="s" aria-disabled=${isExplaining} @click=${ask}
+      >${caption}</wa-button
+    >
     ${
       event === null
         ? nothing
         : html`<wa-button appearance="plain" size="s" @click=${show}>${text.showInTimeline}</wa-button>`
-    }`;
+    }
+    <span class="mark soft" role="status"
+      >${isExplaining ? html`${icon('running')}${text.explaining}` : nothing}</span
+    >`;
 }
 
 /** Says which algorithm served a read. They hold separate data, so the value might otherwise look stale. */

@@ -18,7 +18,15 @@ test('an isolated tab’s write ends as unknown, and the page explains why and s
   const outcome = page.getByRole('status', { name: 'Latest outcome' }).first();
   await expect(outcome).toContainText('unknown');
   expect(await page.evaluate(() => window.tabraft.faults.list())).toEqual([]);
+  // The page must show that it is busy for as long as it waits.
+  let load = (): void => undefined;
+  const loaded = new Promise<void>((resolve) => (load = resolve));
+  await page.route('**/explain-*.js', (route) => loaded.then(() => route.continue()));
   await page.getByRole('button', { name: /^Why\?/ }).press('Enter');
+  const busy = page.getByRole('status').filter({ hasText: 'Collecting traces…' });
+  await expect(busy).toBeVisible();
+  load();
+  await expect(busy).toBeHidden();
   await expect(page.getByRole('button', { name: 'Check again' })).toBeFocused();
   const story = page.locator('tabraft-operation-history .story');
   await expect(story).toContainText(`${name} was the leader in term`);

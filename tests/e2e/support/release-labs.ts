@@ -29,6 +29,8 @@ export async function expectLabsToCooperate(
       expect(await tab.put(key, 'yes')).toMatchObject({ outcome: 'ok' });
       const states = () => other.page.evaluate(async () => (await window.tabraft.raft.states()).states);
       await expect.poll(states).toMatchObject({ [key]: 'yes' });
+      const trace = await tab.page.evaluate(() => window.tabraft.trace.export('jsonl', 'cluster'));
+      expect(trace).toContain(`"name":"${name}"`);
 
       await tab.show();
       const member = (state: string) =>

@@ -63,9 +63,15 @@ export function parseEvent(line: string): ParsedEvent {
   if (!isObject(value)) return { ok: false, reason: 'it is not a JSON object' };
   const { kind } = value as { kind?: unknown };
   if (!KINDS.has(kind)) return { ok: false, reason: `there is no event of the kind ${shown(kind)}` };
-  const reason =
-    problemOf(value, HEADER) ?? problemOf(value, DETAILS[kind as EventKind]) ?? listProblem(value);
-  return reason === null ? { ok: true, event: value as unknown as TraceEvent } : { ok: false, reason };
+  const event = value as unknown as TraceEvent;
+  const reason = problemOfEvent(event);
+  return reason === null ? { ok: true, event } : { ok: false, reason };
+}
+
+/** Checks the fields of an event of a known kind. Returns the first problem, or null if there is none. */
+export function problemOfEvent(event: TraceEvent): string | null {
+  const value = event as unknown as Record<string, unknown>;
+  return problemOf(value, HEADER) ?? problemOf(value, DETAILS[event.kind]) ?? listProblem(event);
 }
 
 /** Parses a trace, skipping invalid lines. `problem` describes the first invalid line, or is null if there is none. */
@@ -91,8 +97,7 @@ function problemOf(value: Record<string, unknown>, checks: Checks): string | nul
 }
 
 /** Checks the constraints between fields. */
-function listProblem(value: Record<string, unknown>): string | null {
-  const event = value as unknown as TraceEvent;
+function listProblem(event: TraceEvent): string | null {
   if (event.clock[event.node] !== event.seq) return 'the clock must have the event’s own number for its node';
   switch (event.kind) {
     case 'append':

@@ -12,7 +12,7 @@ import { isEvidence } from '../events/evidence.ts';
 import { FIELDS, type FieldType } from '../events/fields.ts';
 
 /** The format version, which is stored in the first byte of each block. */
-const BLOCK_VERSION = 5;
+export const BLOCK_VERSION = 5;
 /** Version 4 differs only in lacking the kinds `state` and `log`. */
 const READ_VERSIONS: readonly unknown[] = [4, BLOCK_VERSION];
 const MAX_TEXT_BYTES = 64 * 1024;
@@ -237,8 +237,9 @@ export function readBlock(bytes: Uint8Array): TraceEvent[] {
       counts[place] = before + reader.integer();
     }
     counts[0] = seq;
-    const header = { seq, node, name, time: timeUs / 1000, clock: countsOf({ nodes, counts }) };
-    events.push({ ...header, kind, ...fields.readAll(kind) } as unknown as TraceEvent);
+    const event = { seq, node, name, time: timeUs / 1000, clock: countsOf({ nodes, counts }), kind };
+    fields.readInto(event, kind);
+    events.push(event as TraceEvent);
   }
   return events;
 }
@@ -248,10 +249,8 @@ class FieldReader {
 
   constructor(private readonly reader: Reader) {}
 
-  readAll(kind: EventKind): Record<string, unknown> {
-    const values: Record<string, unknown> = {};
-    for (const { name, type } of KINDS.get(kind)?.fields ?? []) values[name] = this.#read(type);
-    return values;
+  readInto(event: Record<string, unknown>, kind: EventKind): void {
+    for (const { name, type } of KINDS.get(kind)?.fields ?? []) event[name] = this.#read(type);
   }
 
   #read(type: FieldType): unknown {
@@ -283,7 +282,9 @@ class FieldReader {
   }
 
   #readList<T>(read: () => T): T[] {
-    return Array.from({ length: this.reader.count(MAX_ITEMS) }, read);
+    const list: T[] = [];
+    for (let left = this.reader.count(MAX_ITEMS); left > 0; left -= 1) list.push(read());
+    return list;
   }
 
   #readFact(): MessageFacts[string] {

@@ -4,7 +4,7 @@ import { BlockWriter, readBlock } from './block.ts';
 import { countsOf, type ClockReading } from '../events/clock.ts';
 import type { TraceDetail, TraceEvent } from '../events/event.ts';
 import { millis } from '../events/fields.ts';
-import { chunksAfter, type TraceChunk, type TraceStore } from './store.ts';
+import { chunksAfter, type ChunkUse, type TraceChunk, type TraceStore } from './store.ts';
 
 /** The longest time that an event is buffered before it is stored. Buffered events are lost in a crash. */
 const FLUSH_PERIOD_MS = 250;
@@ -144,8 +144,8 @@ export class TraceLog {
   }
 
   /** Returns the stored chunks for the page of events after `after`. See `chunksAfter`. */
-  chunks(after: number, skipsIdle = false): TraceChunk[] {
-    return chunksAfter(this.store, after, skipsIdle);
+  chunks(after: number, use: ChunkUse = 'lines'): TraceChunk[] {
+    return chunksAfter(this.store, after, use);
   }
 
   close(): void {

@@ -2,9 +2,15 @@ import { firstAt } from '../../../shared/base/first-at.ts';
 import { readBlock } from './block.ts';
 import { formatEvent } from '../events/event.ts';
 
-/** About how many stored bytes fill a page of events, and a page of evidence, for which most events are skipped. */
+/**
+ * What a reader takes from the chunks. `lines`: every event as JSON. `bulk`: a few events, or the chunks themselves.
+ * `evidence`: like `bulk`, but without the idle chunks.
+ */
+export type ChunkUse = 'lines' | 'bulk' | 'evidence';
+
+/** About how many stored bytes fill a page of all events as JSON lines, and any other page. */
 const PAGE_BYTES = 4 * 1024;
-const EVIDENCE_PAGE_BYTES = 48 * 1024;
+const BULK_PAGE_BYTES = 48 * 1024;
 
 /** Consecutive events of one node, as a block (block.ts). */
 export interface TraceChunk {
@@ -45,14 +51,14 @@ export function findNext<C extends Omit<TraceChunk, 'bytes'>>(
  * so a reader on a slow link could never catch up at one chunk per request. The first chunk is never skipped, because
  * it tells the reader whether earlier events were dropped.
  */
-export function chunksAfter(store: TraceStore, after: number, skipsIdle: boolean): TraceChunk[] {
+export function chunksAfter(store: TraceStore, after: number, use: ChunkUse): TraceChunk[] {
   const chunks: TraceChunk[] = [];
-  let room = skipsIdle ? EVIDENCE_PAGE_BYTES : PAGE_BYTES;
+  let room = use === 'lines' ? PAGE_BYTES : BULK_PAGE_BYTES;
   let chunk = store.next(after);
   while (chunk !== null) {
     chunks.push(chunk);
     room -= chunk.bytes.length;
-    chunk = room > 0 ? store.next(chunk.last, skipsIdle) : null;
+    chunk = room > 0 ? store.next(chunk.last, use === 'evidence') : null;
   }
   return chunks;
 }

@@ -1,5 +1,5 @@
 import type { MemberId } from '../../../core/common/ids.ts';
-import { CommonTime } from './common-time.ts';
+import { CommonTime, type EventTimes } from './common-time.ts';
 import { Names } from '../events/describe.ts';
 import type { TraceEvent } from '../events/event.ts';
 import { traceFormat, type TraceFormatName } from './formats.ts';
@@ -19,41 +19,54 @@ export const EVER: Span = { from: 0, to: Number.POSITIVE_INFINITY };
 export type Seen = Pick<TraceEvent, 'node' | 'seq' | 'time'>;
 
 /**
- * Merges the traces of several nodes, and formats the events between `from` and `to`. Each trace consists of JSON lines
- * in `seq` order. If `seen` gives one event's time by the caller's clock, all times are converted to that clock.
+ * Merges the traces of several nodes. If `seen` gives one event's time by the caller's clock, all times are converted
+ * to that clock. It works one event at a time, so that a page can spread the work over many tasks.
  */
-export function exportTrace(
-  texts: readonly string[],
-  format: TraceFormatName,
-  { from, to }: Span = EVER,
-  seen: Seen | null = null,
-): string {
-  const names = new Names();
-  const offsets = new ClockOffsets();
-  const streams = new Map<MemberId, Iterator<TraceEvent>>();
-  let reference: TraceEvent | null = null;
-  for (const text of texts) {
-    const { events } = parseTrace(text);
-    for (const event of events) {
-      names.add(event);
-      offsets.add(event);
-      if (event.seq === seen?.seq && event.node === seen.node) reference = event;
+export class MergedTrace {
+  readonly #names = new Names();
+  readonly #offsets = new ClockOffsets();
+  readonly #traces = new Map<MemberId, TraceEvent[]>();
+  #reference: TraceEvent | null = null;
+
+  constructor(private readonly seen: Seen | null = null) {}
+
+  /** Adds an event. Each node's events must be added in `seq` order. */
+  add(event: TraceEvent): void {
+    this.#names.add(event);
+    this.#offsets.add(event);
+    if (event.seq === this.seen?.seq && event.node === this.seen.node) this.#reference = event;
+    const trace = this.#traces.get(event.node);
+    if (trace === undefined) this.#traces.set(event.node, [event]);
+    else trace.push(event);
+  }
+
+  /** Yields the events in causal order, with their converted times. */
+  *events(): Generator<EventTimes & { readonly event: TraceEvent }> {
+    const { seen } = this;
+    const common = new CommonTime(this.#offsets.estimate());
+    const aheadMs = this.#reference === null || seen === null ? 0 : common.of(this.#reference) - seen.time;
+    const streams = new Map([...this.#traces].map(([node, events]) => [node, events.values()]));
+    const timeOf = (event: TraceEvent): number => common.of(event);
+    for (const event of mergeByCausality(streams, { timeOf, onContradiction: () => undefined })) {
+      const { time, sentAt } = common.place(event);
+      yield { event, time: time - aheadMs, sentAt: sentAt === null ? null : sentAt - aheadMs };
     }
-    const [first] = events;
-    if (first !== undefined) streams.set(first.node, events.values());
   }
-  const common = new CommonTime(offsets.estimate());
-  const aheadMs = reference === null || seen === null ? 0 : common.of(reference) - seen.time;
-  const written = traceFormat(format, names);
-  const lines = [written.head];
-  const timeOf = (event: TraceEvent): number => common.of(event);
-  for (const event of mergeByCausality(streams, { timeOf, onContradiction: () => undefined })) {
-    const times = common.place(event);
-    const time = times.time - aheadMs;
-    const sentAt = times.sentAt === null ? null : times.sentAt - aheadMs;
-    if (time >= from && time <= to) lines.push(written.line(event, { time, sentAt }));
+
+  /** Formats the events between `from` and `to`. It yields an empty string for each other event. */
+  *lines(format: TraceFormatName, { from, to }: Span = EVER): Generator<string> {
+    const written = traceFormat(format, this.#names);
+    yield written.head;
+    for (const placed of this.events())
+      yield placed.time >= from && placed.time <= to ? written.line(placed.event, placed) : '';
   }
-  return lines.join('');
+}
+
+/** Merges and formats the traces of several nodes. Each trace consists of JSON lines in `seq` order. */
+export function exportTrace(texts: readonly string[], format: TraceFormatName): string {
+  const merged = new MergedTrace();
+  for (const text of texts) for (const event of parseTrace(text).events) merged.add(event);
+  return [...merged.lines(format)].join('');
 }
 
 /** Formats the events between `from` and `to` of an already merged trace of JSON lines. */

@@ -3,7 +3,7 @@ import { RUN_LENGTH, runOf, type TraceEvent } from '../events/event.ts';
 import { ClockLead } from './clock-offset.ts';
 
 /** For each sender and receiver, only the fastest message in each period of this length is kept. */
-const CELL_MS = 1000;
+export const CELL_MS = 1000;
 /**
  * A drop in apparent message delay of more than this suggests that the receiver slept. The messages before and after
  * the drop are then both kept, even within one `CELL_MS` period.
@@ -23,7 +23,7 @@ const ONE_SLEEP_MS = 2000;
  * An interval between a node's events counts as a pause if it exceeds this. A running node with peers records events
  * more often.
  */
-const PAUSE_MS = 400;
+export const PAUSE_MS = 400;
 /**
  * The maximum delay between the end of a pause and the `gap` event that reports it. The node may record other events in
  * between.

@@ -10,6 +10,13 @@ export interface TraceStory {
   readonly entry: { readonly index: number; readonly term: number } | null;
 }
 
+/** The operation that a story is about. `digest` is that of its log entry, or null if the client does not know it. */
+export interface Subject {
+  readonly from: number;
+  readonly to: number;
+  readonly digest: number | null;
+}
+
 export interface Telling {
   readonly nameOf: (id: MemberId) => string;
   /** Formats a timestamp as the time of day. */

@@ -4,43 +4,53 @@ import { messageOf } from '../../../core/common/error-text.ts';
 import type { ClusterPort } from '../../../harness/cluster/cluster-port.ts';
 import type { Agent } from '../../../harness/engine/library/agent.ts';
 import type { Tests } from '../../consistency/page-tests.ts';
-import type { LinkCounters, Status, Tabraft, TracePage, NodeAction } from '../../model/api.ts';
-import { NO_NODE, type LabHandle } from '../tabs/lab-handle.ts';
+import type { LinkCounters, Status, Tabraft, NodeAction } from '../../model/api.ts';
+import { NO_NODE, NO_TRACE, type LabHandle } from '../tabs/lab-handle.ts';
 import type { RemoteCallOutcome } from '../tabs/remote-nodes.ts';
 import { watchedCluster } from './check/cluster.ts';
 import { CallRecorder, type RecorderDeps } from './check/recorder.ts';
 import { createClusterPort } from './cluster-port.ts';
 import { createOperations } from './operations.ts';
-import type { TraceDeps } from './trace-export.ts';
+import type { TraceDeps } from './trace-reader.ts';
 import { strangerAmong } from '../../../instruments/proxy/rules.ts';
 import { promotedTogether } from '../../../core/raft/promotion.ts';
 import type { PageView } from '../../model/view.ts';
 
-const NO_TRACE =
-  'This node keeps no trace: trace.enabled is false in config.json, or the address says trace=off.';
-
 /** The part of `window.tabraft` that exports what the nodes did. */
 export function createTrace(deps: TraceDeps): Tabraft['trace'] {
-  const page = async (after: number): Promise<TracePage> => {
-    if (!Number.isSafeInteger(after) || after < 0)
-      throw new TypeError('after: expected 0, or the `next` of a page');
-    const found = deps.isEnabled ? await deps.page(after) : null;
-    if (found === null) throw new Error(NO_TRACE);
-    return found;
-  };
   return {
-    page,
-    async export(...asked) {
-      if (!deps.isEnabled) throw new Error(NO_TRACE);
-      const { exportTraces } = await import('./trace-export.ts');
-      return exportTraces(deps, page, ...asked);
+    async page(after) {
+      if (!Number.isSafeInteger(after) || after < 0)
+        throw new TypeError('after: expected 0, or the `next` of a page');
+      const found = deps.isEnabled ? await deps.page(after, []) : null;
+      if (found === null || !('lines' in found)) throw new Error(NO_TRACE);
+      return found;
     },
+    export: async (...asked) => (await import('./trace-export.ts')).exportTraces(deps, ...asked),
     async recording() {
       const recording = await deps.node().recording();
       if (recording === null)
         throw new Error('This node does not record its inputs: trace.inputBytes in config.json is 0.');
       return recording;
     },
+  };
+}
+
+export function traceDepsOf(deps: ApiDeps): TraceDeps {
+  const member = (): LabHandle | null => deps.member();
+  return {
+    node: () => running(member()).node,
+    isEnabled: deps.config.trace.enabled,
+    page: (after, request) => present(member()).tracePage(after, request),
+    self: () => {
+      const own = member()?.isTakenOver === false ? member()?.status : null;
+      return own ? { id: own.memberId, name: own.name ?? 'This tab' } : null;
+    },
+    lastBefore: (memberId, time) => member()?.live.lastBefore(memberId, time) ?? null,
+    firstAfter: (memberId, time) => member()?.live.firstAfter(memberId, time) ?? null,
+    members: () => member()?.members ?? [],
+    call: async (...call) => member()?.call(...call) ?? NOTHING_SENT,
+    onWarning: (text) => deps.onWarning(text),
   };
 }
 
@@ -234,20 +244,7 @@ export function createApi(deps: ApiDeps): Tabraft {
       finish: async () => (await import('./check/check.ts')).finish(recorder),
     },
     node: createNodeActions(deps),
-    trace: createTrace({
-      node: () => running(member()).node,
-      isEnabled: config.trace.enabled,
-      page: (after) => present(member()).tracePage(after),
-      self: () => {
-        const own = member()?.isTakenOver === false ? member()?.status : null;
-        return own ? { id: own.memberId, name: own.name ?? 'This tab' } : null;
-      },
-      lastBefore: (memberId, time) => member()?.live.lastBefore(memberId, time) ?? null,
-      firstAfter: (memberId, time) => member()?.live.firstAfter(memberId, time) ?? null,
-      members: () => member()?.members ?? [],
-      call: async (...call) => member()?.call(...call) ?? NOTHING_SENT,
-      onWarning: (text) => deps.onWarning(text),
-    }),
+    trace: createTrace(traceDepsOf(deps)),
     tests: {
       list: () => deps.tests().api.list(),
       run: (name, options) => deps.tests().api.run(name, options),

@@ -25,6 +25,8 @@ import { concerns } from '../../../instruments/proxy/rules.ts';
 import { LiveFeed, type NodeFaults } from './live.ts';
 import type { ClusterVerdicts, SharedViolation } from '../verdicts/cluster-verdicts.ts';
 import type { OwnTrace } from './own-trace.ts';
+import type { AnyPage, PageRequest } from './trace-pages.ts';
+import type { ChunkUse } from '../../../instruments/trace/log/store.ts';
 import { observedMembers } from './observed.ts';
 import {
   isLabMessage,
@@ -67,13 +69,14 @@ const WATCH_TIMEOUT_MS = 1000;
 const EXCERPT_TIMEOUT_MS = 5000;
 const TRACE_TIMEOUT_MS = 10_000;
 const EVIDENCE_TIMEOUT_MS = 5000;
-/** An extra argument of `trace.page` between tabs. */
-const ONLY_EVIDENCE = 'evidence';
+const EVIDENCE: PageRequest = ['evidence'];
 /** The minimum heartbeat interval for slow polling. More frequent heartbeats would not fit in the poll responses. */
 const MIN_IDLE_HEARTBEAT_MS = 100;
 
 const NO_RESPONSE = 'The node is not responding. Its worker is busy or stuck.';
 export const NO_NODE = 'This tab has no running node.';
+export const NO_TRACE =
+  'This node keeps no trace: trace.enabled is false in config.json, or the address says trace=off.';
 
 /**
  * Manages one run of a lab member. It also shares fault rules and node reports with the other pages, and forwards calls
@@ -245,40 +248,47 @@ export class LabHandle extends NodeHandle<LabStatus, PageConfig, LabNodeApi> {
 
   /** A page of a member's stored trace, for checking the invariants. Null, or rejects, if it cannot be read. */
   async evidence(id: string, after: number): Promise<TracePage | null> {
-    if (this.#isOwn(id)) return this.tracePage(after, true);
+    const page = await (this.#isOwn(id) ? this.tracePage(after, EVIDENCE) : this.#remoteEvidence(id, after));
+    return page !== null && 'lines' in page ? page : null;
+  }
+
+  async #remoteEvidence(id: string, after: number): Promise<CallResponse> {
     const outcome = await this.call(
       { id, name: id },
       'trace.page',
-      [after, ONLY_EVIDENCE],
+      [after, ...EVIDENCE],
       EVIDENCE_TIMEOUT_MS,
     );
-    const answer = outcome.kind === 'answered' ? outcome.answer : null;
-    return answer !== null && 'lines' in answer ? answer : null;
+    return outcome.kind === 'answered' ? outcome.answer : null;
   }
 
-  /** A page of the trace of this tab's node, even if it has stopped. Null if the node keeps no trace. */
-  async tracePage(after: number, onlyEvidence = false): Promise<TracePage | null> {
+  /**
+   * A page of the trace of this tab's node, even if it has stopped. `request` is a `PageRequest`, or is ignored. Null if
+   * the node keeps no trace.
+   */
+  async tracePage(after: number, request: readonly unknown[]): Promise<AnyPage | null> {
     const { OwnTrace } = await import('./own-trace.ts');
     const trace = (this.#trace ??= new OwnTrace());
     const { memberId, options } = this;
     if (memberId === null || this.isTakenOver) throw new Error(NO_NODE);
-    const stored = await (this.stoppedReason === null
-      ? this.#chunksOfWorker(after, onlyEvidence)
-      : trace.left(options.keys.clusterId, memberId, after, onlyEvidence));
-    return stored && trace.page(stored, after, onlyEvidence);
+    return trace.page(after, request, (use) =>
+      this.stoppedReason === null
+        ? this.#chunksOfWorker(after, use)
+        : trace.left(options.keys.clusterId, memberId, after, use),
+    );
   }
 
-  async #chunksOfWorker(after: number, skipsIdle: boolean): Promise<StoredChunks | null> {
-    const asked = this.node.traceChunks(after, skipsIdle).then((stored) => ({ stored }));
+  async #chunksOfWorker(after: number, use: ChunkUse): Promise<StoredChunks | null> {
+    const asked = this.node.traceChunks(after, use).then((stored) => ({ stored }));
     const response = await this.within(TRACE_TIMEOUT_MS, asked);
     if (response === null) throw new Error(NO_RESPONSE);
     return response.stored;
   }
 
   #invoke(method: CallMethod, args: readonly unknown[]): Promise<CallResponse> {
-    const [after, filter] = args;
-    if (method === 'trace.page' && filter === ONLY_EVIDENCE && typeof after === 'number')
-      return this.tracePage(after, true);
+    const [after, ...request] = args;
+    if (method === 'trace.page' && typeof after === 'number' && typeof request[0] === 'string')
+      return this.tracePage(after, request);
     return this.handlers.onCall(method, args);
   }
 

@@ -152,6 +152,9 @@ const CUSTOM_STATUS = {
   error: v.nullable(v.pipe(v.string(), v.maxLength(MAX_PROBLEM_LENGTH))),
 };
 
+const PageText = v.pipe(v.string(), v.maxLength(MAX_PAGE_LENGTH));
+const PAGE_END = { next: v.nullable(Version), newest: v.exactOptional(Version) };
+
 /** The result of a remote call, or null if it returns nothing. */
 const AnswerSchema = v.nullable(
   v.union([
@@ -164,11 +167,8 @@ const AnswerSchema = v.nullable(
     v.object({ outcome: v.picklist(['failed', 'unknown']), reason: v.string(), code: v.string() }),
     v.object({ ok: v.literal(true), rttMs: v.number() }),
     v.object({ ok: v.literal(false), reason: v.string() }),
-    v.object({
-      lines: v.pipe(v.string(), v.maxLength(MAX_PAGE_LENGTH)),
-      next: v.nullable(Version),
-      newest: v.exactOptional(Version),
-    }),
+    v.object({ lines: PageText, ...PAGE_END }),
+    v.object({ blocks: v.array(PageText), ...PAGE_END }),
   ]),
 );
 export type CallResponse = v.InferOutput<typeof AnswerSchema>;

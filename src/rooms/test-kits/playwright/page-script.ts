@@ -1,4 +1,10 @@
-import { TEST_HOOK, watchWorker, wrapWorker, type NodeWorker, type TestHook } from '../../library/platform.ts';
+import {
+  TEST_HOOK,
+  watchWorker,
+  wrapWorker,
+  type NodeWorker,
+  type TestHook,
+} from '../../library/platform.ts';
 import type { AgentCalls, NodeControl, Uplink } from '../contract/contract.ts';
 import { PageAgent } from '../page/agent.ts';
 import {

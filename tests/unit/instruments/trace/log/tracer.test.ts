@@ -12,6 +12,7 @@ import {
   type TraceChunk,
   type TraceStore,
 } from '../../../../../src/instruments/trace/log/store.ts';
+import { isEvidence } from '../../../../../src/instruments/trace/events/evidence.ts';
 import { TracePager, type TracePage } from '../../../../../src/instruments/trace/log/pages.ts';
 import { Reader, Writer } from '../../../../../src/core/common/bytes.ts';
 import { readBlock } from '../../../../../src/instruments/trace/log/block.ts';
@@ -75,7 +76,11 @@ function newestOf({ log, seq }: Tracer): TraceEvent {
 }
 
 function pageOf({ log }: Tracer, after: number, onlyEvidence = false): TracePage {
-  return new TracePager().page(log.chunks(after, onlyEvidence), after, onlyEvidence);
+  return new TracePager().page(
+    log.chunks(after, onlyEvidence ? 'evidence' : 'lines'),
+    after,
+    onlyEvidence ? isEvidence : undefined,
+  );
 }
 
 function storedEvents(tracer: Tracer): TraceEvent[] {
@@ -304,7 +309,7 @@ describe('the trace log', () => {
     let chunks = 0;
     for (let after = 0; after < tracer.seq; after = pageOf(tracer, after, true).next ?? NaN) {
       lines += pageOf(tracer, after, true).lines;
-      chunks += tracer.log.chunks(after, true).length;
+      chunks += tracer.log.chunks(after, 'evidence').length;
     }
     expect(lines.match(/"kind":"role"/g)).toHaveLength(1);
     expect(chunks).toBe(isMarked ? 3 : 3000);

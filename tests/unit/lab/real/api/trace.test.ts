@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { createTrace } from '../../../../../src/lab/real/api/create-api.ts';
-import type { TraceDeps } from '../../../../../src/lab/real/api/trace-export.ts';
+import type { TraceDeps } from '../../../../../src/lab/real/api/trace-reader.ts';
 import { formatEvent, RUN_LENGTH } from '../../../../../src/instruments/trace/events/event.ts';
 import { parseTrace } from '../../../../../src/instruments/trace/events/lines.ts';
 import { id } from '../../../../support/core-cluster.ts';

@@ -1,6 +1,7 @@
 import { onTestFinished, vi } from 'vitest';
 import type { TraceDetail } from '../../../../../src/instruments/trace/events/event.ts';
 import { sample } from '../../../../../src/instruments/trace/events/sample.ts';
+import { isEvidence } from '../../../../../src/instruments/trace/events/evidence.ts';
 import { TracePager } from '../../../../../src/instruments/trace/log/pages.ts';
 import { MemoryTrace } from '../../../../../src/instruments/trace/log/store.ts';
 import { Tracer } from '../../../../../src/instruments/trace/log/tracer.ts';
@@ -101,7 +102,8 @@ class TracedNode {
     if (this.isDamaged) throw new Error('the trace is damaged');
     this.pagesRead += 1;
     this.#tracer.log.flush();
-    return new TracePager().page(this.#tracer.log.chunks(after, !this.isOld), after, !this.isOld);
+    const chunks = this.#tracer.log.chunks(after, this.isOld ? 'lines' : 'evidence');
+    return new TracePager().page(chunks, after, this.isOld ? undefined : isEvidence);
   }
 }
 
