@@ -46,9 +46,12 @@ test('npm run bench compares three tabs with three etcd nodes', async () => {
   test.skip(etcdVersion() === null, 'etcd is not installed');
   const { status, out } = await runCommand('bench', ['--quick', '--json', '--runs', '1', 'etcd']);
   expect(status).toBe(0);
-  const rows = (JSON.parse(out) as Results).rows.filter(({ baseline }) => baseline?.what.startsWith('etcd'));
+  const all = (JSON.parse(out) as Results).rows;
+  const rows = all.filter(({ baseline }) => baseline?.what.startsWith('etcd'));
   expect(rows.map(({ unit }) => unit)).toEqual(['writes/s', 'µs/write', 'ms']);
   for (const { ratios } of rows) expect(ratios?.min).toBeGreaterThan(0);
+  const allocated = all.filter(({ unit }) => unit === 'bytes/write');
+  expect(allocated.map(({ min }) => min > 0)).toEqual([true, true, true, true]);
 });
 
 test('npm run bench leaves nothing behind when it is interrupted', async () => {

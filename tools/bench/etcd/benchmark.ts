@@ -6,6 +6,7 @@ import {
   type Measured,
   type Row,
 } from '../benchmark.ts';
+import { allocationRows } from './allocation-rows.ts';
 import { load, PAGE_REPLICATION, pageReplication, warmUp } from '../loads.ts';
 import { reportedUnder } from '../processes.ts';
 import type { LoadResult } from '../samples.ts';
@@ -19,29 +20,33 @@ export const etcd: Benchmark = {
   about:
     'writes through the leader of three tabs, compared with three etcd nodes and bare replication (Linux)',
   note: `All write 100-byte values durably to the same disk, in turn. The CPU time covers the whole browser, including the
-page that makes the calls, but only the servers of etcd.`,
+page that makes the calls, but only the servers of etcd. The bytes per write come from a sampling heap profile that
+includes garbage, but not the contents of large buffers.`,
   isLong: true,
   findMissing: () =>
     etcdVersion() === null ? 'Install etcd, for example the Debian package etcd-server.' : null,
-  run: (context) =>
-    inLibrary(context, 'leader', async (stage) => {
-      await using servers = await EtcdCluster.open();
-      await servers.putLoad(warmUp(context));
-      const many = await measure(context, stage, servers, IN_FLIGHT);
-      const single = await measure(context, stage, servers, 1);
-      const rate = { figure: `${IN_FLIGHT} in flight`, unit: 'writes/s', of: 'perSecond' } as const;
-      const latency = { figure: 'one write: p50', unit: 'ms', of: 'p50' } as const;
-      const cpu = { figure: `${IN_FLIGHT} in flight: CPU time`, unit: 'µs/write', of: 'cpuUs' } as const;
-      return [
-        compared(many, 'etcd', { ...rate, target: { bound: 'at least', limit: 2 } }),
-        compared(many, 'bare', { ...rate, target: { bound: 'at least', limit: 0.8 } }),
-        compared(many, 'etcd', cpu),
-        compared(many, 'bare', cpu),
-        compared(single, 'etcd', latency),
-        compared(single, 'bare', { ...latency, target: { bound: 'at most', limit: 1.2 } }),
-      ];
-    }),
+  run: async (context) => [...(await timingRows(context)), ...(await allocationRows(context, IN_FLIGHT))],
 };
+
+function timingRows(context: BenchContext): Promise<Row[]> {
+  return inLibrary(context, 'leader', async (stage) => {
+    await using servers = await EtcdCluster.open();
+    await servers.putLoad(warmUp(context));
+    const many = await measure(context, stage, servers, IN_FLIGHT);
+    const single = await measure(context, stage, servers, 1);
+    const rate = { figure: `${IN_FLIGHT} in flight`, unit: 'writes/s', of: 'perSecond' } as const;
+    const latency = { figure: 'one write: p50', unit: 'ms', of: 'p50' } as const;
+    const cpu = { figure: `${IN_FLIGHT} in flight: CPU time`, unit: 'µs/write', of: 'cpuUs' } as const;
+    return [
+      compared(many, 'etcd', { ...rate, target: { bound: 'at least', limit: 2.5 } }),
+      compared(many, 'bare', { ...rate, target: { bound: 'at least', limit: 0.8 } }),
+      compared(many, 'etcd', cpu),
+      compared(many, 'bare', cpu),
+      compared(single, 'etcd', latency),
+      compared(single, 'bare', { ...latency, target: { bound: 'at most', limit: 1.25 } }),
+    ];
+  });
+}
 
 interface Result extends LoadResult {
   /** The CPU time per write, in microseconds. */
