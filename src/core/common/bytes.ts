@@ -322,9 +322,9 @@ let shared = /* @__PURE__ */ new Writer(SHARED_BYTES);
  * Like `encoded`, for many small results with similar lifetimes. They share a buffer, and each keeps the whole buffer
  * alive. `write` must not call `encodePooled`.
  */
-export function encodePooled(write: (writer: Writer) => void): Uint8Array {
+export function encodePooled<T>(write: (writer: Writer, value: T) => void, value: T): Uint8Array {
   shared.clear();
-  write(shared);
+  write(shared, value);
   if (shared.length <= MAX_SHARE_BYTES) return shared.cut();
   const bytes = shared.finish();
   if (shared.capacity > SHARED_BYTES) shared = new Writer(SHARED_BYTES);
@@ -469,6 +469,12 @@ export class Reader {
 
   get position(): number {
     return this.#position;
+  }
+
+  /** Continues to read at `position`. */
+  seek(position: number): this {
+    this.#position = position;
+    return this;
   }
 
   /** How much memory a view of the input keeps alive. */

@@ -68,22 +68,29 @@ for (const op of Object.keys(OPS) as Op[]) OP_BY_TAG[OPS[op].tag] = op;
 const MAX_INSTRUCTIONS = 65_536;
 
 export function encodeTransaction(instructions: readonly Instruction[]): Uint8Array {
-  return encodePooled((writer) => {
-    writer.integer(instructions.length);
-    for (const instruction of instructions) writeInstruction(writer, instruction);
-  });
+  return encodePooled(writeTransaction, instructions);
+}
+
+function writeTransaction(writer: Writer, instructions: readonly Instruction[]): void {
+  writer.integer(instructions.length);
+  for (const instruction of instructions) writeInstruction(writer, instruction);
 }
 
 /** Puts `fence`, a result of `encodeCondition`, before each branch, so that neither runs if it is false. */
 export function encodeFenced(instructions: readonly Instruction[], fence: Uint8Array): Uint8Array {
-  return encodePooled((writer) => {
-    writer.integer(instructions.length + (instructions.some(isElse) ? 2 : 1));
-    writer.raw(fence);
-    for (const instruction of instructions) {
-      writeInstruction(writer, instruction);
-      if (isElse(instruction)) writer.raw(fence);
-    }
-  });
+  return encodePooled(writeFenced, { instructions, fence });
+}
+
+function writeFenced(
+  writer: Writer,
+  { instructions, fence }: { instructions: readonly Instruction[]; fence: Uint8Array },
+): void {
+  writer.integer(instructions.length + (instructions.some(isElse) ? 2 : 1));
+  writer.raw(fence);
+  for (const instruction of instructions) {
+    writeInstruction(writer, instruction);
+    if (isElse(instruction)) writer.raw(fence);
+  }
 }
 
 /** Encodes a condition that many transactions repeat. */

@@ -1,5 +1,5 @@
 import { broken } from '../common/assert.ts';
-import { lendEncoded, type Reader } from '../common/bytes.ts';
+import { isWorthKeeping, Writer, type Reader } from '../common/bytes.ts';
 import { countedBytes, readEncodedItem, readItem, readKey, writeRecord, type Item } from './item.ts';
 import { compareKeys, OrderedKeys } from './ordered-keys.ts';
 import { keyAfter, type KeyRange } from './range.ts';
@@ -34,6 +34,8 @@ export class ItemTable {
    */
   #firstRevision = 0;
   #bytes = 0;
+  /** Encodes the record that `set` stores. */
+  #record = new Writer();
 
   /** The size of all keys and values, as the state's size limit counts it. */
   get bytes(): number {
@@ -61,10 +63,10 @@ export class ItemTable {
   }
 
   set(key: string, item: Item<string | Uint8Array>): void {
-    lendEncoded(
-      (writer) => writeRecord(writer, key, item, true),
-      (record) => this.setRecord(key, record, false),
-    );
+    this.#record.clear();
+    writeRecord(this.#record, key, item, true);
+    this.setRecord(key, this.#record.view(), false);
+    if (!isWorthKeeping(this.#record)) this.#record = new Writer();
   }
 
   /**

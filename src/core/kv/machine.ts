@@ -19,7 +19,7 @@ import { OwnerIndex } from './owner-index.ts';
 import { ArrivingItems, followedBy, itemChunks } from './chunks.ts';
 import type { KeyRange } from './range.ts';
 import { ACTIONS_VERSION_KEY, isHidden, isUserData } from './reserved.ts';
-import { decodeResult, encodeResult, shortened, type MachineResult } from './transaction.ts';
+import { APPLIED_RESULT, decodeResult, encodeResult, shortened, type MachineResult } from './transaction.ts';
 
 /** The sessions that own a key after and before a change. 0 means that the key is not ephemeral, or is absent. */
 export interface ChangeOwners {
@@ -92,7 +92,7 @@ export class KeyValueMachine {
     if (!Array.isArray(decoded)) {
       this.#revision = at.revision;
       this.#set(decoded.key, decoded.value, 0);
-      return encodeResult({ applied: true });
+      return encodeResult(APPLIED_RESULT);
     }
     const result = this.transact(decoded, at);
     return encodeResult(at.clusterVersion >= SHORT_REPLY_VERSION ? shortened(result) : result);
@@ -112,7 +112,7 @@ export class KeyValueMachine {
     for (const [key, { value, owner }] of draft.writes)
       this.#set(key, typeof value === 'string' ? encodeText(value) : value, owner);
     for (const change of draft.ownerChanges) this.#changeOwner(change);
-    return refused ?? { applied: true };
+    return refused ?? APPLIED_RESULT;
   }
 
   /** The size of all keys, values and locks. It excludes the change history, which a snapshot may also contain. */

@@ -17,6 +17,8 @@ export class RecordBlock {
   /** The large records, by slot. Their bytes are never modified. The map is created on first use. */
   #large: Map<number, Uint8Array> | null = null;
   #count = 0;
+  /** Reads `#packed`. A write looks at several records, and would otherwise allocate a reader for each. */
+  #reader = new Reader(NO_RECORD);
 
   /** `ItemTable` uses `generation` for copy-on-write: a block from an earlier generation may be shared with a view. */
   constructor(readonly generation: number) {}
@@ -45,10 +47,10 @@ export class RecordBlock {
     return this.#large?.get(slot) ?? this.#packed.subarray(this.#startOf(slot), this.#startOf(slot + 1));
   }
 
-  /** A reader positioned at the start of the record. It does not stop at the record's end. */
+  /** A reader at the start of the record, valid until the block's next use. It does not stop at the record's end. */
   reader(slot: number): Reader {
     const large = this.#large?.get(slot);
-    return large === undefined ? new Reader(this.#packed, this.#startOf(slot)) : new Reader(large);
+    return large === undefined ? this.#reader.seek(this.#startOf(slot)) : new Reader(large);
   }
 
   /**
@@ -80,7 +82,7 @@ export class RecordBlock {
 
   copy(generation: number): RecordBlock {
     const copy = new RecordBlock(generation);
-    copy.#packed = this.#packed.slice();
+    copy.#setPacked(this.#packed.slice());
     copy.#ends = this.#ends.slice();
     copy.#large = this.#large && new Map(this.#large);
     copy.#count = this.#count;
@@ -108,7 +110,12 @@ export class RecordBlock {
   #resize(capacity: number, length: number): void {
     const packed = new Uint8Array(capacity + (capacity >> 5));
     packed.set(this.#packed.subarray(0, length));
+    this.#setPacked(packed);
+  }
+
+  #setPacked(packed: Uint8Array<ArrayBuffer>): void {
     this.#packed = packed;
+    this.#reader = new Reader(packed);
   }
 
   #startOf(slot: number): number {

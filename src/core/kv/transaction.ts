@@ -1,4 +1,4 @@
-import { DecodeError, encoded, Reader, type Writer } from '../common/bytes.ts';
+import { DecodeError, encoded, Reader, sameBytes, type Writer } from '../common/bytes.ts';
 import { MAX_TEXT_BYTES } from './limits.ts';
 
 /** The kinds of check that can reject a transaction, apart from value comparisons. */
@@ -30,7 +30,7 @@ const TAGS = { applied: 0, refused: 1, malformed: 2, measured: 3 } as const;
 
 /** The encoded result of every successful transaction. It is shared, so that callers can cache by identity. */
 const APPLIED = Uint8Array.of(TAGS.applied);
-const APPLIED_RESULT: MachineResult = { applied: true };
+export const APPLIED_RESULT: MachineResult = { applied: true };
 
 /** Error messages show 60 characters of a string. The extra character reveals that the string was longer. */
 const EXCERPT_LENGTH = 61;
@@ -56,7 +56,10 @@ function excerpt(text: string): string {
 }
 
 export function encodeResult(result: MachineResult): Uint8Array {
-  if (result.applied) return APPLIED;
+  return result.applied ? APPLIED : encodeFailure(result);
+}
+
+function encodeFailure(result: MachineResult & { applied: false }): Uint8Array {
   // Avoid `encodePooled`: a session may keep the result for an hour, which would keep the whole pooled buffer alive.
   return encoded((writer) => {
     if ('malformed' in result) {
@@ -82,6 +85,7 @@ function writeRejection(writer: Writer, rejection: Rejection): void {
 
 /** Throws `DecodeError`. */
 export function decodeResult(bytes: Uint8Array): MachineResult {
+  if (sameBytes(bytes, APPLIED)) return APPLIED_RESULT;
   const reader = new Reader(bytes);
   const result = readResult(reader, reader.byte());
   reader.end();

@@ -10,21 +10,21 @@ import type { CommandOperation } from './message.ts';
 export const MAX_BATCH_COMMANDS = 4096;
 
 export function commandsOf({ command, more = [] }: CommandOperation): Uint8Array[] {
-  return [command, ...more];
+  return [command].concat(more);
 }
 
 /** Encodes a batch's replies with run-length encoding, because almost all of them are equal. */
 export function joinReplies(replies: readonly Uint8Array[]): Uint8Array {
   return encoded((writer) => {
     let start = 0;
-    for (const [at, reply] of replies.entries()) {
+    replies.forEach((reply, at) => {
       const next = replies[at + 1];
       // Compare bytes, not identity: when a recording is replayed, equal replies are separate objects.
-      if (next !== undefined && sameBytes(reply, next)) continue;
+      if (next !== undefined && sameBytes(reply, next)) return;
       writer.integer(at + 1 - start);
       writer.bytes(reply);
       start = at + 1;
-    }
+    });
   });
 }
 

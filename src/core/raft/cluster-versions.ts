@@ -142,7 +142,9 @@ export function versionOnlySnapshot(raft: Raft): RaftSnapshot {
 
 /** Stops this server before it stores or applies what it cannot read. */
 export function checkEntries(raft: Raft, entries: readonly LogEntry[]): void {
-  for (const { payload } of entries) if (payload.kind === 'level') checkClusterVersion(raft, payload.level);
+  entries.forEach(({ payload }) => {
+    if (payload.kind === 'level') checkClusterVersion(raft, payload.level);
+  });
 }
 
 export function checkClusterVersion({ options }: Raft, clusterVersion: number): void {

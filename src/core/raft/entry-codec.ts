@@ -181,10 +181,10 @@ export function writeEntries(writer: Writer, entries: readonly LogEntry[]): void
 function writeRun(writer: Writer, entries: readonly LogEntry[]): void {
   writer.integer(entries.length);
   writer.integer(entries[0]?.index ?? 0);
-  for (const { term, payload } of entries) {
+  entries.forEach(({ term, payload }) => {
     writer.integer(term);
     writePayload(writer, payload);
-  }
+  });
 }
 
 /** Whether the payload has a kind that this release does not know. `readEntries` stops after the first such entry. */

@@ -12,9 +12,7 @@ export function entryBytes({ payload }: LogEntry, lengthOf = lengthAsStored): nu
 }
 
 export function totalBytes(entries: readonly LogEntry[]): number {
-  let bytes = 0;
-  for (const entry of entries) bytes += entryBytes(entry);
-  return bytes;
+  return entries.reduce((bytes, entry) => bytes + entryBytes(entry), 0);
 }
 
 function lengthAsStored(command: Uint8Array): number {

@@ -356,9 +356,9 @@ function handlePersisted(raft: Raft, sequence: number): void {
 
 function handleApplied(raft: Raft, index: number, responses: readonly CommandResponse[]): void {
   raft.appliedIndex = Math.max(raft.appliedIndex, index);
-  for (const { index: responded, term, value } of responses) {
-    requests.settleWaiters(raft, responded, term, value);
-  }
+  responses.forEach(({ index: responded, term, value }) =>
+    requests.settleWaiters(raft, responded, term, value),
+  );
 }
 
 function finishLeadersTurn(raft: Raft, leadership: Leadership): void {
@@ -427,15 +427,15 @@ function emitCommitted(raft: Raft): void {
   const entries = raft.log.range(raft.delivered.index + 1, raft.commitIndex);
   const wanted: number[] = [];
   raft.delivered.index = raft.commitIndex;
-  for (const entry of entries) {
+  entries.forEach((entry) => {
     const { index, term, payload } = entry;
     raft.delivered.bytes += entryBytes(entry);
     if (payload.kind === 'command') raft.delivered.timeMs = payload.timeMs;
     if (payload.kind === 'configuration') membership.onConfigurationCommitted(raft, index);
-    if (!requests.isWanted(raft, index)) continue;
+    if (!requests.isWanted(raft, index)) return;
     if (payload.kind === 'command') wanted.push(index);
     else requests.settleWaiters(raft, index, term, NO_VALUE);
-  }
+  });
   raft.effects.push({ type: 'apply', entries, wanted });
 }
 

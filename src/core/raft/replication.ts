@@ -357,13 +357,13 @@ export function handleAppendRequest(raft: Raft, message: AppendRequest): void {
 /** Appends the entries that the log lacks, replacing conflicting ones. The preceding entry must already match. */
 export function takeEntries(raft: Raft, entries: readonly LogEntry[]): void {
   checkEntries(raft, entries);
-  for (const entry of entries) {
-    if (entry.index < raft.log.firstIndex) continue;
+  entries.forEach((entry) => {
+    if (entry.index < raft.log.firstIndex) return;
     const present = raft.log.termAt(entry.index);
-    if (present === entry.term) continue;
+    if (present === entry.term) return;
     if (present !== null) truncateLog(raft, entry.index);
     appendToLog(raft, entry);
-  }
+  });
 }
 
 /**

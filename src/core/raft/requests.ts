@@ -355,8 +355,9 @@ function accept(raft: Raft, leadership: Leadership, origin: Origin, operation: L
         return;
       }
       const commands = commandsOf(operation);
-      for (const command of commands)
-        appendAsLeader(raft, { kind: 'command', command, timeMs: raft.logTimeMs });
+      commands.forEach((command) =>
+        appendAsLeader(raft, { kind: 'command', command, timeMs: raft.logTimeMs }),
+      );
       waitFor(raft, raft.log.lastIndex, origin, commands.length);
       if (origin.node !== raft.id) planOffer(raft, leadership, origin, raft.log.lastIndex);
       return;

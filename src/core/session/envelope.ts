@@ -1,4 +1,4 @@
-import { DecodeError, encoded, encodePooled, Reader } from '../common/bytes.ts';
+import { concatenate, DecodeError, encodePooled, Reader, type Writer } from '../common/bytes.ts';
 import {
   compress,
   readCompressed,
@@ -74,34 +74,32 @@ const REPLY_KINDS = ['done', 'opened', 'expired', 'malformed', 'repeated', 'earl
 const MAX_REASON_BYTES = 4096;
 
 export function encodeEnvelope(envelope: Envelope): Uint8Array {
-  return encodePooled((writer) => {
-    writer.byte(ENVELOPE_KINDS.indexOf(envelope.kind));
-    if (envelope.kind === 'open') {
-      writer.integer(envelope.ttlMs);
-      return;
-    }
-    if (envelope.kind === 'voting') {
-      writeVoting(writer, envelope.policy);
-      return;
-    }
-    if (envelope.kind === 'session' || envelope.kind === 'ordered') {
-      writer.integer(envelope.session);
-      writer.integer(envelope.sequence);
-      writer.integer(envelope.lowestPending);
-    }
-    if (envelope.kind === 'ordered') writer.integer(envelope.after);
-    writer.bytes(envelope.command);
-  });
+  return encodePooled(writeEnvelope, envelope);
+}
+
+function writeEnvelope(writer: Writer, envelope: Envelope): void {
+  writer.byte(ENVELOPE_KINDS.indexOf(envelope.kind));
+  if (envelope.kind === 'open') {
+    writer.integer(envelope.ttlMs);
+    return;
+  }
+  if (envelope.kind === 'voting') {
+    writeVoting(writer, envelope.policy);
+    return;
+  }
+  if (envelope.kind === 'session' || envelope.kind === 'ordered') {
+    writer.integer(envelope.session);
+    writer.integer(envelope.sequence);
+    writer.integer(envelope.lowestPending);
+  }
+  if (envelope.kind === 'ordered') writer.integer(envelope.after);
+  writer.bytes(envelope.command);
 }
 
 /** Compresses an encoded envelope if that saves enough. Returns the same bytes otherwise. */
 export function compressEnvelope(bytes: Uint8Array): Uint8Array {
   const compressed = compress(bytes);
-  if (compressed === null) return bytes;
-  return encoded((writer) => {
-    writer.byte(COMPRESSED);
-    writer.raw(compressed);
-  });
+  return compressed === null ? bytes : concatenate([Uint8Array.of(COMPRESSED), compressed]);
 }
 
 /** Whether an encoded envelope may be `ordered`. Compressed envelopes count, because their kind is not visible. */
@@ -191,15 +189,17 @@ function readEnvelope(reader: Reader, kind: (typeof ENVELOPE_KINDS)[number] | un
 }
 
 export function encodeReply(reply: Reply): Uint8Array {
-  return encodePooled((writer) => {
-    const isRepeated = reply.kind === 'done' && reply.index !== undefined;
-    writer.byte(REPLY_KINDS.indexOf(isRepeated ? 'repeated' : reply.kind));
-    if (isRepeated) writer.integer(reply.index);
-    if (reply.kind === 'done') writer.bytes(reply.value);
-    if (reply.kind === 'opened') writer.integer(reply.session);
-    if (reply.kind === 'early') writer.integer(reply.lastApplied);
-    if (reply.kind === 'malformed') writer.text(reply.reason);
-  });
+  return encodePooled(writeReply, reply);
+}
+
+function writeReply(writer: Writer, reply: Reply): void {
+  const isRepeated = reply.kind === 'done' && reply.index !== undefined;
+  writer.byte(REPLY_KINDS.indexOf(isRepeated ? 'repeated' : reply.kind));
+  if (isRepeated) writer.integer(reply.index);
+  if (reply.kind === 'done') writer.bytes(reply.value);
+  if (reply.kind === 'opened') writer.integer(reply.session);
+  if (reply.kind === 'early') writer.integer(reply.lastApplied);
+  if (reply.kind === 'malformed') writer.text(reply.reason);
 }
 
 /** Throws `DecodeError`. */

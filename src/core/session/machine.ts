@@ -116,14 +116,12 @@ export class SessionMachine {
     } catch (error) {
       return encodeReply({ kind: 'malformed', reason: judgeUndecodable(error, this.at.clusterVersion) });
     }
-    const reply = this.#apply(envelope, index);
-    return reply.kind === 'done' && reply.index === undefined ? this.#encodeDone(reply) : encodeReply(reply);
+    return this.#apply(envelope, index);
   }
 
   /** Encodes a `done` reply. The last encoding is cached, because most commands return the same value. */
-  #encodeDone(reply: Reply & { kind: 'done' }): Uint8Array {
-    const { value } = reply;
-    if (this.#done?.value !== value) this.#done = { value, reply: encodeReply(reply) };
+  #encodeDone(value: Uint8Array): Uint8Array {
+    if (this.#done?.value !== value) this.#done = { value, reply: encodeReply({ kind: 'done', value }) };
     return this.#done.reply;
   }
 
@@ -251,17 +249,17 @@ export class SessionMachine {
     });
   }
 
-  #apply(envelope: Envelope, index: number): Reply {
+  #apply(envelope: Envelope, index: number): Uint8Array {
     switch (envelope.kind) {
       case 'plain':
-        return { kind: 'done', value: this.inner.apply(envelope.command, this.at) };
+        return this.#encodeDone(this.inner.apply(envelope.command, this.at));
       case 'epochs':
-        return { kind: 'done', value: this.epochs.apply(envelope.command) };
+        return this.#encodeDone(this.epochs.apply(envelope.command));
       case 'voting':
         this.voting = envelope.policy;
-        return { kind: 'done', value: new Uint8Array() };
+        return this.#encodeDone(new Uint8Array());
       case 'open':
-        return this.#open(envelope.ttlMs, index);
+        return encodeReply(this.#open(envelope.ttlMs, index));
       case 'session':
       case 'ordered':
         return this.#applyOnce(envelope);
@@ -292,20 +290,20 @@ export class SessionMachine {
     return null;
   }
 
-  #applyOnce(envelope: SessionCommand): Reply {
+  #applyOnce(envelope: SessionCommand): Uint8Array {
     const { session: id, sequence, lowestPending, command } = envelope;
     const session = this.#sessions.get(id);
-    if (session === undefined) return { kind: 'expired' };
+    if (session === undefined) return encodeReply({ kind: 'expired' });
     this.#touch(id, session);
     const known = this.recall(session, sequence);
     if (known !== undefined)
-      return known.index === 0 ? { kind: 'done', value: known.value } : { kind: 'done', ...known };
+      return known.index === 0 ? this.#encodeDone(known.value) : encodeReply({ kind: 'done', ...known });
     // Ignore a late copy of a command for which the client is no longer waiting.
-    if (sequence < session.lowestPending) return { kind: 'expired' };
+    if (sequence < session.lowestPending) return encodeReply({ kind: 'expired' });
     const { lastApplied } = session;
     if (envelope.kind === 'ordered') {
-      if (this.isOvertaken(sequence, lastApplied)) return { kind: 'expired' };
-      if (this.isEarly(envelope.after, lastApplied)) return { kind: 'early', lastApplied };
+      if (this.isOvertaken(sequence, lastApplied)) return encodeReply({ kind: 'expired' });
+      if (this.isEarly(envelope.after, lastApplied)) return encodeReply({ kind: 'early', lastApplied });
     }
     this.beforeCommand(id, sequence, this.at.revision);
     session.lastApplied = Math.max(lastApplied, sequence);
@@ -313,7 +311,7 @@ export class SessionMachine {
     const hasRevisions = this.at.clusterVersion >= COORDINATION_VERSION;
     session.replies.set(sequence, { value, index: hasRevisions ? this.at.revision : 0 });
     forgetBelow(session, Math.max(lowestPending, sequence - MAX_REPLIES));
-    return { kind: 'done', value };
+    return this.#encodeDone(value);
   }
 
   /** Whether a later command has already been applied, which means that the client has abandoned this one. */
@@ -416,7 +414,7 @@ function forgetBelow(session: Session, lowestPending: number): void {
     for (let sequence = session.lowestPending; sequence < lowestPending; sequence += 1)
       replies.delete(sequence);
   } else {
-    for (const [sequence] of replies.where((_, at) => at < lowestPending)) replies.delete(sequence);
+    for (const [sequence] of replies) if (sequence < lowestPending) replies.delete(sequence);
   }
   session.lowestPending = Math.max(session.lowestPending, lowestPending);
 }

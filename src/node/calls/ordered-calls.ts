@@ -67,6 +67,13 @@ export class OrderedCalls {
     this.deps.request({ kind: 'read' }, timeout, (result) => done(result.outcome === 'ok' ? null : result));
   }
 
+  /** Like `write`, for a write that will not be cancelled. It is queued only if it may have to wait. */
+  submit(write: WriteCall): void {
+    const isReady = !write.needsOwner && this.deps.machine.clusterVersion >= MIN_WRITE_VERSION;
+    if (isReady && this.queue.isEmpty) write.send();
+    else this.write(write);
+  }
+
   write(write: WriteCall): QueuedCall {
     const call: QueuedCall = {
       timeout: timeoutUntil(write.deadline, this.deps.clock.now()),

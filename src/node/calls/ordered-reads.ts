@@ -58,6 +58,7 @@ export class OrderedReads {
    * includes everything that was committed before them.
    */
   beforeCommand(sequence: number): void {
+    if (this.#reads.size === 0) return;
     for (const read of this.#reads) {
       if (read.after >= sequence) return;
       this.#respond(read);

@@ -519,14 +519,14 @@ export class Driver {
     const answers: CommandResponse[] = [];
     const { appliedIndex = 0 } = this.options;
     let nextWanted = 0;
-    for (const entry of entries) {
+    entries.forEach((entry) => {
       const { index, term } = entry;
-      if (index <= appliedIndex) continue;
+      if (index <= appliedIndex) return;
       const value = applyEntry(this.deps.machine, entry);
-      if (value === null || wanted[nextWanted] !== index) continue;
+      if (value === null || wanted[nextWanted] !== index) return;
       answers.push({ index, term, value });
       nextWanted += 1;
-    }
+    });
     const last = entries.at(-1);
     if (last === undefined) return;
     const { bytes: stateBytes } = this.deps.machine;

@@ -60,7 +60,7 @@ export class NodeOperations implements OperationHandlers {
 
   transact(respond: Respond<WriteResult>, id: number, call: CallOf<'transact'>, timeout: Timeout): void {
     const { calls, clock } = this.deps;
-    calls.write(new PageWrite(this.deps, respond, id, call, deadlineOf(timeout, clock.now())));
+    calls.submit(new PageWrite(this.deps, respond, id, call, deadlineOf(timeout, clock.now())));
   }
 
   items(done: Done<ItemsResult>, { of, consistency, isUnordered }: CallOf<'items'>, timeout: Timeout): void {

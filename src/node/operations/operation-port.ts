@@ -1,6 +1,6 @@
 import type { Timeout } from '../../shared/base/deadline.ts';
 import { Reader } from '../../core/common/bytes.ts';
-import { createBatchWriter } from '../transport/batch-writer.ts';
+import { BatchWriter } from '../transport/batch-writer.ts';
 import type { OperationHandlers, OperationResponse, PageRequest } from '../contract/contract.ts';
 import { readCall, SEEN_ID, SIDE_ID_OFFSET, writeResponse, writeBug } from '../contract/operation-codec.ts';
 import type { Subscriptions } from './subscriptions.ts';
@@ -14,17 +14,20 @@ export function serveOperations(
   handlers: OperationHandlers,
   subscriptions: Pick<Subscriptions, 'post' | 'postSeen' | 'handle' | 'timeoutOf'>,
 ): void {
-  const write = createBatchWriter((bytes) => port.postMessage(bytes, [bytes.buffer]));
-  const respond = (id: number, result: OperationResponse): void =>
-    write((writer) => writeResponse(writer, id, result));
+  const batch = new BatchWriter((bytes) => port.postMessage(bytes, [bytes.buffer]));
+  const respond = (id: number, result: OperationResponse): void => {
+    writeResponse(batch.begin(), id, result);
+    batch.end();
+  };
   subscriptions.post = (event) => {
-    write.flush();
+    batch.flush();
     port.postMessage(event);
   };
-  subscriptions.postSeen = ({ index, term }) =>
-    write((writer) => {
-      for (const value of [SEEN_ID, index, term]) writer.integer(value);
-    });
+  subscriptions.postSeen = ({ index, term }) => {
+    const writer = batch.begin();
+    for (const value of [SEEN_ID, index, term]) writer.integer(value);
+    batch.end();
+  };
   port.onmessage = ({ data }: MessageEvent<Uint8Array | PageRequest>) => {
     if ('type' in data) {
       subscriptions.handle(data);
@@ -50,7 +53,8 @@ export function serveOperations(
           handle.call(handlers, done, call as never, timeout);
         }
       } catch (error) {
-        write((writer) => writeBug(writer, id, error));
+        writeBug(batch.begin(), id, error);
+        batch.end();
       }
     }
   };

@@ -42,7 +42,9 @@ export class ClientSessions {
         return;
       }
       const reply = this.#replies.decode(result.value);
-      command.onResult(reply.kind === 'done' ? resultOf(result, reply) : rejection(reply, 'The client’s'));
+      command.onResult(
+        reply.kind === 'done' ? resultOf(result.index, result.term, reply) : rejection(reply, 'The client’s'),
+      );
     });
   }
 }

@@ -261,9 +261,7 @@ export class NodeSession {
     this.#window.onApplied(batch);
     this.#queue.remove(batch);
     const firstIndex = index + 1 - replies.length;
-    replies.forEach((reply, at) =>
-      batch.commands[at]?.onResult(resultOf({ index: firstIndex + at, term }, reply)),
-    );
+    replies.forEach((reply, at) => batch.commands[at]?.onResult(resultOf(firstIndex + at, term, reply)));
   }
 
   /**
@@ -401,7 +399,7 @@ export const NOT_HANDED_OVER = {
 type Done = Extract<Reply, { kind: 'done' }>;
 
 /** The result of a command whose entry has this index and term. */
-export function resultOf({ index, term }: { index: number; term: number }, reply: Done): CommandResult {
+export function resultOf(index: number, term: number, reply: Done): CommandResult {
   const result = { outcome: 'ok', index, term, value: reply.value } as const;
   return reply.index === undefined ? result : { ...result, revision: reply.index };
 }

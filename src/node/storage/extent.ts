@@ -30,10 +30,10 @@ export function checkBatch(batch: WriteBatch, stored: LogExtent): LogExtent {
     firstIndex = Math.min(entries[0]?.index ?? snapshotIndex + 1, snapshotIndex + 1);
     lastIndex = firstIndex - 1;
   }
-  for (const { index } of entries) {
+  entries.forEach(({ index }) => {
     if (index !== lastIndex + 1) throw contractError(`entry ${index} follows entry ${lastIndex}`);
     lastIndex = index;
-  }
+  });
   if (lastIndex < snapshotIndex)
     throw contractError(`the entries end at ${lastIndex}, before the end of the snapshot`);
   return { snapshotIndex, firstIndex, lastIndex };

@@ -3,31 +3,32 @@ import { isWorthKeeping, Writer } from '../../core/common/bytes.ts';
 
 const CAPACITY = 16 * 1024;
 
-/**
- * Returns a function that batches writes into one buffer, which is sent in a microtask. If a `write` callback throws,
- * its output is discarded. The function's `flush` method sends the buffer early.
- */
-export function createBatchWriter(
-  send: (bytes: Uint8Array<ArrayBuffer>) => void,
-): ((write: (writer: Writer) => void) => void) & { flush(): void } {
-  let writer = new Writer(CAPACITY);
-  const flush = (): void => {
-    if (writer.length === 0) return;
-    const full = writer;
-    if (!isWorthKeeping(full)) writer = new Writer(CAPACITY);
-    const bytes = full.finish();
-    full.clear();
-    send(bytes);
+/** Batches items into one buffer, which is sent in a microtask. */
+export class BatchWriter {
+  #writer = new Writer(CAPACITY);
+  /** The length of the items that have ended. */
+  #completeBytes = 0;
+
+  constructor(private readonly send: (bytes: Uint8Array<ArrayBuffer>) => void) {}
+
+  /** Returns the writer for the next item. The item is discarded unless `end` follows, so encoding it may throw. */
+  begin(): Writer {
+    this.#writer.truncate(this.#completeBytes);
+    return this.#writer;
+  }
+
+  end(): void {
+    if (this.#completeBytes === 0) inMicrotask(this.flush);
+    this.#completeBytes = this.#writer.length;
+  }
+
+  /** Sends the buffer now. */
+  readonly flush = (): void => {
+    if (this.#completeBytes === 0) return;
+    this.#writer.truncate(this.#completeBytes);
+    const bytes = this.#writer.finish();
+    this.#completeBytes = 0;
+    if (!isWorthKeeping(this.#writer)) this.#writer = new Writer(CAPACITY);
+    this.send(bytes);
   };
-  const add = (write: (writer: Writer) => void): void => {
-    const { length } = writer;
-    try {
-      write(writer);
-    } catch (error) {
-      writer.truncate(length);
-      throw error;
-    }
-    if (length === 0) inMicrotask(flush);
-  };
-  return Object.assign(add, { flush });
 }

@@ -56,9 +56,12 @@ export class TransferProgress {
     return () => void this.#waits.delete(wait);
   }
 
+  get hasExtensions(): boolean {
+    return this.#extensions.length > 0;
+  }
+
   /** When the timeouts that started at `startedAt` were last restarted. */
   extendedAt(startedAt: number): number {
-    if (this.#extensions.length === 0) return -Infinity;
     return this.#extensions.findLast(({ since }) => since <= startedAt)?.at ?? -Infinity;
   }
 
@@ -84,6 +87,7 @@ export class SlidingDeadline {
   ) {}
 
   get at(): number {
+    if (!this.progress.hasExtensions) return this.earliestAt;
     return Math.max(this.earliestAt, this.progress.extendedAt(this.startedAt) + this.idleMs);
   }
 }

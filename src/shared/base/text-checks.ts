@@ -11,7 +11,7 @@ export interface WriteLimits {
 }
 
 export function checkWrite(instructions: readonly Instruction[], limits: WriteLimits): string | null {
-  const [only] = instructions;
+  const only = instructions[0];
   if (instructions.length === 1 && only?.op === 'SET')
     return checkKey(only.key, limits.keyBytes) ?? checkValue(only.val, limits.valueBytes);
   const counted = instructions.filter(({ op }) => op !== 'ELSE');
@@ -42,9 +42,11 @@ export function checkValue(value: unknown, maxBytes: number): string | null {
   return checkText('value', value, maxBytes);
 }
 
+const LONE_SURROGATE = /\p{Surrogate}/u;
+
 function checkText(what: string, text: string, maxBytes: number): string | null {
   // Reject lone surrogates. UTF-8 cannot encode them, so they would be read back as a different character.
-  if (/\p{Surrogate}/u.test(text)) return `${what}: expected Unicode text, received half of a surrogate pair`;
+  if (LONE_SURROGATE.test(text)) return `${what}: expected Unicode text, received half of a surrogate pair`;
   // A UTF-16 unit has three bytes at most, so a short string need not be encoded to be measured.
   const size = 3 * text.length <= maxBytes ? 0 : new TextEncoder().encode(text).length;
   return size <= maxBytes ? null : `${what}: expected at most ${maxBytes} bytes, received ${size}`;

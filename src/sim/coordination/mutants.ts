@@ -17,7 +17,11 @@ function askWithoutSession({ node: { session, driver } }: AssembledParts): void 
     const plain = encodeEnvelope({ kind: 'plain', command: bytes });
     driver.request({ kind: 'command', command: plain, repeatable: true }, timeoutMs, (result) => {
       const reply = result.outcome === 'ok' ? decodeReply(result.value) : null;
-      onResult(result.outcome === 'ok' && reply?.kind === 'done' ? resultOf(result, reply) : result);
+      onResult(
+        result.outcome === 'ok' && reply?.kind === 'done'
+          ? resultOf(result.index, result.term, reply)
+          : result,
+      );
     });
   };
 }

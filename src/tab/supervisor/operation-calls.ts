@@ -10,7 +10,7 @@ import {
 import { Reader } from '../../core/common/bytes.ts';
 import { IntegerMap } from '../../core/common/integer-map.ts';
 import type { Failure } from '../../shared/base/results.ts';
-import { createBatchWriter } from '../../node/transport/batch-writer.ts';
+import { BatchWriter } from '../../node/transport/batch-writer.ts';
 import type {
   CallOf,
   OperationCall,
@@ -101,7 +101,7 @@ export class OperationCalls {
   /** The `reject` functions of the Comlink calls in flight. */
   readonly #guarded = new Set<(reason: NodeGone) => void>();
   readonly #pending = new IntegerMap<OpenCall>();
-  readonly #write = createBatchWriter((bytes) => this.port.postMessage(bytes, [bytes.buffer]));
+  readonly #batch = new BatchWriter((bytes) => this.port.postMessage(bytes, [bytes.buffer]));
   #next = 1;
   #sweeping: (() => void) | null = null;
 
@@ -136,7 +136,8 @@ export class OperationCalls {
       const now = this.clock.now();
       const idleMs = typeof timeout === 'number' ? 0 : timeout.idleMs;
       try {
-        this.#write((writer) => writeCall(writer, id, call, leftMsOf(timeout, now), idleMs));
+        writeCall(this.#batch.begin(), id, call, leftMsOf(timeout, now), idleMs);
+        this.#batch.end();
       } catch (error) {
         onEnd?.();
         throw error;
@@ -145,7 +146,7 @@ export class OperationCalls {
       const startedAt = startOf(timeout, now);
       this.#pending.set(id, { call, startedAt, deadline, refusal: null, onEnd, resolve, reject });
       if (this.hasEnded) this.#settle(id, ENDED);
-      else this.#planSweep();
+      else if (this.#sweeping === null) this.#planSweep();
     });
   }
 
@@ -156,7 +157,7 @@ export class OperationCalls {
 
   /** Sends a request after all earlier calls. */
   post(request: PageRequest): void {
-    this.#write.flush();
+    this.#batch.flush();
     this.port.postMessage(request, request.type === 'watch' ? [request.port] : []);
   }
 
@@ -246,7 +247,7 @@ export class OperationCalls {
   }
 
   #planSweep(): void {
-    this.#sweeping ??= this.clock.after(SWEEP_PERIOD_MS, () => {
+    this.#sweeping = this.clock.after(SWEEP_PERIOD_MS, () => {
       this.#sweeping = null;
       this.#giveUp(this.clock.now(), SILENT);
       if (this.#pending.size > 0) this.#planSweep();

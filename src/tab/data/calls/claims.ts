@@ -65,6 +65,7 @@ export class Claims {
    * may have to wait for those tabs.
    */
   get slowestRoundTripMs(): number {
+    if (this.#known.size === 0) return 0;
     let slowestMs = 0;
     for (const { roundTripMs } of this.#known.values()) if (roundTripMs > slowestMs) slowestMs = roundTripMs;
     return slowestMs;
@@ -75,7 +76,10 @@ export class Claims {
    * repeats the check, ignoring claims made later.
    */
   holding(instructions: readonly Instruction[]): (() => boolean) | null {
-    if (this.#known.size === 0) return null;
+    return this.#known.size === 0 ? null : this.#holdingNow(instructions);
+  }
+
+  #holdingNow(instructions: readonly Instruction[]): (() => boolean) | null {
     const ticket = this.#lastTicket + 1;
     const isHeld = (): boolean => this.#isBehind('', ticket, instructions);
     return isHeld() ? isHeld : null;

@@ -125,36 +125,37 @@ export class DataCalls {
     place: QueuePlace = 'last',
     options: WriteOptions = {},
   ): Promise<WriteResult> {
-    const { fence } = options;
-    const written = this.#write(instructions, timeout, session, place, options);
-    return fence ? written.then((result) => markIfFenced(result, fence)) : written;
-  }
-
-  #write(
-    instructions: readonly Instruction[],
-    timeout: Timeout,
-    session: SessionPlace | null,
-    place: QueuePlace,
-    { maxHoldMs = Infinity, usesSideSession = false, fence }: WriteOptions,
-  ): Promise<WriteResult> {
-    // Owner 0 is a placeholder, which the node replaces with this tab's session. An update of an existing ephemeral key
-    // needs no replacement, because it already names the key's owner.
-    const needsOwner = instructions.some((each) => isEphemeral(each) && each.owner === 0);
+    const { fence, usesSideSession = false } = options;
     const call = {
       method: 'transact',
       command: fence ? encodeFenced(instructions, fence.condition) : encodeTransaction(instructions),
       session,
-      needsOwner,
+      needsOwner: instructions.some(needsOwner),
       usesSideSession,
-      comparesRevisions: instructions.some(({ op }) => OPS[op].effect === 'check-revision'),
+      comparesRevisions: instructions.some(comparesRevision),
     } as const;
+    const isInTurn = place === 'last' && this.stop === null;
+    const isHeld = isInTurn ? this.claims.holding(instructions) : null;
+    let written: Promise<WriteResult>;
     if (place === 'first' && !usesSideSession && this.#node !== null)
-      return this.#withPriority(instructions, this.call(call, timeout, place));
-    if (place !== 'last' || this.stop !== null) return this.call(call, timeout, place);
+      written = this.#withPriority(instructions, this.call(call, timeout, place));
+    else if (isHeld !== null || (isInTurn && usesSideSession))
+      written = this.#writeInTurn(call, instructions, timeout, isHeld, options);
+    else written = this.call(call, timeout, place);
+    return fence ? withFenceMarked(written, fence) : written;
+  }
+
+  /** Sends a write that may have to wait for a claim, or for a write that has skipped the queue. */
+  #writeInTurn(
+    call: CallOf<'transact'>,
+    instructions: readonly Instruction[],
+    timeout: Timeout,
+    isHeld: (() => boolean) | null,
+    { maxHoldMs = Infinity, usesSideSession = false }: WriteOptions,
+  ): Promise<WriteResult> {
     // A large retry can outlast its claim. It would never succeed if conflicting writes could then overtake it.
     const mustYield = (): boolean =>
       usesSideSession && [...this.#priorityWrites].some((each) => invalidates(instructions, each));
-    const isHeld = this.claims.holding(instructions);
     if (isHeld === null)
       return mustYield() ? this.#enqueue(call, timeout, () => !mustYield()) : this.call(call, timeout);
     // A claim blocks this write. Wait for at most half of the timeout, then release all delayed writes together. If
@@ -226,6 +227,22 @@ export class DataCalls {
     this.#queue.add(call);
     return () => this.#queue.cancel(call);
   }
+}
+
+/**
+ * Owner 0 is a placeholder, which the node replaces with this tab's session. An update of an existing ephemeral key
+ * needs no replacement, because it already names the key's owner.
+ */
+function needsOwner(instruction: Instruction): boolean {
+  return isEphemeral(instruction) && instruction.owner === 0;
+}
+
+function comparesRevision({ op }: Instruction): boolean {
+  return OPS[op].effect === 'check-revision';
+}
+
+function withFenceMarked(written: Promise<WriteResult>, fence: Fence): Promise<WriteResult> {
+  return written.then((result) => markIfFenced(result, fence));
 }
 
 function comparesRevisions(call: OperationCall): boolean {

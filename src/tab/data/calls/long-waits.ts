@@ -31,6 +31,8 @@ export class LongWaits {
   onChange: () => void = () => undefined;
   /** The groups of waiting calls, oldest first. */
   #groups: Group[] = [];
+  /** For each cause, the group that began in this period and still has calls. */
+  readonly #fresh = new Map<WaitCause, Group>();
   #cancelTick: (() => void) | null = null;
 
   constructor(private readonly clock: Clock) {
@@ -43,20 +45,22 @@ export class LongWaits {
 
   /** Records the start of a wait. Call the returned function exactly once, when the wait ends. */
   begin(awaited: WaitCause): () => void {
-    const group =
-      this.#groups.findLast((one) => one.awaited === awaited && one.waitedMs === 0) ?? this.#add(awaited);
+    const group = this.#fresh.get(awaited) ?? this.#add(awaited);
     group.calls += 1;
-    this.#planTick();
     return group.end;
   }
 
   #add(awaited: WaitCause): Group {
     const end = (): void => {
       group.calls -= 1;
-      if (group.calls === 0) this.#review();
+      if (group.calls > 0) return;
+      if (group.waitedMs === 0) this.#fresh.delete(awaited);
+      this.#review();
     };
     const group = { awaited, end, calls: 0, waitedMs: 0 };
     this.#groups.push(group);
+    this.#fresh.set(awaited, group);
+    this.#planTick();
     return group;
   }
 
@@ -64,6 +68,7 @@ export class LongWaits {
   #planTick(): void {
     this.#cancelTick ??= this.clock.after(PERIOD_MS, () => {
       this.#cancelTick = null;
+      this.#fresh.clear();
       for (const group of this.#groups) group.waitedMs += PERIOD_MS;
       this.#planTick();
       this.#review();

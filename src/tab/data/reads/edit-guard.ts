@@ -100,7 +100,10 @@ export class EditGuard<V> {
 
   /** Call this before a write is queued, and call the result once it has settled. */
   beginWrite(instructions: readonly Instruction[]): (() => void) | null {
-    if (this.#newest.size === 0) return null;
+    return this.#newest.size === 0 ? null : this.#track(instructions);
+  }
+
+  #track(instructions: readonly Instruction[]): () => void {
     this.#writing.add(instructions);
     return () => void this.#writing.delete(instructions);
   }

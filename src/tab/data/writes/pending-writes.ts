@@ -23,6 +23,22 @@ export interface PendingWrite {
   isOvertaken: boolean;
 }
 
+/** A `put` or `delete`, whose result does not depend on the key's value. `text` is null for a deletion. */
+export class PendingChange implements PendingWrite {
+  revision = Infinity;
+  isOvertaken = false;
+
+  constructor(
+    readonly scope: KeyScope,
+    private readonly text: string | null,
+    readonly order: number,
+  ) {}
+
+  textAfter(): PredictedText {
+    return this.text;
+  }
+}
+
 /** The value that a pending action is predicted to write. It already accounts for this tab's earlier pending writes. */
 export interface ActionWrite {
   readonly order: number;

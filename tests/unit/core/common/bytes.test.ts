@@ -10,6 +10,7 @@ import {
 } from '../../../../src/core/common/bytes.ts';
 
 const ANY_LENGTH = 10_000_000;
+const writeText = (writer: Writer, text: string): void => writer.text(text);
 
 const written = (write: (writer: Writer) => void): Uint8Array => {
   const writer = new Writer();
@@ -85,7 +86,7 @@ describe('pooled encoding', () => {
     fc.assert(
       fc.property(fc.array(sizes, { maxLength: 400 }), (all) => {
         const made = all.map((size, at) =>
-          encodePooled((writer) => writer.bytes(new Uint8Array(size).fill(at))),
+          encodePooled((writer, bytes) => writer.bytes(bytes), new Uint8Array(size).fill(at)),
         );
         for (const [at, bytes] of made.entries()) {
           const reader = new Reader(bytes);
@@ -100,21 +101,21 @@ describe('pooled encoding', () => {
   it('a result is correct at any offset in the shared buffer and with any characters', () => {
     for (let at = 0; at < 3000; at += 1) {
       const text = `${'x'.repeat(at % 199)}ü`;
-      const reader = new Reader(encodePooled((writer) => writer.text(text)));
+      const reader = new Reader(encodePooled(writeText, text));
       expect(reader.text(ANY_LENGTH)).toBe(text);
       reader.end();
     }
   });
 
   it('a result is complete even if the previous encoding failed', () => {
-    expect(() => encodePooled((writer) => writer.integer(-1))).toThrow();
+    expect(() => encodePooled((writer, value) => writer.integer(value), -1)).toThrow();
     expect(() =>
-      encodePooled((writer) => {
-        writer.text('half');
+      encodePooled((writer, text) => {
+        writer.text(text);
         writer.integer(-1);
-      }),
+      }, 'half'),
     ).toThrow();
-    expect(new Reader(encodePooled((writer) => writer.text('whole'))).text(ANY_LENGTH)).toBe('whole');
+    expect(new Reader(encodePooled(writeText, 'whole')).text(ANY_LENGTH)).toBe('whole');
   });
 });
 

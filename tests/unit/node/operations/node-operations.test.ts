@@ -46,7 +46,7 @@ function rig(overrides: object = {}) {
     calls: {
       read: vi.fn<(timeout: number, done: OnRead) => void>(),
       readUnordered: vi.fn<(timeout: number, done: OnRead) => void>(),
-      write: vi.fn<(write: PageWrite) => void>(),
+      submit: vi.fn<(write: PageWrite) => void>(),
       queue: { add: vi.fn<(call: QueuedCall) => void>(), expire: vi.fn() },
     },
     session: {
@@ -69,7 +69,7 @@ function rig(overrides: object = {}) {
   const write = (call: Partial<CallOf<'transact'>> = {}): PageWrite => {
     const respond = (id: number, result: WriteResult): void => done({ id, ...result });
     operations.transact(respond, 4, { method: 'transact', command: COMMAND, session: null, ...call }, 70);
-    return node.calls.write.mock.lastCall?.[0] ?? expect.unreachable();
+    return node.calls.submit.mock.lastCall?.[0] ?? expect.unreachable();
   };
   return { node, operations, results, done, read, write };
 }
