@@ -1,7 +1,9 @@
 export interface InstalledPackage {
   tarball: string;
-  /** The folders in which `npm install` ran. */
+  /** The folder in which `npm install` ran. */
   fromTarball: string;
+}
+export interface AllInstallations extends InstalledPackage {
   fromGit: string;
   /** The tutorial's project after its `npm install`. */
   tutorial: string;
@@ -9,3 +11,4 @@ export interface InstalledPackage {
   olderTools: string;
 }
 export declare function installPackage(): Promise<InstalledPackage>;
+export declare function installAll(): Promise<AllInstallations>;

@@ -3,13 +3,13 @@
 //   node scripts/testing/install-package.mjs
 //
 // Those tests run this script themselves. The script needs the npm registry. If the tests have no network, as in a network
-// namespace, run the script before them.
+// namespace, run the script before them. With TEST_TIER=gate, it installs only the tarball.
 
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { cp, mkdir, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { codeBlocksOf } from './code-blocks.mjs';
@@ -21,44 +21,60 @@ const run = promisify(execFile);
 const RECORD_FILE = join(ROOT, 'logs', 'installed-package.json');
 /** The folder is outside the project. From a folder inside, npm would install into the project. */
 const FOLDER_PREFIX = join(tmpdir(), 'tabraft-installed-');
+const REPOSITORY = 'tabraft.git';
 
 /**
- * Returns the paths of the tarball and the installed packages. Installs nothing if the project has not changed since
+ * Returns the paths of the tarball and its installation. Installs nothing if the project has not changed since
  * the last time.
  */
 export async function installPackage() {
   const folder = await mkdtemp(FOLDER_PREFIX);
   try {
-    const repository = join(folder, 'tabraft.git');
+    const repository = join(folder, REPOSITORY);
     const state = await commitTo(repository);
     const last = existsSync(RECORD_FILE) ? JSON.parse(await readFile(RECORD_FILE, 'utf8')) : null;
     if (last?.state === state && existsSync(last.tarball)) {
       await rm(folder, { recursive: true });
       return last;
     }
-    const packed = pack(repository, folder);
-    const steps = [
-      packed,
-      packed.then((file) => install(file, join(folder, 'from-tarball'))),
-      packed.then((file) => installTutorial(file, join(folder, 'potluck'))),
-      install(`git+${pathToFileURL(repository).href}`, join(folder, 'from-git')),
-      installOlderTools(join(folder, 'older-tools')),
-    ];
-    // A step that is still writing would make the cleanup fail, which would hide the first error.
-    await Promise.allSettled(steps);
-    const [tarball, fromTarball, tutorial, fromGit, olderTools] = await Promise.all(steps);
-    const record = { state, folder, tarball, fromTarball, fromGit, olderTools, tutorial };
-    await mkdir(join(ROOT, 'logs'), { recursive: true });
-    await writeFile(RECORD_FILE, JSON.stringify(record, null, 2));
+    const tarball = await pack(repository, folder);
+    const fromTarball = await install(tarball, join(folder, 'from-tarball'));
+    const record = await save({ state, folder, tarball, fromTarball });
     if (last?.folder.startsWith(FOLDER_PREFIX)) await rm(last.folder, { recursive: true, force: true });
     return record;
   } catch (error) {
     await rm(folder, { recursive: true, force: true });
-    throw new Error(
-      `The package cannot be installed for its test. This needs git and the npm registry. If the tests have no network, run node scripts/testing/install-package.mjs before them.\n${error.stderr || error.message}`,
-      { cause: error },
-    );
+    throw explained(error);
   }
+}
+
+/** Like `installPackage`, with the installations that only the full tier needs. That from a git URL is a second build. */
+export async function installAll() {
+  const record = await installPackage();
+  if (record.fromGit !== undefined) return record;
+  const folder = await mkdtemp(join(record.folder, 'more-'));
+  const steps = [
+    install(`git+${pathToFileURL(join(record.folder, REPOSITORY)).href}`, join(folder, 'from-git')),
+    installTutorial(record.tarball, join(folder, 'potluck')),
+    installOlderTools(join(folder, 'older-tools')),
+  ];
+  const [fromGit, tutorial, olderTools] = await Promise.all(steps).catch((error) => {
+    throw explained(error);
+  });
+  return save({ ...record, fromGit, tutorial, olderTools });
+}
+
+async function save(record) {
+  await mkdir(dirname(RECORD_FILE), { recursive: true });
+  await writeFile(RECORD_FILE, JSON.stringify(record, null, 2));
+  return record;
+}
+
+function explained(error) {
+  return new Error(
+    `The package cannot be installed for its test. This needs git and the npm registry. If the tests have no network, run node scripts/testing/install-package.mjs before them.\n${error.stderr || error.message}`,
+    { cause: error },
+  );
 }
 
 /**
@@ -127,7 +143,8 @@ function environment(without) {
 
 if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.argv[1]).href) {
   try {
-    console.log((await installPackage()).folder);
+    const { folder } = await (process.env.TEST_TIER === 'gate' ? installPackage() : installAll());
+    console.log(folder);
   } catch (error) {
     console.error(error.message);
     process.exitCode = 1;

@@ -7,6 +7,7 @@ import type { Algorithm, Consistency, LabInstruction } from 'tabraft/lab';
 const ALGORITHMS: Algorithm[] = ['raft', 'abd'];
 const OK = { outcome: 'ok' };
 
+test.describe.configure({ mode: 'parallel' });
 test.use({ contextOptions: { reducedMotion: 'reduce' } }); // Animations only cost CPU time here.
 
 /** Opens the members A, B and C. Each test has its own browser context, and therefore its own cluster. */

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import type { Page } from '@playwright/test';
 import { build as esbuild } from 'esbuild';
 import * as vite8 from 'vite';
-import { installPackage, type InstalledPackage } from '../../../scripts/testing/install-package.mjs';
+import { installAll, type AllInstallations } from '../../../scripts/testing/install-package.mjs';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
 import type plugin from '../../../src/rooms/library/bindings/vite.ts';
 import { compileBoard, FRAMEWORKS } from '../../support/board-recipe.ts';
@@ -20,11 +20,11 @@ import { visit } from '../support/visit.ts';
 const run = promisify(execFile);
 const QUIET = { logLevel: 'error', server: { port: 0 }, preview: { port: 0 } } as const;
 
-let installed: InstalledPackage;
+let installed: AllInstallations;
 
 test.beforeAll(async () => {
   test.setTimeout(600_000); // npm and two builds, on a machine that may be busy
-  installed = await installPackage();
+  installed = await installAll();
 });
 
 // A build of Vite leaves this process in production mode, in which a dev server has neither StrictMode nor hot reload.

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import type { Page } from '@playwright/test';
 import { forceTurn } from '../../../tools/bench/force-turn.ts';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
-import { installPackage } from '../../../scripts/testing/install-package.mjs';
+import { installAll } from '../../../scripts/testing/install-package.mjs';
 import { expect, test } from '../support/fixtures.ts';
 import { end, endAll, LOCAL_URL, start } from '../support/started.ts';
 import { PLAIN, typeErrorsOf } from '../support/type-errors.ts';
@@ -82,7 +82,7 @@ test('the tutorial leads from an empty folder to an app that works across two ho
 }) => {
   test.setTimeout(900_000); // npm and three builds, on a machine that may be busy
   delete process.env['NODE_ENV'];
-  const { tarball, tutorial } = await installPackage();
+  const { tarball, tutorial } = await installAll();
   const project = join(profile, 'potluck');
   const adasBrowser = await otherBrowser();
   const bobsBrowser = await otherBrowser();

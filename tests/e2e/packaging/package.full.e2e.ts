@@ -6,7 +6,11 @@ import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { codeBlocksOf } from '../../../scripts/testing/code-blocks.mjs';
-import { type InstalledPackage, installPackage } from '../../../scripts/testing/install-package.mjs';
+import {
+  installAll,
+  type InstalledPackage,
+  installPackage,
+} from '../../../scripts/testing/install-package.mjs';
 import { type CommandResult, runNode } from '../support/command.ts';
 import { expect, openCluster, ROOT, Tab, test } from '../support/fixtures.ts';
 import { LAUNCH } from '../support/launch.ts';
@@ -22,13 +26,20 @@ test.beforeAll(async () => {
 });
 
 test.afterEach(endAll);
+test.describe.configure({ mode: 'parallel' });
 
-for (const [source, folder] of [
-  ['a tarball', 'fromTarball'],
-  ['a git URL', 'fromGit'],
+async function installFromGit(): Promise<string> {
+  test.setTimeout(600_000); // npm and another build
+  return (await installAll()).fromGit;
+}
+
+// The gate leaves out the tests that have "git URL" in their titles.
+for (const [source, install] of [
+  ['a tarball', () => Promise.resolve(installed.fromTarball)],
+  ['a git URL', installFromGit],
 ] as const) {
   test(`npx tabraft, installed from ${source}, serves a cluster of three tabs`, async ({ context }) => {
-    const { child, url } = await start(installed[folder], ['npx', 'tabraft', '--port', '0'], LOCAL_URL);
+    const { child, url } = await start(await install(), ['npx', 'tabraft', '--port', '0'], LOCAL_URL);
     const [first, second, third] = await openCluster(context, url, 3);
     expect(await first?.put('greeting', 'hello')).toMatchObject({ outcome: 'ok' });
     expect(await third?.get('greeting')).toMatchObject({ outcome: 'ok', value: 'hello' });
@@ -38,16 +49,14 @@ for (const [source, folder] of [
     end(child);
     await exited;
   });
-}
 
-test('an installation contains no development dependencies', async () => {
-  for (const folder of [installed.fromTarball, installed.fromGit]) {
-    const packages = await readdir(join(folder, 'node_modules'));
+  test(`an installation from ${source} contains no development dependencies`, async () => {
+    const packages = await readdir(join(await install(), 'node_modules'));
     expect(packages).toContain('tabraft');
     for (const name of ['tsx', 'vite', 'typescript', 'lit', '@redis', 'playwright-core'])
       expect(packages).not.toContain(name);
-  }
-});
+  });
+}
 
 test('the actions add-on is bundled only if imported, and neither it nor the guest entry imports the library', async () => {
   const filesOf = async (entry: string) => {
