@@ -1,11 +1,10 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { JSONReport, JSONReportTestResult } from '@playwright/test/reporter';
 import { buildKitScripts } from '../../../scripts/package/build-kits.mjs';
 import { installPackage } from '../../../scripts/testing/install-package.mjs';
 import { WORKER_PATH } from '../../../src/rooms/test-kits/playwright/bridge.ts';
-import { findFreePort } from '../../support/free-port.ts';
 import { placeExample } from '../support/example-builds.ts';
+import { runPlaywright } from '../support/example-tests.ts';
 import { expect, test } from '../support/fixtures.ts';
 import { runAsUser } from '../support/user-command.ts';
 
@@ -18,39 +17,18 @@ test.beforeAll(async () => {
   installation = (await installPackage()).fromTarball;
 });
 
-/** Runs the project's Playwright tests with this machine's browser, on a free port. Returns the results by title. */
-async function runPlaywright(
-  project: string,
-  extension: string,
-): Promise<Record<string, JSONReportTestResult>> {
-  const port = await findFreePort();
-  const { executablePath } = test.info().project.use.launchOptions ?? {};
-  const use = { baseURL: `http://localhost:${port}/`, launchOptions: { executablePath } };
-  await writeFile(
-    join(project, 'here.config.js'),
-    `import config from './playwright.config.${extension}';
-    const webServer = { command: config.webServer.command + ' --port ${port}', port: ${port} };
-    export default { ...config, workers: 1, use: ${JSON.stringify(use)}, webServer, reporter: [['json', { outputFile: 'report.json' }]] };`,
-  );
-  const { output } = await runAsUser(project, 'npm', 'run', 'test:e2e', '--', '-c', 'here.config.js');
-  const { suites, errors } = JSON.parse(await readFile(join(project, 'report.json'), 'utf8')) as JSONReport;
-  expect(errors, output).toEqual([]);
-  const specs = suites.flatMap((suite) => suite.specs);
-  return Object.fromEntries(
-    specs.flatMap(({ title, tests }) => tests[0]?.results.map((result) => [title, result]) ?? []),
-  );
-}
-
-for (const [name, extension] of Object.entries({ seats: 'js', game: 'ts', auction: 'ts' })) {
-  test(`the unit tests and the Playwright test of the ${name} pass`, async () => {
-    const project = await placeExample(installation, name);
-    const { code, output } = await runAsUser(project, 'npm', 'test');
+for (const name of ['seats', 'game', 'auction']) {
+  test(`the unit tests of the ${name} pass`, async () => {
+    const { code, output } = await runAsUser(await placeExample(installation, name), 'npm', 'test');
     expect([code, output]).toEqual([0, expect.stringMatching(/Tests +\d passed/)]);
     expect(output).not.toContain('tabraft:');
-    const results = Object.values(await runPlaywright(project, extension));
-    expect(results).toMatchObject([{ status: 'passed', errors: [], attachments: [] }]);
   });
 }
+
+test('the Playwright test of the seats passes', async () => {
+  const results = Object.values(await runPlaywright(await placeExample(installation), 'js'));
+  expect(results).toMatchObject([{ status: 'passed', errors: [], attachments: [] }]);
+});
 
 test('the unit tests of the todo app pass', async () => {
   const { code, output } = await runAsUser(await placeExample(installation, 'todo'), 'npm', 'test');
