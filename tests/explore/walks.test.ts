@@ -25,6 +25,7 @@ import type { Rules } from '../../src/core/raft/rules.ts';
 import type { Mutant } from '../../src/sim/common/mutant.ts';
 import { findWorldMutant } from '../../src/sim/mutants/world-mutants.ts';
 import { command } from './support.ts';
+import { gateSample } from '../support/gate-sample.ts';
 
 const stepsOf = (output: string) => output.match(/(?<=^ +\d+\. ).*/gm) ?? [];
 const replayOf = (output: string) =>
@@ -55,13 +56,15 @@ const involves = (name: string) => (event: Event) =>
   event.kind === 'message' && [event.at, event.from].includes(idOf(name));
 
 describe('a failed random walk', () => {
-  it.each([
-    ['--protocol room --members 3 --mutant keeps-tail', 'log matching', 25],
-    ['--protocol room --members 3 --mutant pre-vote-deadlock', 'liveness', 12],
-    ['--protocol room --rounds --mutant takes-stale-read-index', 'linearizable reads', 25],
-    ['--protocol abd --members 3 --mutant abd-counts-copies', 'durability', 12],
-    ['--protocol abd --members 2+1 --mutant abd-majority-hands-over', 'liveness', 1],
-  ])('is shrunk, and can be reproduced: %s', (flags, invariant, maxSteps) => {
+  it.each(
+    gateSample(2, [
+      ['--protocol abd --members 3 --mutant abd-counts-copies', 'durability', 12],
+      ['--protocol room --members 3 --mutant pre-vote-deadlock', 'liveness', 12],
+      ['--protocol room --members 3 --mutant keeps-tail', 'log matching', 25],
+      ['--protocol room --rounds --mutant takes-stale-read-index', 'linearizable reads', 25],
+      ['--protocol abd --members 2+1 --mutant abd-majority-hands-over', 'liveness', 1],
+    ]),
+  )('is shrunk, and can be reproduced: %s', (flags, invariant, maxSteps) => {
     const { status, output } = command(`--walks 500 ${flags}`);
     expect(status).toBe(1);
     expect(output).toContain(`Violation of "${invariant}"`);

@@ -1,3 +1,4 @@
+import { spawn, type ChildProcessWithoutNullStreams } from 'node:child_process';
 import { cp, symlink } from 'node:fs/promises';
 import { join } from 'node:path';
 import { ROOT } from './fixtures.ts';
@@ -14,4 +15,15 @@ export async function copyProject(directory: string): Promise<string> {
   });
   await symlink(join(ROOT, 'node_modules'), join(copy, 'node_modules'), 'junction');
   return copy;
+}
+
+export async function npmStart(
+  directory: string,
+  port: number,
+  ...args: string[]
+): Promise<ChildProcessWithoutNullStreams> {
+  return spawn(process.execPath, ['scripts/start.mjs', ...args], {
+    cwd: await copyProject(directory),
+    env: { ...process.env, PORT: `${port}` },
+  });
 }

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo } from 'node:net';
 import { runSource } from '../support/command.ts';
 import { expect, test } from '../support/fixtures.ts';
-import { copyProject } from '../support/copy-project.ts';
+import { copyProject, npmStart } from '../support/copy-project.ts';
 import { endAll, LOCAL_URL, start } from '../support/started.ts';
 import { visit } from '../support/visit.ts';
 
@@ -52,4 +52,16 @@ test('the installed command suggests what to run instead if its port is in use',
     { status: 1, out: '', err: `${advice} npx --no-install tabraft --port 5174 --config config.json\n` },
     { status: 1, out: '', err: `${advice} tabraft --port 5174 --config config.json\n` },
   ]);
+});
+
+test('npm start prints a one-line error if its port is in use', async ({ profile }) => {
+  const taken = createServer();
+  await new Promise<void>((resolve) => taken.listen(0, '127.0.0.1', resolve));
+  const { port } = taken.address() as AddressInfo;
+  const child = await npmStart(profile, port);
+  let errors = '';
+  child.stderr.on('data', (chunk: Buffer) => (errors += chunk.toString()));
+  expect(await once(child, 'exit')).toEqual([1, null]);
+  expect(errors.trim().split('\n').at(-1)).toMatch(new RegExp(`${port}.*(in use|taken)`));
+  taken.close();
 });
