@@ -9,6 +9,7 @@ import { bundledWorkers } from './tests/browser/bundled-workers.ts';
 import { BACK_ENDS, featureOf, type BackEnd } from './tests/e2e/support/back-ends.ts';
 import { LEAN_LAUNCH } from './tests/e2e/support/lean-launch.ts';
 import { bundledTests } from './tests/sim/support/bundled-tests.ts';
+import { mockingTests, nativeSources } from './tests/support/native-sources.ts';
 import { pinFonts } from './tests/support/pin-fonts.ts';
 import { testSeed } from './tests/support/test-seed.ts';
 import { leftOutTests } from './tests/support/test-tier.ts';
@@ -51,9 +52,16 @@ function inNode(name: string, folders: string[], options: Options = {}): Project
 function inSharedProcess(name: string, folders: string[], options: Options = {}): Project[] {
   const isolated = filesIn(folders, 'isolated{,.full}.test.ts');
   const exclude = [...LEFT_OUT, ...isolated.include];
+  const mocking = folders.flatMap(mockingTests);
   return [
-    inNode(name, folders, { ...options, exclude, isolate: false, execArgv: LARGE_HEAP }),
-    inNode(`${name}-isolated`, folders, { ...options, ...isolated }),
+    inNode(name, folders, { ...options, ...nativeSources(LARGE_HEAP), exclude, isolate: false }),
+    inNode(`${name}-isolated`, folders, {
+      ...options,
+      ...nativeSources(),
+      include: isolated.include,
+      exclude: [...LEFT_OUT, ...mocking],
+    }),
+    inNode(`${name}-mocking`, folders, { ...options, include: mocking }),
   ];
 }
 
@@ -77,10 +85,12 @@ function instanceOf(backEnd: BackEnd): BrowserInstanceOption {
   };
 }
 
+/** On two processors it would be one, which leaves the other idle while a test waits. */
+const MAX_WORKERS = Math.max(2, availableParallelism() - 1);
+
 export default defineConfig({
   test: {
-    // On two processors it would be one, which leaves the other to wait with the tests in the browser.
-    maxWorkers: Math.max(2, availableParallelism() - 1),
+    maxWorkers: MAX_WORKERS,
     provide: { testSeed: testSeed(), isGate: IS_GATE },
     projects: [
       ...inSharedProcess('unit', ['unit', 'paper', 'scenarios', 'replays', 'contracts']),
@@ -131,6 +141,8 @@ export default defineConfig({
         },
         test: {
           name: 'browser',
+          // The browser does not inherit this option.
+          maxWorkers: MAX_WORKERS,
           // Machines are slow and shared, and what is out of sight is renewed seldom.
           testTimeout: 180_000,
           expect: { poll: { timeout: 15_000 } },
