@@ -9,7 +9,7 @@ import { SteeredTimeline } from '../../src/sim/steered/timeline.ts';
 import { withNames } from '../../src/sim/world/world.ts';
 
 const FREE: Setup = { kind: 'free', seed: 1, nodes: 3, load: 'none', mutant: null };
-const LOCKS: Setup = { kind: 'seed', seed: 228, nodes: null, algorithm: 'coordination', mutant: null };
+const LOCKS: Setup = { kind: 'seed', seed: 220, nodes: null, algorithm: 'coordination', mutant: null };
 const nextTask = () => new Promise<void>((resolve) => setImmediate(resolve));
 
 /** Everything that a person can see of the present, and what the nodes have on disk. */
