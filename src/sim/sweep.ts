@@ -1,7 +1,6 @@
 import { shrinkList } from '../shared/base/shrink.ts';
 import { algorithmOfMutant, profileOfMutant, sweptMutants } from './mutants/selection.ts';
 import type { Mutant } from './common/mutant.ts';
-import { drawFaults, isScripted, type SimAlgorithm } from './common/schedule.ts';
 import { profileOf, type RoomChoice, type SweepProfile } from './common/seed-profiles.ts';
 import type { SeedOptions, RunResult } from './invariants/result.ts';
 import type { Workloads } from './workloads.ts';
@@ -14,7 +13,7 @@ export interface SweepOptions {
   readonly seeds: number;
   readonly nodes: number | null;
   /** Null: one seed in eight uses `abd`, another uses `coordination`, and the rest use `raft`. */
-  readonly algorithm: SimAlgorithm | null;
+  readonly algorithm: string | null;
   readonly profile: SweepProfile;
   /** The rooms of whole tabs. Defaults to `own` with a mutant, and otherwise to `drawn`. */
   readonly rooms?: RoomChoice | undefined;
@@ -46,11 +45,6 @@ export interface SweepResult {
 const MIN_SEEDS_FOR_COVERAGE = 30;
 /** A shorter sweep may miss a rare event by chance, so its shortcomings are only warnings. */
 export const MIN_SEEDS_FOR_FULL_COVERAGE = 100;
-const MIN_OPERATIONS_PER_SEED = 50;
-/** In a run of days or waits, each tab makes only a call or two after each event. */
-const MIN_OPERATIONS_AFTER_EVENTS = 20;
-/** The `rest` workload makes few calls, because each one wakes the room. */
-const MIN_IDLE_OPERATIONS = 2;
 
 function roomsOf({ rooms, mutant }: Pick<SweepOptions, 'rooms' | 'mutant'>): RoomChoice {
   return rooms ?? (mutant === null ? 'drawn' : 'own');
@@ -78,9 +72,8 @@ export async function sweep(workloads: Workloads, options: SweepOptions): Promis
     if (!(await options.onSeed(total.seeds, result)) || failure !== null) break;
   }
   const seen = new Map([...faults, ...coverage]);
-  const missing = workloads
-    .mustHappen({ ...options, rooms: roomsOf(options) })
-    .filter((what) => !seen.has(what));
+  const runs = { ...options, rooms: roomsOf(options) };
+  const missing = workloads.mustHappen(runs).filter((what) => !seen.has(what));
   return {
     ...total,
     ...more,
@@ -88,7 +81,9 @@ export async function sweep(workloads: Workloads, options: SweepOptions): Promis
     coverage: sorted(coverage),
     failure,
     shortcomings:
-      total.seeds < MIN_SEEDS_FOR_COVERAGE ? [] : shortcomings(total, more.lost, missing, options),
+      total.seeds < MIN_SEEDS_FOR_COVERAGE
+        ? []
+        : shortcomings(total, more.lost, missing, workloads.minOperations(runs)),
   };
 }
 
@@ -103,7 +98,7 @@ export function seedOptionsOf(
   return { seed, nodes, mutant, keep, algorithm, profile, rooms: roomsOf(options) };
 }
 
-export function algorithmOf(seed: number, wanted: SimAlgorithm | null): SimAlgorithm {
+export function algorithmOf(seed: number, wanted: string | null): string {
   return wanted ?? (seed % 8 === 0 ? 'abd' : seed % 8 === 2 ? 'coordination' : 'raft');
 }
 
@@ -115,19 +110,14 @@ function sorted(counters: ReadonlyMap<string, number>): Record<string, number> {
   return Object.fromEntries([...counters].sort(([a], [b]) => a.localeCompare(b)));
 }
 
-function minOperations(algorithm: SimAlgorithm | null): number {
-  if (algorithm === 'rest') return MIN_IDLE_OPERATIONS;
-  return isScripted(algorithm) ? MIN_OPERATIONS_AFTER_EVENTS : MIN_OPERATIONS_PER_SEED;
-}
-
 function shortcomings(
   { seeds, acknowledged }: { readonly seeds: number; readonly acknowledged: number },
   lost: number,
   missing: readonly string[],
-  options: SweepOptions,
+  minOperations: number,
 ): string[] {
   const found = missing.map((what) => `"${what}" never happened`);
-  if (acknowledged < minOperations(options.algorithm) * seeds)
+  if (acknowledged < minOperations * seeds)
     found.push(`only ${acknowledged} operations were answered in ${seeds} runs`);
   if (lost > seeds / 10) found.push(`${lost} of ${seeds} runs lost their quorum for good`);
   return found;
@@ -142,7 +132,7 @@ export function shrink(
   invariant: string,
   onTry: (faults: number) => GoOn,
 ): Promise<readonly number[]> {
-  const faults = drawFaults(options.seed, options.algorithm, options.profile).map((_, at) => at + 1);
+  const faults = workloads.faultsOf(options).map((_, at) => at + 1);
   const fails = async (keep: readonly number[]): Promise<boolean> =>
     (await workloads.run({ ...options, keep })).violation?.invariant === invariant;
   return shrinkList(faults, fails, onTry);

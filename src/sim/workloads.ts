@@ -5,9 +5,10 @@ import {
   LINK_FAULT_KINDS,
   MOVE_VOTES_KIND,
   REGISTER_FAULT_KINDS,
+  type ScheduledFault,
 } from './common/fault-kinds.ts';
 import type { Mutant } from './common/mutant.ts';
-import { isOfTabs, type SimAlgorithm, type TabAlgorithm } from './common/schedule.ts';
+import { drawFaults, isOfNodes, type NodeAlgorithm } from './common/schedule.ts';
 import type { RoomChoice, SweepProfile } from './common/seed-profiles.ts';
 import type { RunResult, SeedOptions } from './invariants/result.ts';
 import { WORLD_MUTANTS } from './mutants/world-mutants.ts';
@@ -18,7 +19,7 @@ import { withNames } from './world/world.ts';
 
 /** The runs of a sweep. A null algorithm is the mix of the nodes' workloads. */
 export interface SweptRuns {
-  readonly algorithm: SimAlgorithm | null;
+  readonly algorithm: string | null;
   readonly profile: SweepProfile;
   readonly rooms: RoomChoice;
 }
@@ -26,12 +27,16 @@ export interface SweptRuns {
 /** What a sweep can run. The package has the workloads of nodes, and a checkout adds those of rooms (tests/sim). */
 export interface Workloads {
   /** Each workload's line in the help text. */
-  readonly descriptions: Readonly<Partial<Record<SimAlgorithm, string>>>;
+  readonly descriptions: Readonly<Record<string, string>>;
   readonly mutants: readonly Mutant[];
+  /** A seed's fault schedule, from which `keep` chooses. */
+  faultsOf(options: Pick<SeedOptions, 'seed' | 'algorithm' | 'profile'>): readonly ScheduledFault[];
   /** Runs one seed. */
   run(options: SeedOptions): Promise<RunResult>;
   /** The events that a long sweep must produce. */
   mustHappen(runs: SweptRuns): readonly string[];
+  /** How many operations per seed a long sweep must complete. */
+  minOperations(runs: SweptRuns): number;
 }
 
 /** The events that every sweep must produce, in addition to all kinds of faults. */
@@ -52,23 +57,28 @@ const MUST_HAPPEN = [
   'stopped by its disk',
   'level raised',
 ];
-const MUST_HAPPEN_TO: Record<Exclude<SimAlgorithm, TabAlgorithm>, readonly string[]> = {
+const MUST_HAPPEN_TO: Record<NodeAlgorithm, readonly string[]> = {
   raft: ['client retry', 'session expired'],
   abd: [...REGISTER_FAULT_KINDS, 'epoch opened', REMOVAL_IN_TRANSFER, 'registers copied'],
   coordination: ['revisions begin', 'lock granted', 'session ended'],
 };
 
 function mustHappen({ algorithm, profile }: SweptRuns): readonly string[] {
-  assert(!isOfTabs(algorithm), 'the workload runs nodes');
+  assert(algorithm === null || isOfNodes(algorithm), 'the workload runs nodes');
   const own = algorithm === null ? Object.values(MUST_HAPPEN_TO).flat() : MUST_HAPPEN_TO[algorithm];
   const events = [...FAULT_KINDS, LAST_FAULT_KIND, ...MUST_HAPPEN, ...own];
   const hasRooms = (profile === 'shipped' || profile === 'room') && algorithm !== 'abd';
   return [...events, ...LINK_FAULT_KINDS, ...(hasRooms ? [MOVE_VOTES_KIND, 'sole voter'] : [])];
 }
 
+const faultsOf: Workloads['faultsOf'] = ({ seed, algorithm, profile }) => {
+  assert(isOfNodes(algorithm), 'the workload runs nodes');
+  return drawFaults(seed, algorithm, profile);
+};
+
 async function run(options: SeedOptions): Promise<RunResult> {
   const { algorithm, seed } = options;
-  assert(!isOfTabs(algorithm), 'the workload runs nodes');
+  assert(isOfNodes(algorithm), 'the workload runs nodes');
   const world = createWorld({ ...options, algorithm });
   // Take the result and its hash before the idle check, because a lab link to the seed replays only this part.
   const result = await playWorld(world, seed);
@@ -84,6 +94,8 @@ export const NODE_WORKLOADS: Workloads = {
     coordination: 'locks, sessions and watches',
   },
   mutants: WORLD_MUTANTS,
+  faultsOf,
   run,
   mustHappen,
+  minOperations: () => 50,
 };

@@ -5,12 +5,11 @@ import type { Violation } from '../../src/sim/invariants/invariants.ts';
 import { MUTANTS } from './catalog.ts';
 import { algorithmOfMutant, profileOfMutant, sweptMutants } from '../../src/sim/mutants/selection.ts';
 import { run } from './run.ts';
-import type { SimAlgorithm } from '../../src/sim/common/schedule.ts';
 import type { SeedOptions } from '../../src/sim/invariants/result.ts';
 import { seedOptionsOf } from '../../src/sim/sweep.ts';
 
 /** The search ends after so many seeds. A seed of whole tabs takes several times as long as another. */
-const maxSeeds = (algorithm: SimAlgorithm): number =>
+const maxSeeds = (algorithm: string): number =>
   ['raft', 'abd', 'coordination'].includes(algorithm) ? 1500 : 300;
 
 const FIRST_SEEDS_FILE = new URL('first-seeds.json', import.meta.url);

@@ -16,6 +16,8 @@ import {
   TAB_FAULT_KINDS,
   TIMING_FAULT_KINDS,
 } from '../../src/sim/common/fault-kinds.ts';
+import { drawTabSchedule } from './workload/schedule.ts';
+import { isOfNodes, isOfTabs } from '../../src/sim/common/schedule.ts';
 import { MUTANTS } from './catalog.ts';
 import { NODE_WORKLOADS, type SweptRuns, type Workloads } from '../../src/sim/workloads.ts';
 
@@ -81,6 +83,25 @@ function mustHappen(options: SweptRuns): readonly string[] {
   return NODE_WORKLOADS.mustHappen(options);
 }
 
+const faultsOf: Workloads['faultsOf'] = (options) => {
+  const { seed, algorithm } = options;
+  if (algorithm === 'tabs' || algorithm === 'guests') return drawTabSchedule(seed, algorithm);
+  // The other workloads of tabs have no schedule to shrink, because each of their events depends on the earlier ones.
+  return isOfNodes(algorithm) ? NODE_WORKLOADS.faultsOf(options) : [];
+};
+
+/** In a scripted run, each tab makes only a call or two after each event. */
+const MIN_OPERATIONS_AFTER_EVENTS = 20;
+/** The `rest` workload makes few calls, because each one wakes the room. */
+const MIN_IDLE_OPERATIONS = 2;
+
+function minOperations(runs: SweptRuns): number {
+  const { algorithm } = runs;
+  if (algorithm === 'rest') return MIN_IDLE_OPERATIONS;
+  const isScripted = isOfTabs(algorithm) && algorithm !== 'tabs' && algorithm !== 'guests';
+  return isScripted ? MIN_OPERATIONS_AFTER_EVENTS : NODE_WORKLOADS.minOperations(runs);
+}
+
 /** The workloads of nodes, and those of whole tabs, which test the room library. */
 export const ALL_WORKLOADS: Workloads = {
   descriptions: {
@@ -95,6 +116,8 @@ export const ALL_WORKLOADS: Workloads = {
     uplink: 'bulk transfers over slow lines',
   },
   mutants: MUTANTS,
+  faultsOf,
   run,
   mustHappen,
+  minOperations,
 };

@@ -1,8 +1,7 @@
-import type { SimAlgorithm } from '../../src/sim/common/schedule.ts';
 import type { RoomChoice } from '../../src/sim/common/seed-profiles.ts';
 
 export interface SeedRange {
-  readonly algorithm: SimAlgorithm | 'both';
+  readonly algorithm: string;
   readonly rooms?: RoomChoice;
   readonly nodes: number;
   readonly from: number;

@@ -1,6 +1,6 @@
 import { shellWord } from '../../shared/text/shell.mjs';
 import type { ScheduledFault } from '../../sim/common/fault-kinds.ts';
-import { isOfTabs, isScripted, keptFaults } from '../../sim/common/schedule.ts';
+import { isOfNodes, isOfTabs, keptFaults } from '../../sim/common/schedule.ts';
 import type { Violation } from '../../sim/invariants/invariants.ts';
 import type { RunResult, SeedOptions } from '../../sim/invariants/result.ts';
 import { COORDINATION_INVARIANTS, INVARIANTS, NODE_INVARIANTS } from '../../sim/common/invariant-names.ts';
@@ -31,7 +31,8 @@ export async function reportFailure(
   invariant: string,
   onTry: (faults: number) => Promise<boolean>,
 ): Promise<FailureReport> {
-  const { seed, algorithm } = options;
+  const { seed } = options;
+  const faults = workloads.faultsOf(options);
   const keep = options.keep ?? (await shrink(workloads, options, invariant, onTry));
   const lastEvents: string[] = [];
   const narrate = (line: string): void => {
@@ -46,9 +47,9 @@ export async function reportFailure(
     ...result.violation,
     hash: result.hash,
     keep,
-    faults: keptFaults(seed, algorithm, keep, options.profile),
+    faults: keptFaults(faults, keep),
     lastEvents,
-    command: commandFor(options, keep),
+    command: commandFor(options, faults.length === 0 ? null : keep),
     link: linkFor(options, keep, result),
   };
 }
@@ -87,15 +88,16 @@ function describeInvariant(invariant: string, all: Workloads['mutants']): string
   return mutants.length === 0 ? `  ${invariant}` : `  ${invariant} (mutants: ${mutants.join(', ')})`;
 }
 
+/** `keep` is null if the seed has no fault schedule. */
 function commandFor(
   { seed, algorithm, profile = 'lab', rooms = 'drawn', nodes, mutant }: SeedOptions,
-  keep: readonly number[],
+  keep: readonly number[] | null,
 ): string {
   const options = [`--from ${seed} --seeds 1 --algorithm ${algorithm}`];
   options.push(isOfTabs(algorithm) ? `--rooms ${rooms}` : `--profile ${profile}`);
   if (nodes !== null) options.push(`--nodes ${nodes}`);
   if (mutant !== null) options.push(`--mutant ${mutant.name}`);
-  if (!isScripted(algorithm)) options.push(`--keep ${shellWord(keep.join() || 'none')}`);
+  if (keep !== null) options.push(`--keep ${shellWord(keep.join() || 'none')}`);
   return HOME.command('sim', options.join(' '));
 }
 
@@ -104,7 +106,7 @@ function linkFor(
   keep: readonly number[],
   { steps, virtualMs, hash }: RunResult,
 ): string | null {
-  if (isOfTabs(algorithm)) return null;
+  if (!isOfNodes(algorithm)) return null;
   const fragment = linkOf({
     setup: {
       kind: 'seed',

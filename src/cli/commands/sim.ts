@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { InvalidArgumentError, Option } from 'commander';
 import { algorithmOfMutant, profileOfMutant, sweptMutants } from '../../sim/mutants/selection.ts';
 import type { Mutant } from '../../sim/common/mutant.ts';
-import { ALGORITHMS, drawFaults, isOfTabs, type SimAlgorithm } from '../../sim/common/schedule.ts';
+import { isOfTabs } from '../../sim/common/schedule.ts';
 import {
   ROOM_CHOICES,
   SWEEP_PROFILES,
@@ -137,7 +137,7 @@ interface Settings {
   readonly from: number;
   readonly seeds: number;
   readonly nodes: number | null;
-  readonly algorithm: SimAlgorithm | null;
+  readonly algorithm: string | null;
   readonly profile: SweepProfile;
   readonly rooms: RoomChoice | undefined;
   readonly mutant: Mutant | null;
@@ -205,21 +205,17 @@ async function main(workloads: Workloads): Promise<number> {
     throw new UsageError('--rooms needs a workload of whole tabs, such as --algorithm tabs');
   const profile = flags.profile ?? defaultProfile(mutant);
   const chosen = { workloads, from, seeds, nodes, algorithm, profile, rooms, mutant };
-  const settings = { ...chosen, keep: readKeep(flags.keep, seedOptionsOf(from, chosen)) };
+  const settings = { ...chosen, keep: readKeep(workloads, flags.keep, seedOptionsOf(from, chosen)) };
   return isWatched ? watchSeed(settings, trace, record) : runSweep({ ...settings, json });
 }
 
-function readAlgorithm({ descriptions }: Workloads, text: string): SimAlgorithm | 'both' | { file: string } {
+function readAlgorithm({ descriptions }: Workloads, text: string): string | { file: string } {
   if (text === 'both') return text;
   if (/[./\\]/.test(text)) return { file: text };
-  const algorithm = ALGORITHMS.find((name) => name === text);
-  if (algorithm === undefined)
-    throw new InvalidArgumentError(
-      `Expected ${Object.keys(descriptions).join(', ')}, both, or a file such as raft.js.`,
-    );
-  if (algorithm in descriptions) return algorithm;
-  throw new UsageError(
-    `--algorithm ${algorithm} tests tabraft itself, and needs "npm run sim" in a checkout of tabraft`,
+  if (Object.hasOwn(descriptions, text)) return text;
+  const ofTabs = 'tabs' in descriptions ? '' : ' Workloads of whole tabs need "npm run sim" in a checkout.';
+  throw new InvalidArgumentError(
+    `Expected ${Object.keys(descriptions).join(', ')}, both, or a file such as raft.js.${ofTabs}`,
   );
 }
 
@@ -227,10 +223,15 @@ function defaultProfile(mutant: Mutant | null): SweepProfile {
   return mutant === null ? 'shipped' : profileOfMutant(mutant);
 }
 
-function readKeep(text: string | undefined, { seed, algorithm, profile }: SeedOptions): number[] | undefined {
+function readKeep(
+  workloads: Workloads,
+  text: string | undefined,
+  options: SeedOptions,
+): number[] | undefined {
   if (text === undefined) return undefined;
   if (text === 'none') return [];
-  const { length } = drawFaults(seed, algorithm, profile);
+  const { seed, algorithm } = options;
+  const { length } = workloads.faultsOf(options);
   if (length === 0) throw new UsageError(`--keep: seed ${seed} of ${algorithm} has no scheduled faults`);
   const numbers = text.split(',').map((number) => parseValue('--keep', number, integer(1, length)));
   return [...new Set(numbers)].sort((a, b) => a - b);

@@ -83,7 +83,7 @@ export const TIMING_FAULT_KINDS = [
   'socket-cut',
   'leader-closes',
 ] as const;
-/** Only whole-tab runs inject this fault, as part of a series of outages (`fault-series.ts`). */
+/** Only whole-tab runs inject this fault, as part of a series of outages. */
 export const SERIES_FAULT_KIND = 'all-offline';
 /** The faults that only runs with guests have. */
 export const CUT_FAULT_KINDS = ['member-cut', 'guest-cut'] as const;

@@ -10,7 +10,6 @@ import type { StoredChunks } from '../../node/storage/chunks.ts';
 import type { Storage } from '../../node/storage/storage.ts';
 import type { LogFiles } from '../../node/storage/wal/log.ts';
 import type { AssembledParts } from './assembled-parts.ts';
-import type { TabAlgorithm } from './schedule.ts';
 
 /**
  * A bug, as the smallest change that causes it. Many occurred in real implementations. Only the simulator uses mutants,
@@ -32,7 +31,7 @@ export interface Mutant {
   /** Patches the code that whole tabs run. Returns a function that reverts the patch. */
   readonly patchTabs?: () => () => void;
   /** The workload that should catch this whole-tab bug. Defaults to `tabs`. */
-  readonly runs?: TabAlgorithm;
+  readonly runs?: string;
   readonly rules?: (raft: () => Raft) => Partial<Rules>;
   readonly prepare?: (raft: Raft) => void;
   /** Replaces the Raft core's `step`. Only the explorer supports this. */

@@ -6,65 +6,28 @@ import {
 import { drawOne, createRandom, nextFraction, nextInteger, type Random } from '../../core/common/random.ts';
 import { MAX_MEMBERS } from '../../core/raft/log-entry.ts';
 import type { ProfileName } from '../../core/raft/profiles.ts';
-import { drawAimedFaults } from './aimed-faults.ts';
-import {
-  ACTION_TRANSITIONS,
-  APP_FAULT_KINDS,
-  HIDDEN_SLEEP_KIND,
-  FAULT_KINDS,
-  GUEST_FAULT_KINDS,
-  GUEST_TRANSITIONS,
-  HOST_STALL_KIND,
-  LAST_FAULT_KIND,
-  PATH_FAULT_KINDS,
-  TAB_FAULT_KINDS,
-  TAB_TRANSITIONS,
-  TIMING_FAULT_KINDS,
-  type ScheduledFault,
-  type ScheduledFaultKind,
-} from './fault-kinds.ts';
-import { drawSeries } from './fault-series.ts';
+import { FAULT_KINDS, LAST_FAULT_KIND, type ScheduledFault, type ScheduledFaultKind } from './fault-kinds.ts';
 import { drawPageFaults } from './page-faults.ts';
 
 /**
- * The workloads. Raft always runs, because its log holds the registers' replica set. `coordination`: locks,
- * ephemeral keys, watches and conditions on revisions. `tabs`: the library's public calls, in whole tabs. `days`: whole
- * tabs, whose users come and go for several days. `guests`: whole tabs, which invite guests and revoke their invitations.
- * `waits`: whole tabs, whose calls are timed on slow networks and after absences. `copies`: whole tabs, whose browsers are
- * restored or copied. `advice`: whole tabs, whose users do what their status advises. `rest`: whole tabs, whose room is
- * mostly idle. `uplink`: whole tabs, which transfer bulk data over slow lines.
+ * The workloads of nodes. Raft always runs, because its log holds the registers' replica set. `coordination`: locks,
+ * ephemeral keys, watches and conditions on revisions.
  */
-export const ALGORITHMS = [
-  'raft',
-  'abd',
-  'coordination',
-  'tabs',
-  'days',
-  'guests',
-  'waits',
-  'copies',
-  'advice',
-  'rest',
-  'uplink',
-] as const;
-export type SimAlgorithm = (typeof ALGORITHMS)[number];
+const NODE_ALGORITHMS = ['raft', 'abd', 'coordination'] as const;
+export type NodeAlgorithm = (typeof NODE_ALGORITHMS)[number];
 
-const SCRIPTED = ['days', 'waits', 'copies', 'advice', 'rest', 'uplink'] as const;
-
-export type TabAlgorithm = 'tabs' | 'guests' | (typeof SCRIPTED)[number];
-
-export function isOfTabs(algorithm: SimAlgorithm | null): algorithm is TabAlgorithm {
-  return algorithm === 'tabs' || algorithm === 'guests' || isScripted(algorithm);
+export function isOfNodes(algorithm: string): algorithm is NodeAlgorithm {
+  return NODE_ALGORITHMS.some((each) => each === algorithm);
 }
 
-/** Whether the workload follows a script of events instead of a fault schedule. */
-export function isScripted(algorithm: SimAlgorithm | null): algorithm is (typeof SCRIPTED)[number] {
-  return SCRIPTED.some((each) => each === algorithm);
+/** Whether the workload is one of whole tabs, which a checkout adds (tests/sim). Null is the mix of the nodes' workloads. */
+export function isOfTabs(algorithm: string | null): boolean {
+  return algorithm !== null && !isOfNodes(algorithm);
 }
 
 /** The random parameters of one run, except its faults. */
 export interface Mix {
-  readonly algorithm: Exclude<SimAlgorithm, TabAlgorithm>;
+  readonly algorithm: NodeAlgorithm;
   readonly profile: ProfileName;
   readonly nodes: number;
   /** Learners at the start. Only a large cluster has any. Its learners are linked only to the voters. */
@@ -110,8 +73,6 @@ export interface Mix {
 }
 
 export const SAFETY_MS = 60_000;
-/** Faults of whole tabs start within this time. */
-export const TABS_BUSY_MS = 30_000;
 const CALM_MS = 3000;
 
 /** Faults that make elections contested: rival candidates, voters that crash as they vote, and old messages. */
@@ -134,14 +95,10 @@ const ELECTION_STORM: readonly ScheduledFaultKind[] = [
  */
 export function drawFaults(
   seed: number,
-  algorithm: SimAlgorithm,
+  algorithm: NodeAlgorithm,
   profile: ProfileName = 'lab',
 ): ScheduledFault[] {
   const random = createRandom(seed ^ 0x5eed);
-  // A scripted run has no fault schedule to shrink, because each of its events depends on the earlier ones.
-  if (isScripted(algorithm)) return [];
-  if (algorithm === 'tabs' || algorithm === 'guests')
-    return drawFaultsOfTabs(seed, random, algorithm === 'guests').sort((a, b) => a.atMs - b.atMs);
   const faults = [...drawCommonFaults(seed, random), ...drawLateReturn(seed)];
   if (algorithm === 'abd') {
     for (let left = nextInteger(random, 0, 30); left > 0; left -= 1)
@@ -151,154 +108,12 @@ export function drawFaults(
   return faults.sort((a, b) => a.atMs - b.atMs);
 }
 
-/** Returns the seed's faults whose 1-based numbers are in `keep`, or all of them if `keep` is undefined. */
+/** Returns the faults whose 1-based numbers are in `keep`, or all of them if `keep` is undefined. */
 export function keptFaults(
-  seed: number,
-  algorithm: SimAlgorithm,
+  faults: readonly ScheduledFault[],
   keep: readonly number[] | undefined,
-  profile?: ProfileName,
 ): ScheduledFault[] {
-  return drawFaults(seed, algorithm, profile).filter((_, at) => keep?.includes(at + 1) ?? true);
-}
-
-function drawFaultsOfTabs(seed: number, random: Random, hasGuests: boolean): ScheduledFault[] {
-  const transitions = hasGuests ? GUEST_TRANSITIONS : hasActions(seed) ? ACTION_TRANSITIONS : TAB_TRANSITIONS;
-  const faults = [
-    ...drawTabFaults(seed, random),
-    ...drawPathFaults(seed),
-    ...drawAppFaults(seed),
-    ...drawHiddenSleep(seed),
-  ];
-  if (!isCalm(seed) && !hasLastingFaults(seed))
-    faults.push(...drawAimedFaults(seed, transitions, TABS_BUSY_MS));
-  const first = hasGuests
-    ? [...faults.filter(({ kind }) => kind !== 'deploy'), ...drawGuestFaults(seed), ...drawHostStalls(seed)]
-    : faults;
-  if (!hasSeries(seed)) return first;
-  const endMs = Math.max(...first.map(({ atMs, forMs }) => atMs + forMs));
-  return [...first, ...drawSeries(seed, endMs, transitions)];
-}
-
-/** About one in three whole-tab runs continues with a series of identical faults. */
-export function hasSeries(seed: number): boolean {
-  return seed % 17 >= 10 && !isCalm(seed);
-}
-
-/** In one in three whole-tab runs, a tab's links have different speeds throughout the run. */
-export function hasUnevenLinks(seed: number): boolean {
-  return seed % 9 >= 6;
-}
-
-/** Draws two long faults, one after the other. Leases and receipts expire only during a long, uninterrupted fault. */
-function drawLastingFaults(seed: number, random: Random): ScheduledFault[] {
-  return [0, 1].map((turn) => ({
-    kind:
-      hasActions(seed) && nextFraction(random) < 0.6
-        ? 'watches-stalled'
-        : (drawOne(random, ['offline', 'worker-hang', 'sleep'] as const) ?? 'sleep'),
-    atMs: turn * 19_000 + nextInteger(random, 2000, 4000),
-    forMs: nextInteger(random, 11_000, 16_000),
-    pick: nextInteger(random, 500, 1000),
-    strength: 1,
-  }));
-}
-
-/** Each run uses only some fault kinds, so that those overlap often. One run in seven has no faults. */
-function drawTabFaults(seed: number, random: Random): ScheduledFault[] {
-  if (hasLastingFaults(seed)) return drawLastingFaults(seed, random);
-  const kinds = [...TAB_FAULT_KINDS, ...TIMING_FAULT_KINDS].filter(() => nextFraction(random) < 0.25);
-  // `close-for-good` needs a browser with several tabs, which these seeds have.
-  if (seed % 6 === 1 || seed % 6 === 3) kinds.push('close-for-good', 'close-for-good');
-  return Array.from({ length: isCalm(seed) ? 0 : nextInteger(random, 1, 8) }, () => ({
-    kind: drawOne(random, kinds) ?? 'reload',
-    atMs: nextInteger(random, 1000, TABS_BUSY_MS),
-    forMs: nextFraction(random) < 0.6 ? nextInteger(random, 1, 3000) : nextInteger(random, 5000, 18_000),
-    pick: nextInteger(random, 0, 1000),
-    strength: nextFraction(random),
-  }));
-}
-
-/** Some runs also switch paths. These faults begin early, so that tabs can return to a direct path while they are busy. */
-function drawPathFaults(seed: number): ScheduledFault[] {
-  const random = createRandom(seed ^ 0x9a75);
-  if (hasLastingFaults(seed) || isCalm(seed) || ![3, 4, 5, 6].includes(seed % 11)) return [];
-  // Use only one kind besides `direct-broken`. With all kinds in one run, few circuits would last until a direct link
-  // replaces them.
-  const own = PATH_FAULT_KINDS[Math.floor(seed / 11) % PATH_FAULT_KINDS.length] ?? 'direct-broken';
-  return Array.from({ length: nextInteger(random, 2, 5) }, (_, at) => ({
-    kind: at % 2 === 0 ? own : 'direct-broken',
-    atMs: nextInteger(random, 0, TABS_BUSY_MS / 2),
-    forMs: nextInteger(random, 500, 12_000),
-    pick: nextInteger(random, 0, 1000),
-    strength: nextFraction(random),
-  }));
-}
-
-/**
- * Whether a whole-tab run uses actions. Only about half do, because their traffic hides bugs that need an idle cluster.
- */
-export function hasActions(seed: number): boolean {
-  return seed % 13 >= 7;
-}
-
-/** A run with actions and faults has each of these kinds with a chance of one half. */
-function drawAppFaults(seed: number): ScheduledFault[] {
-  const random = createRandom(seed ^ 0xac75);
-  const kinds = APP_FAULT_KINDS.filter(() => hasActions(seed) && !isCalm(seed) && nextFraction(random) < 0.5);
-  return kinds.flatMap((kind) =>
-    Array.from({ length: nextInteger(random, 1, kind === 'deploy' ? 2 : 4) }, () => ({
-      kind,
-      atMs: nextInteger(random, 1000, TABS_BUSY_MS),
-      forMs: kind === 'date-set' ? 0 : nextInteger(random, 500, 10_000),
-      pick: nextInteger(random, 0, 1000),
-      strength: nextFraction(random),
-    })),
-  );
-}
-
-/** One in four runs with faults has a sleep that outlasts a lease, hidden by setting the date back. */
-function drawHiddenSleep(seed: number): ScheduledFault[] {
-  const random = createRandom(seed ^ 0x51ee);
-  if (isCalm(seed) || nextFraction(random) >= 0.25) return [];
-  return [
-    {
-      kind: HIDDEN_SLEEP_KIND,
-      atMs: nextInteger(random, 1000, TABS_BUSY_MS / 2),
-      forMs: nextInteger(random, 13_000, 18_000),
-      pick: nextInteger(random, 0, 1000),
-      strength: nextFraction(random),
-    },
-  ];
-}
-
-function drawGuestFaults(seed: number): ScheduledFault[] {
-  const random = createRandom(seed ^ 0x6e57);
-  return Array.from({ length: isCalm(seed) ? 0 : nextInteger(random, 1, 6) }, () => ({
-    kind: drawOne(random, GUEST_FAULT_KINDS) ?? 'member-cut',
-    atMs: nextInteger(random, 1000, TABS_BUSY_MS),
-    forMs: nextInteger(random, 500, 10_000),
-    pick: nextInteger(random, 0, 1000),
-    strength: nextFraction(random),
-  }));
-}
-
-function drawHostStalls(seed: number): ScheduledFault[] {
-  const random = createRandom(seed ^ 0x57a1);
-  return Array.from({ length: isCalm(seed) ? 0 : nextInteger(random, 0, 2) }, () => ({
-    kind: HOST_STALL_KIND,
-    atMs: nextInteger(random, 1000, TABS_BUSY_MS),
-    forMs: nextInteger(random, 1000, 10_000),
-    pick: nextInteger(random, 0, 1000),
-    strength: nextFraction(random),
-  }));
-}
-
-function hasLastingFaults(seed: number): boolean {
-  return seed % 8 === 4 || (hasActions(seed) && seed % 8 === 0);
-}
-
-function isCalm(seed: number): boolean {
-  return seed % 7 === 3;
+  return faults.filter((_, at) => keep?.includes(at + 1) ?? true);
 }
 
 function drawCommonFaults(seed: number, random: Random): ScheduledFault[] {
@@ -356,7 +171,7 @@ const BURSTS = { hasBursts: true, appendBytes: 2048 };
 /** Some runs begin with the log of an earlier release. Others mix this release with an imaginary later one. */
 function versionsOf(
   seed: number,
-  algorithm: SimAlgorithm,
+  algorithm: NodeAlgorithm,
 ): Pick<Mix, 'levels' | 'storedLevel' | 'laterLevel'> {
   const hasOldLog = algorithm === 'coordination' ? seed % 16 < 8 : algorithm === 'raft' && seed % 20 === 12;
   if (hasOldLog) {
@@ -371,12 +186,12 @@ function versionsOf(
 /** One run in 256 has the maximum number of members. Such runs are rare because they are slow to simulate. */
 const LARGE = { nodes: 3, learners: MAX_MEMBERS - 3 };
 
-export function isLarge(seed: number, algorithm: SimAlgorithm): boolean {
+export function isLarge(seed: number, algorithm: NodeAlgorithm): boolean {
   return algorithm === 'raft' && seed % 256 === 41;
 }
 
 /** One run in 16 has a tree of observers below its members. Each node supplies two of them at most. */
-export function hasObservers(seed: number, algorithm: SimAlgorithm): boolean {
+export function hasObservers(seed: number, algorithm: NodeAlgorithm): boolean {
   return algorithm === 'raft' && seed % 16 === 15;
 }
 

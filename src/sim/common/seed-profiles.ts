@@ -1,6 +1,6 @@
 import { createRandom, nextFraction } from '../../core/common/random.ts';
 import type { ProfileName } from '../../core/raft/profiles.ts';
-import { isOfTabs, type SimAlgorithm } from './schedule.ts';
+import { isOfTabs } from './schedule.ts';
 
 /** The profiles of a sweep. With `shipped`, each seed chooses between the lab's and a room's. */
 export const SWEEP_PROFILES = ['shipped', 'lab', 'room'] as const;
@@ -18,7 +18,7 @@ export type RoomChoice = (typeof ROOM_CHOICES)[number];
  * has registers. The profile is a separate parameter, because reserving a range of seeds for each profile would change
  * the runs of those seeds.
  */
-export function profileOf(seed: number, algorithm: SimAlgorithm, wanted: SweepProfile): ProfileName {
+export function profileOf(seed: number, algorithm: string, wanted: SweepProfile): ProfileName {
   if (isOfTabs(algorithm)) return 'room';
   if (algorithm === 'abd') return 'lab';
   if (wanted !== 'shipped') return wanted;

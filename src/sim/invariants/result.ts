@@ -3,14 +3,14 @@ import type { Violation } from './invariants.ts';
 import type { Mutant } from '../common/mutant.ts';
 import type { ScheduledFault } from '../common/fault-kinds.ts';
 import type { RoomChoice } from '../common/seed-profiles.ts';
-import type { SimAlgorithm } from '../common/schedule.ts';
 import type { SimTraces } from '../common/traces.ts';
 
 export interface SeedOptions {
   readonly seed: number;
   /** Voters at the start. Null: the seed chooses. */
   readonly nodes: number | null;
-  readonly algorithm: SimAlgorithm;
+  /** The workload's name in `Workloads.descriptions`. */
+  readonly algorithm: string;
   /** Defaults to `lab`. Whole tabs ignore it, because they always form a room. */
   readonly profile?: ProfileName | undefined;
   /** The rooms of whole tabs. Defaults to `drawn`. */

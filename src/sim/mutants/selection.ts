@@ -1,5 +1,4 @@
 import type { Mutant } from '../common/mutant.ts';
-import type { SimAlgorithm } from '../common/schedule.ts';
 import type { SweepProfile } from '../common/seed-profiles.ts';
 
 /** The mutants that seeds must catch. */
@@ -8,7 +7,7 @@ export function sweptMutants(mutants: readonly Mutant[]): Mutant[] {
 }
 
 /** The algorithm whose runs can reveal the bug. */
-export function algorithmOfMutant(mutant: Mutant): SimAlgorithm {
+export function algorithmOfMutant(mutant: Mutant): string {
   const { registerRules, storedRegisters, lockRules, assembled } = mutant;
   if (mutant.patchTabs !== undefined) return mutant.runs ?? 'tabs';
   if (lockRules !== undefined || assembled !== undefined) return 'coordination';

@@ -6,7 +6,7 @@ import { encodeEnvelope } from '../../core/session/envelope.ts';
 import { drawOne, createRandom, nextFraction, nextInteger } from '../../core/common/random.ts';
 import { judgeHistory } from '../invariants/judge.ts';
 import type { SimNode } from '../nodes/node.ts';
-import { keptFaults, drawMix, SAFETY_MS, type Mix } from '../common/schedule.ts';
+import { drawFaults, drawMix, keptFaults, SAFETY_MS, type Mix } from '../common/schedule.ts';
 import type { Steering } from '../nodes/steering.ts';
 import { nameOf, World } from './world.ts';
 import type { SeedOptions, RunResult } from '../invariants/result.ts';
@@ -39,7 +39,7 @@ export function createWorld(
   return new World({
     seed,
     mix: isTooNew ? { ...mix, levels: [CLUSTER_VERSION] } : mix,
-    faults: options.faults ?? keptFaults(seed, options.algorithm, options.keep, profile),
+    faults: options.faults ?? keptFaults(drawFaults(seed, options.algorithm, profile), options.keep),
     mutant,
     narrate: options.narrate ?? null,
     traces: options.traces ?? null,

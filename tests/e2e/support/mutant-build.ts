@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { build, normalizePath, type Plugin } from 'vite';
-import type { SimAlgorithm } from '../../../src/sim/common/schedule.ts';
+import type { NodeAlgorithm } from '../../../src/sim/common/schedule.ts';
 import { ROOT } from './fixtures.ts';
 
 const RULES = join(ROOT, 'src/instruments/rules.ts');
@@ -42,7 +42,7 @@ export async function buildEdited(
 
 /** Builds the page with mutants of the simulator in its nodes, at most one for each algorithm. No shipped page has them. */
 export async function buildMutants(
-  mutants: Readonly<Partial<Record<SimAlgorithm, string>>>,
+  mutants: Readonly<Partial<Record<NodeAlgorithm, string>>>,
   outDir: string,
 ): Promise<void> {
   await buildWith(replaceRules, outDir, { MUTANTS: JSON.stringify(mutants) });

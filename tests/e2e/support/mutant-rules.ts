@@ -4,10 +4,10 @@ import type { Raft } from '../../../src/core/raft/state.ts';
 import { SessionMachine, type InnerMachine } from '../../../src/core/session/machine.ts';
 import { findMutant } from '../../sim/catalog.ts';
 import type { Mutant } from '../../../src/sim/common/mutant.ts';
-import type { SimAlgorithm } from '../../../src/sim/common/schedule.ts';
+import type { NodeAlgorithm } from '../../../src/sim/common/schedule.ts';
 
 /** The names of mutants, at most one for each algorithm. The build defines them. */
-declare const MUTANTS: Readonly<Partial<Record<SimAlgorithm, string>>>;
+declare const MUTANTS: Readonly<Partial<Record<NodeAlgorithm, string>>>;
 
 const raftMutant = find(MUTANTS.raft);
 const registerMutant = find(MUTANTS.abd);

@@ -1,6 +1,6 @@
 import type { NodeConfig } from '../../../src/shared/config/node-config.ts';
 import { createRandom, nextFraction, nextInteger } from '../../../src/core/common/random.ts';
-import { hasSeries } from '../../../src/sim/common/schedule.ts';
+import { hasSeries } from './schedule.ts';
 import type { PageLimits } from '../../../src/rooms/library/contract/page-limits.ts';
 import type { WorkerLimits } from '../../../src/node/platform/worker-limits.ts';
 

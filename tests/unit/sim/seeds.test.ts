@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { SEED_RANGES } from '../../../tools/coverage/seed-ranges.ts';
-import { drawSeries } from '../../../src/sim/common/fault-series.ts';
+import { drawSeries } from '../../sim/workload/fault-series.ts';
 import { ACTION_TRANSITIONS, TAB_TRANSITIONS } from '../../../src/sim/common/fault-kinds.ts';
-import { drawFaults, hasSeries } from '../../../src/sim/common/schedule.ts';
+import { drawTabSchedule, hasSeries } from '../../sim/workload/schedule.ts';
 import { profileOf } from '../../../src/sim/common/seed-profiles.ts';
 import { TabNetwork } from '../../../src/rooms/simulated-browser/network.ts';
 import { drawNetwork } from '../../sim/scenarios/tabs/scenario-runner.ts';
@@ -25,7 +25,7 @@ it.each(['tabs', 'guests'] as const)(
     const kinds = sweptSeedsOf(algorithm)
       .filter(hasSeries)
       .map((seed) => {
-        const faults = drawFaults(seed, algorithm);
+        const faults = drawTabSchedule(seed, algorithm);
         const rounds = faults.slice(-3);
         for (const { atMs, kind } of rounds) {
           const earlier = faults.filter((each) => each.atMs < atMs && each.forMs < 10_000);
@@ -42,7 +42,7 @@ it('about a third of seeds have a fault series, and only seeds with guests have 
   const seeds = Array.from({ length: 1000 }, (_, seed) => seed);
   expect(seeds.filter(hasSeries).length).toBeGreaterThan(320);
   const kindsOf = (algorithm: 'tabs' | 'guests') =>
-    seeds.flatMap((seed) => drawFaults(seed, algorithm)).map(({ kind }) => kind);
+    seeds.flatMap((seed) => drawTabSchedule(seed, algorithm)).map(({ kind }) => kind);
   expect([kindsOf('tabs').includes('guest-cut'), kindsOf('guests').includes('guest-cut')]).toEqual([
     false,
     true,

@@ -4,7 +4,7 @@ import { MAX_UNSAVED_MS } from '../../../../src/rooms/simulated-browser/device/w
 import { APP_DEFAULTS } from '../../../../src/shared/config/node-config.ts';
 import type { Replica } from '../../../../src/node/replica/replica.ts';
 import { describeShape, type RoomShape } from '../room-shape.ts';
-import { hasUnevenLinks } from '../../../../src/sim/common/schedule.ts';
+import { hasUnevenLinks } from '../../workload/schedule.ts';
 import type { SeedOptions } from '../../../../src/sim/invariants/result.ts';
 import { SimBrowser } from '../../../../src/rooms/simulated-browser/device/browser.ts';
 import { TabNetwork } from '../../../../src/rooms/simulated-browser/network.ts';

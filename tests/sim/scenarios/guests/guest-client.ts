@@ -8,7 +8,7 @@ import {
   type Range,
 } from '../../../../src/rooms/library/index.ts';
 import { drawOne } from '../../../../src/core/common/random.ts';
-import { TABS_BUSY_MS } from '../../../../src/sim/common/schedule.ts';
+import { TABS_BUSY_MS } from '../../workload/schedule.ts';
 import type { App, ErrorCauses } from '../../../../src/sim/workload/app.ts';
 import { readClock } from '../../workload/clock-client.ts';
 import { causesOfAction, commonCauses } from '../../workload/error-causes.ts';

@@ -13,6 +13,7 @@ import {
   type ScheduledFault,
 } from '../../../../src/sim/common/fault-kinds.ts';
 import { keptFaults } from '../../../../src/sim/common/schedule.ts';
+import { drawTabSchedule } from '../../workload/schedule.ts';
 import { INJECTS, type Injects } from '../tabs/injects.ts';
 import { healedTabsOf } from '../tabs/member.ts';
 import { INJECT, type Inject, type FaultTargets } from '../tabs/nemesis.ts';
@@ -106,7 +107,7 @@ class GuestRun {
   constructor(private readonly options: SeedOptions) {
     const { seed, nodes, narrate } = options;
     const shape = drawShape(options) ?? plainShape(nodes);
-    this.#schedule = options.faults ?? keptFaults(seed, 'guests', options.keep);
+    this.#schedule = options.faults ?? keptFaults(drawTabSchedule(seed, 'guests'), options.keep);
     this.#network = new TabNetwork({
       ...drawNetwork(seed, shape.voters, false),
       storageLagMs: 10 * (seed % 4),

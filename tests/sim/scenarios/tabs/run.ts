@@ -1,7 +1,8 @@
 import { drawShape, hasFixedQuorum, plainShape, votingBrowsers, type RoomShape } from '../room-shape.ts';
 import type { SeedOptions, RunResult } from '../../../../src/sim/invariants/result.ts';
 import type { ScheduledFault } from '../../../../src/sim/common/fault-kinds.ts';
-import { keptFaults, hasActions } from '../../../../src/sim/common/schedule.ts';
+import { keptFaults } from '../../../../src/sim/common/schedule.ts';
+import { drawTabSchedule, hasActions } from '../../workload/schedule.ts';
 import { INJECTS } from './injects.ts';
 import { healedTabsOf } from './member.ts';
 import type { FaultTargets } from './nemesis.ts';
@@ -74,7 +75,7 @@ class TabRun implements FaultTargets {
     const hasBulk = seed % 5 === 0;
     const shape = drawShape(options) ?? ownShape(options);
     this.#shape = shape;
-    this.#schedule = options.faults ?? keptFaults(seed, 'tabs', options.keep);
+    this.#schedule = options.faults ?? keptFaults(drawTabSchedule(seed, 'tabs'), options.keep);
     const mayLeave = this.#schedule.some(({ kind }) => kind === 'leave' || kind === 'close-all');
     const drawn = drawNetwork(seed, shape.voters, hasBulk);
     // With a lowered member limit, some browsers may get only observers, so the votes may not be spread over browsers.

@@ -9,7 +9,7 @@ import {
 } from '../room-shape.ts';
 import type { ScheduledFault } from '../../../../src/sim/common/fault-kinds.ts';
 import { FaultTimetable } from '../../../../src/sim/common/fault-timetable.ts';
-import { hasUnevenLinks, TABS_BUSY_MS } from '../../../../src/sim/common/schedule.ts';
+import { hasUnevenLinks, TABS_BUSY_MS } from '../../workload/schedule.ts';
 import type { RunResult } from '../../../../src/sim/invariants/result.ts';
 import type { SimBrowser } from '../../../../src/rooms/simulated-browser/device/browser.ts';
 import type { SimNetworkOptions, TabNetwork } from '../../../../src/rooms/simulated-browser/network.ts';

@@ -1,7 +1,11 @@
 /** Repeats one fault, so that each round runs into any state left over from the previous recovery. */
 
-import { createRandom, drawOne, nextFraction, nextInteger } from '../../core/common/random.ts';
-import type { ScheduledFault, ScheduledFaultKind, TabTransition } from './fault-kinds.ts';
+import { createRandom, drawOne, nextFraction, nextInteger } from '../../../src/core/common/random.ts';
+import type {
+  ScheduledFault,
+  ScheduledFaultKind,
+  TabTransition,
+} from '../../../src/sim/common/fault-kinds.ts';
 
 interface Series {
   readonly kinds: readonly ScheduledFaultKind[];

@@ -1,7 +1,11 @@
 /** Aimed faults wait for a transition and hit the tab that is making it. Randomly timed faults would rarely do so. */
 
-import { createRandom, drawOne, nextFraction, nextInteger } from '../../core/common/random.ts';
-import type { ScheduledFault, ScheduledFaultKind, TabTransition } from './fault-kinds.ts';
+import { createRandom, drawOne, nextFraction, nextInteger } from '../../../src/core/common/random.ts';
+import type {
+  ScheduledFault,
+  ScheduledFaultKind,
+  TabTransition,
+} from '../../../src/sim/common/fault-kinds.ts';
 
 interface Aim {
   /** One of these faults is injected first, to trigger the transition. */
