@@ -513,6 +513,18 @@ describe('IndexedDB storage', () => {
     await damaged.close();
   });
 
+  it('stores its first register right after it has read a chunk', async () => {
+    const storage = await open(newIdentity());
+    await storage.load();
+    await storage.staging?.stage(5, 0, Uint8Array.of(1, 2, 3));
+    const tag = { counter: 1, writer: 'W'.repeat(16) as MemberId, operation: 2 };
+    const registers = [{ key: 'a', tag, value: 'v' }];
+    const [chunk] = await Promise.all([storage.staging?.read(5, 0, 3), storage.write(batch({ registers }))]);
+    expect(chunk).toEqual(Uint8Array.of(1, 2, 3));
+    expect((await storage.loadRegisters()).registers).toEqual(registers);
+    await storage.close();
+  });
+
   it('rejects a register that does not parse', async () => {
     const identity = newIdentity();
     await (await open(identity)).close();

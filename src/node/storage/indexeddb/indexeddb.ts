@@ -13,6 +13,7 @@ import { checkRecord, runRecordOf, type RunRecord } from './records.ts';
 import { loadPacks, putPacks } from './registers.ts';
 import { repeatedRead } from './repeated-read.ts';
 import {
+  closeForUpgrade,
   databaseName,
   NAME_PREFIX,
   openDatabase,
@@ -328,7 +329,7 @@ class IndexedDbStorage implements Storage {
 
   async #upgradeTo(version: number): Promise<void> {
     if (this.db.version >= version) return;
-    this.db.close();
+    await closeForUpgrade(this.db);
     this.db = await this.upgrade(version);
   }
 

@@ -97,6 +97,16 @@ export async function openDatabase(
   return [db, (version) => open(version, true)];
 }
 
+/** Closes a connection and waits for its transactions, because Chromium reports an upgrade as blocked while any is left. */
+export async function closeForUpgrade(db: NodeDatabase): Promise<void> {
+  const earlierTransactions = async (): Promise<void> =>
+    db.transaction(db.objectStoreNames, 'readwrite').done;
+  // This fails if the connection is closed already, as after a failed upgrade.
+  const ended = earlierTransactions().catch(() => undefined);
+  db.close();
+  await ended;
+}
+
 /** Rejects an upgrade that another tab blocks, instead of waiting for that tab. */
 async function openUnblocked(
   name: string,
