@@ -20,8 +20,8 @@ export class OpenWrites {
   #unknown: readonly string[] = [];
   #busy: readonly string[] = [];
   #isIdleCheckDue = false;
-  /** Where `#busy` was last saved, which identifies the member. */
-  #busyKey: BrowserKey | null = null;
+  /** The last save of `#busy`. Its key identifies the member. */
+  #lastSave: { readonly key: BrowserKey; readonly text: string | null } | null = null;
   /** Whether the last change came while the page had no member. */
   #isUnsaved = false;
 
@@ -65,7 +65,7 @@ export class OpenWrites {
   onChange(): void {
     const { clusterId, memberId } = this.owner();
     if (memberId === null) return;
-    if (this.#isUnsaved || this.#busyKey !== STORAGE_KEYS.labBusyWrites.key(clusterId, memberId))
+    if (this.#isUnsaved || !this.#holdsLastSave(STORAGE_KEYS.labBusyWrites.key(clusterId, memberId)))
       this.#save();
   }
 
@@ -96,14 +96,20 @@ export class OpenWrites {
     const storage = this.platform.browserStorage;
     const busyKey = STORAGE_KEYS.labBusyWrites.key(clusterId, memberId);
     // If the member's previous page was killed while it was busy, the outcomes of its writes are unknown.
-    const unknown = busyKey === this.#busyKey ? this.#unknown : [...this.#read(busyKey), ...this.#unknown];
-    this.#busyKey = busyKey;
+    const unknown = this.#holdsLastSave(busyKey) ? this.#unknown : [...this.#read(busyKey), ...this.#unknown];
     if (unknown.length > 0) {
       const all = union(this.saved(clusterId, memberId), unknown);
       storage.setItem(STORAGE_KEYS.labOpenWrites.key(clusterId, memberId), JSON.stringify(all));
     }
-    if (this.#busy.length === 0) storage.removeItem(busyKey);
-    else storage.setItem(busyKey, JSON.stringify(this.#busy));
+    const text = this.#busy.length === 0 ? null : JSON.stringify(this.#busy);
+    if (text === null) storage.removeItem(busyKey);
+    else storage.setItem(busyKey, text);
+    this.#lastSave = { key: busyKey, text };
+  }
+
+  /** The key alone does not tell, because another page can run the member while this page's node is down. */
+  #holdsLastSave(key: BrowserKey): boolean {
+    return key === this.#lastSave?.key && this.platform.browserStorage.getItem(key) === this.#lastSave.text;
   }
 
   #read(key: BrowserKey): string[] {

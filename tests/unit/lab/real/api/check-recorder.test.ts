@@ -35,7 +35,7 @@ async function openPage(stored = new Map<string, string>()) {
       createSecret: () => crypto.randomUUID(),
       clock: { after: (_: number, callback: () => void) => setImmediate(callback) },
       browserStorage: {
-        getItem: (key: string) => stored.get(key),
+        getItem: (key: string) => stored.get(key) ?? null,
         setItem,
         removeItem: stored.delete.bind(stored),
       },
@@ -186,6 +186,18 @@ it.each([
   await nextTask();
   become('B');
   expect(await leftFor('B')).toEqual(['raft:x']);
+});
+
+it('keeps the writes of a page that took over its member and was killed, when it gets the member back', async () => {
+  const stored = new Map<string, string>();
+  const first = await openPage(stored);
+  const other = await openPage(stored);
+  first.become('A');
+  first.become(null);
+  other.become('A');
+  void other.recorder.unrecorded(['raft:x'], () => new Promise<object>(() => undefined));
+  first.become('A');
+  expect(first.recorder.openWrites.saved('first', 'A')).toEqual(['raft:x']);
 });
 
 it('saves nothing when the status changes, but neither the member nor its writes', async () => {
