@@ -4,6 +4,7 @@ import { defineConfig, normalizePath, type Plugin } from 'vite';
 import { keepFormerBuilds } from './scripts/page/former-builds.ts';
 import { offlineBuild } from './scripts/page/offline-build.ts';
 import { PEER_ALIASES } from './scripts/package/peer-aliases.mjs';
+import { WORKER_MINIFY } from './scripts/package/worker-minify.mjs';
 import { translation } from './scripts/texts/translation.ts';
 import { startServices } from './src/cli/serve/services.ts';
 
@@ -105,7 +106,10 @@ export default defineConfig({
   worker: {
     format: 'es',
     // A node's worker needs the methods of the workloads, but not the checkers that the same files import.
-    rolldownOptions: { treeshake: { moduleSideEffects: (id) => !CHECKERS.test(normalizePath(id)) } },
+    rolldownOptions: {
+      treeshake: { moduleSideEffects: (id) => !CHECKERS.test(normalizePath(id)) },
+      output: { minify: WORKER_MINIFY },
+    },
   },
   server: {
     port: Number(process.env['PORT'] ?? 5173),

@@ -7,6 +7,7 @@ import { dirname, join } from 'node:path';
 import { rolldown } from 'rolldown';
 import { ROOT } from '../setup/setup.mjs';
 import { PEER_ALIASES } from './peer-aliases.mjs';
+import { WORKER_MINIFY } from './worker-minify.mjs';
 
 /** The path of the worker in src/rooms/library/browser/find-worker.ts, and its path in the package. */
 const WORKER = { source: '../worker/worker.ts', built: './worker.js' };
@@ -28,7 +29,7 @@ const FILES = [
   { file: 'index.js', source: 'src/rooms/library/index.ts', minify: false },
   { file: 'guest.js', source: 'src/rooms/library/guest.ts', minify: false },
   // The worker is minified because many bundlers copy it unchanged.
-  { file: 'worker.js', source: 'src/rooms/library/worker/worker.ts', minify: true },
+  { file: 'worker.js', source: 'src/rooms/library/worker/worker.ts', minify: WORKER_MINIFY },
   // The worker loads this file only for a member that is stored in OPFS.
   { file: 'worker-opfs.js', source: 'src/node/platform/opfs-file.ts', minify: true },
   {

@@ -1,0 +1,3 @@
+import type { OutputOptions } from 'rolldown';
+
+export const WORKER_MINIFY: NonNullable<OutputOptions['minify']>;
