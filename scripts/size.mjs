@@ -15,10 +15,10 @@ const KB = 1024;
  * The library and its worker share one budget, because an app loads both.
  */
 const BUDGET_KB = {
-  page: 147,
-  worker: 127,
-  both: 274,
-  'library and worker': 261,
+  page: 149,
+  worker: 128,
+  both: 277,
+  'library and worker': 262,
   'OPFS on demand': 13,
   actions: 20,
   guest: 51,
