@@ -6,6 +6,7 @@ import {
   encodeVersionOnlySnapshot,
   FIRST_CLUSTER_VERSION,
   CLUSTER_VERSION,
+  MIN_WRITE_VERSION,
   NewerVersionError,
 } from '../../../../src/core/common/cluster-version.ts';
 import { decodeMessage, encodeMessage } from '../../../../src/core/message-codec.ts';
@@ -90,6 +91,12 @@ describe('the leader upgrades the cluster version', () => {
     expect(clusterVersions(cluster)).toBe('A1 B1 c1');
     cluster.tick(10);
     expect(clusterVersions(cluster)).toBe('A2 B2 c1');
+  });
+
+  it('without waiting for reports only as far as writes need it', () => {
+    const cluster = clusterOf('ABC', { level: MIN_WRITE_VERSION + 1 });
+    cluster.tick(5);
+    expect(clusterVersions(cluster)).toBe('A6 B6 C6');
   });
 
   it('immediately if it is the only member', () => {

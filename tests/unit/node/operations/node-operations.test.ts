@@ -306,6 +306,15 @@ describe('a register', () => {
   });
 });
 
+it('a call goes to the module with its timeout, and is invalid on a node without one', async () => {
+  const call = { method: 'invoke', f: 'get', args: '["k"]' } as const;
+  const invoke = vi.fn(() => Promise.resolve(TROUBLE));
+  const run = (overrides: object) => new Promise((done) => rig(overrides).operations.invoke(done, call, 70));
+  expect(await run({ invoke })).toEqual(TROUBLE);
+  expect(invoke.mock.calls).toEqual([[call, 70]]);
+  expect(await run({})).toMatchObject({ outcome: 'failed', code: 'invalid' });
+});
+
 it('a node that keeps a trace records each operation with its subject and outcome, and still responds', () => {
   const trace: unknown[] = [];
   const follow: Follow = (operation, about, responseOf, onResponse) => (result) => {

@@ -51,6 +51,12 @@ it('each call of a batch gets its own timeout and response, and an exception rej
   ]);
 });
 
+it('a call of a module reaches its handler with its method and arguments', async () => {
+  const { page } = connect({ invoke: (done, { f, args }) => done({ outcome: 'ok', value: f + args }) });
+  const result = await page.call({ method: 'invoke', f: 'put', args: '["é",1]' }, 70);
+  expect(result).toEqual({ outcome: 'ok', value: 'put["é",1]' });
+});
+
 it('a write reaches its handler with its choice of session', async () => {
   const sides: unknown[] = [];
   const { page } = connect({

@@ -68,6 +68,22 @@ describe('a carrier that joins frames', () => {
     expect(send(30)).toEqual([false]);
   });
 
+  it('sends an invitation that the carrier has refused before the next frame', () => {
+    const { wire, carrier, send, sent } = createEnd(false);
+    wire.isFull = true;
+    carrier.invite();
+    wire.isFull = false;
+    send(10);
+    expect(sent()).toEqual([JOINED, [10]]);
+  });
+
+  it('drops what is waiting if the peer closes', () => {
+    const { wire, carrier, send } = createEnd();
+    send(10, 20);
+    wire.close();
+    expect(carrier.bufferedBytes).toBe(0);
+  });
+
   it('refuses frames while the carrier is full', () => {
     const { wire, send, endTask } = createEnd();
     send(10, 20);

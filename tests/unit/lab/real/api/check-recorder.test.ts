@@ -106,6 +106,23 @@ it('stores concurrent calls together, but a late result only after the state tha
   );
 });
 
+it('stores the new state before an answer that shares its batch with a failure', async () => {
+  const { entries, recorder, startCheck, moveTo } = await openPage();
+  await startCheck();
+  entries.length = 0;
+  const results = [
+    { outcome: 'failed', code: 'no-leader', reason: '' },
+    { outcome: 'ok', value: null },
+  ] as const;
+  const read = (result: (typeof results)[number]) =>
+    recorder.record({ f: 'get', algorithm: 'raft', key: 'x' }, () => {
+      moveTo('second');
+      return Promise.resolve(result);
+    });
+  await Promise.all(results.map(read));
+  expect(entries.map(({ kind }) => kind).join(' ')).toBe('call call state result result');
+});
+
 it('stores no result after a state was lost, until the next check', async () => {
   const { entries, recorder, startCheck, moveTo } = await openPage();
   const { journal } = recorder.deps;
@@ -198,6 +215,18 @@ it('keeps the writes of a page that took over its member and was killed, when it
   void other.recorder.unrecorded(['raft:x'], () => new Promise<object>(() => undefined));
   first.become('A');
   expect(first.recorder.openWrites.saved('first', 'A')).toEqual(['raft:x']);
+});
+
+it.each([
+  ['is killed', () => undefined],
+  ['unloads', (recorder: CallRecorder) => recorder.openWrites.onPageHide()],
+])('leaves every key of its writes in flight if the page %s', async (_, end) => {
+  const { recorder, become, leftFor } = await openPage();
+  become('A');
+  for (const scopes of [['raft:x'], ['raft:x', 'raft:y']])
+    void recorder.unrecorded(scopes, () => new Promise<object>(() => undefined));
+  end(recorder);
+  expect(await leftFor('A')).toEqual(['raft:x', 'raft:y']);
 });
 
 it('saves nothing when the status changes, but neither the member nor its writes', async () => {

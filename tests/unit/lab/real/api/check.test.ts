@@ -137,6 +137,12 @@ it.each([
   },
 );
 
+it('a violation stands if earlier open writes cover only another key of the history', () => {
+  const joined: EntryBody = { kind: 'joined', openWrites: ['custom:y'] };
+  const other = done({ f: 'get', algorithm: 'custom', key: 'y1' }, { outcome: 'ok', value: null });
+  expect(verdictOn([joined, ...other, ...put('1'), ...get('0')])).toBe('not linearizable');
+});
+
 describe('the history', () => {
   const UNKNOWN: CallResult = { outcome: 'unknown', code: 'timed-out', reason: '' };
   const FAILED: CallResult = { outcome: 'failed', code: 'not-running', reason: '' };
