@@ -10,8 +10,8 @@ const MAX_GROWN_BYTES = 1_000_000;
 
 test.describe.configure({ timeout: 300_000 });
 
-/** Checks that the rounds leave no runs in memory. Returns by how many bytes the heap has grown. */
-async function soak(page: Page, round: () => Promise<unknown>): Promise<number> {
+/** Checks that the rounds leave no runs in memory, and the heap flat. */
+async function soak(page: Page, round: () => Promise<unknown>): Promise<void> {
   for (let done = 0; done < FIRST_ROUNDS; done += 1) await round();
   const before = await heapOf(page);
   for (let done = 0; done < ROUNDS; done += 1) await round();
@@ -19,14 +19,13 @@ async function soak(page: Page, round: () => Promise<unknown>): Promise<number> 
   // A timer may still hold a run that has just ended.
   expect.soft(after.workers - before.workers).toBeLessThan(5);
   expect.soft(after.ports - before.ports).toBeLessThan(20);
-  return after.bytes - before.bytes;
+  expect(after.bytes - before.bytes).toBeLessThan(MAX_GROWN_BYTES);
 }
 
-test('50 restarts of a node leave no ended run in the lab’s heap', async ({ context, server }) => {
+test('50 restarts of a node leave the lab’s heap flat', async ({ context, server }) => {
   const [tab] = (await openCluster(context, server.url, 2)) as [Tab, Tab];
   await tab.show();
   let round = 0;
-  // The heap's size is not checked, because the timeline outlives restarts and grows until it has 20,000 events.
   await soak(tab.page, async () => {
     round += 1;
     if (round % 2 === 0) await tab.page.evaluate(() => window.tabraft.node.crash());
@@ -38,21 +37,19 @@ test('50 restarts of a node leave no ended run in the lab’s heap', async ({ co
 
 test('opening and closing a room 50 times leaves the app’s heap flat', async ({ context, newPage }) => {
   const tab = new AppTab(await newPage(context));
-  const grownBytes = await soak(tab.page, async () => {
+  await soak(tab.page, async () => {
     await tab.open();
     await tab.put('key');
     await tab.call('close');
   });
-  expect(grownBytes).toBeLessThan(MAX_GROWN_BYTES);
 });
 
 test('50 crashes of a room’s worker leave the app’s heap flat', async ({ newPage, tabraft }) => {
   const tab = new AppTab(await newPage());
   await tab.open();
-  const grownBytes = await soak(tab.page, async () => {
+  await soak(tab.page, async () => {
     await tabraft.crashWorker(tab.page);
     await tab.until({ phase: 'ready' });
     await tab.put('key');
   });
-  expect(grownBytes).toBeLessThan(MAX_GROWN_BYTES);
 });
