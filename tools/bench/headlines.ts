@@ -71,6 +71,13 @@ export const HEADLINE_TABLES: readonly HeadlineTable[] = [
       ['', 'etcd', '256 in flight, against etcd'],
       ['CPU time at that rate', 'etcd', '256 in flight: CPU time, against etcd'],
       ['A script in the lab, 256 in flight', 'throughput', 'lab in the foreground, 256 in flight'],
+      ['ABD in the lab, 256 in flight', 'throughput', 'lab, 256 in flight with ABD'],
+      ['The example register, 256 in flight', 'throughput', 'lab, 256 in flight with the example register'],
+      [
+        'CPU time of a write under `tabraft.check`',
+        'throughput',
+        'lab, 256 in flight under a check: CPU time',
+      ],
       ['The lab’s `performance` test, 64 in flight', 'throughput', 'the lab’s performance test'],
       [
         `Twelve concurrent actions on one key, ${FAR.roundTripMs} ms round trip`,
