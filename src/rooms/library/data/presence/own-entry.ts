@@ -56,7 +56,7 @@ export class OwnEntry<V> {
     const { data } = this.deps;
     const { codec, config } = data.deps;
     const [write] = instructionsOfChange(this.#changeOf(value), codec, config.limits, data.schemas);
-    this.#text = write?.op === 'OWN' ? write.val : null;
+    this.#text = write.op === 'OWN' ? write.val : null;
     await this.#writer.write().finally(data.waits.begin('cluster'));
   }
 
