@@ -1,10 +1,12 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { CLUSTER_VERSION } from '../../../src/core/common/cluster-version.ts';
 import type * as GuestLibrary from '../../../src/rooms/library/guest.ts';
 import type * as Library from '../../../src/rooms/library/index.ts';
 import { addActions, run } from '../support/app-rules.ts';
 import { AppTab, test as base, type Driven } from '../support/app-site.ts';
-import { expect, Tab } from '../support/fixtures.ts';
+import { expect, Tab, TestServer } from '../support/fixtures.ts';
 import { StoredBrowsers } from '../support/stored-browsers.ts';
 import { visit } from '../support/visit.ts';
 
@@ -153,6 +155,29 @@ test('the lab opens the cluster of 0.0.1', async ({ context, server }) => {
   expect(await tab.get('before')).toMatchObject({ value: 'yes' });
   expect(await tab.page.evaluate(() => window.tabraft.abd.get('register'))).toMatchObject({ value: 'yes' });
   expect(await tab.put('after', 'yes')).toMatchObject({ outcome: 'ok' });
+});
+
+test('the lab opens the registers and the module’s values of 3.0.0', async ({ context, profile }) => {
+  const stored = new StoredBrowsers<{ module: string }>('lab-3.0.0');
+  const file = join(profile, 'register.js');
+  await writeFile(file, stored.notes.module);
+  const server = new TestServer(undefined, undefined, file);
+  await server.start();
+  try {
+    await stored.restore('host', context, server.url);
+    const tab = await Tab.open(context, server.url);
+    await tab.ready();
+    for (const algorithm of ['raft', 'abd', 'custom'] as const) {
+      const values = await tab.page.evaluate(async (name) => {
+        const api = window.tabraft[name];
+        await api.put('b', 'after');
+        return Promise.all(['a', 'b', 'c'].map((key) => api.get(key)));
+      }, algorithm);
+      expect(values).toMatchObject([{ value: 'new' }, { value: 'after' }, { value: 'old' }]);
+    }
+  } finally {
+    await server.stop();
+  }
 });
 
 for (const release of ['0.1.0', '0.2.0'])
