@@ -9,6 +9,8 @@ import { expectPaced, keepSaving, repeat, timed } from '../../../support/sustain
 import { gateSample } from '../../../support/gate-sample.ts';
 
 const UNEVEN = { networkMs: [5, 100], hasUnevenLinks: true } as const;
+/** With this lower bound, the network does not also delay the messages within a browser. */
+const UNEVEN_BETWEEN_BROWSERS = { ...UNEVEN, networkMs: [25, 100] } as const;
 const NEARBY = { networkMs: [15, 25] } as const;
 
 describe('sustained writes on a slow uplink', () => {
@@ -24,10 +26,13 @@ describe('sustained writes on a slow uplink', () => {
   )(
     'leave bandwidth for the other members (browsers %s, values of %i bytes)',
     (letters, bytes, forMs, loops) =>
-      inTabs(async (tabs) => {
-        const [writer, ...others] = await tabs.gather(letters);
-        await expectPaced(tabs, writer, others, bytes, forMs, loops);
-      }, UNEVEN)(),
+      inTabs(
+        async (tabs) => {
+          const [writer, ...others] = await tabs.gather(letters);
+          await expectPaced(tabs, writer, others, bytes, forMs, loops);
+        },
+        letters === 'aaab' ? UNEVEN_BETWEEN_BROWSERS : UNEVEN,
+      )(),
   );
 
   it.each(gateSample(1, [2, 3, 4, 6]))(
