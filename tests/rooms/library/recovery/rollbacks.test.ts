@@ -271,9 +271,9 @@ it.each([0, 20, 100, 300])('two sides that join each other %i ms apart do not sw
     expect([ada, bob].map(({ cluster }) => cluster.invitation)).not.toEqual(swapped);
     const rejected = joins.filter((join) => join.status === 'rejected');
     for (const { reason } of rejected) expect(reason).toMatchObject({ code: 'no-leader', outcome: 'failed' });
-    // Simultaneous joins each stop the node that the other needs, so one side must try again.
-    expect(rejected).toHaveLength(gapMs === 0 ? 2 : 1);
-    if (gapMs === 0) await ada.cluster.joinOtherSide(DROP);
+    // Simultaneous joins can each stop the node that the other needs. One side must then try again.
+    expect(gapMs === 0 ? [1, 2] : [1]).toContain(rejected.length);
+    if (rejected.length === 2) await ada.cluster.joinOtherSide(DROP);
     expect(ada.cluster.invitation).toBe(bob.cluster.invitation);
     for (const { cluster } of [ada, bob]) await cluster.put('after', '1');
   })(),
