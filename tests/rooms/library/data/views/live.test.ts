@@ -17,7 +17,6 @@ describe('a live view', () => {
       await tabs.until(() => getSnapshot().loaded);
       expect(seen).toMatchObject([
         { loaded: false, stale: false, entries: [] },
-        { loaded: false, stale: true, entries: [] },
         { loaded: true, stale: false, entries: [] },
       ]);
 
@@ -26,7 +25,7 @@ describe('a live view', () => {
       expect([getSnapshot(), getSnapshot().entries, b, b?.value].every(Object.isFrozen)).toBe(true);
       await cluster.put('other', [0]);
       await cluster.delete('k/absent');
-      expect(seen).toHaveLength(4);
+      expect(seen).toHaveLength(3);
       tab.browser.storage.close();
       await tabs.sleep(2000);
       await cluster.put('k/a', [2]);
