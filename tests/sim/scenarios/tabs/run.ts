@@ -1,4 +1,5 @@
 import { drawShape, hasFixedQuorum, plainShape, votingBrowsers, type RoomShape } from '../room-shape.ts';
+import { ABSENT_KEY } from '../../../../src/rooms/library/contract/room-keys.ts';
 import type { SeedOptions, RunResult } from '../../../../src/sim/invariants/result.ts';
 import type { ScheduledFault } from '../../../../src/sim/common/fault-kinds.ts';
 import { keptFaults } from '../../../../src/sim/common/schedule.ts';
@@ -196,7 +197,12 @@ class TabRun implements FaultTargets {
     const observers = new Set<unknown>(observing.map(({ tab }) => tab.worker?.replica?.raft.id));
     for (const { name, tab, app } of this.users) {
       const members = app?.cluster.status.members.map(({ id }) => id) ?? [];
-      const left = tab.browser.storage.members.filter((id) => !members.includes(id) && !observers.has(id));
+      // A browser that only observes a full room keeps its absent member's copy, as proof of its return once there is a place.
+      const isObserver = app?.cluster.status.role === 'observer';
+      const absent = (isObserver && tab.worker?.replica?.values.get(ABSENT_KEY)?.split(' ')) || [];
+      const left = tab.browser.storage.members.filter(
+        (id) => !members.includes(id) && !observers.has(id) && !absent.includes(id),
+      );
       this.referee.check(
         left.length === 0,
         'copies',
