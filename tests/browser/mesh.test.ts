@@ -224,6 +224,7 @@ test('a control message of any size arrives, and leaves the connection open', as
   expect(one.mesh.send(other.mesh.self, message)).toBe(true);
   await vi.waitFor(() => expect(other.messages).toEqual([message]), PATIENCE);
   expect(one.reads.get(endOf(one, other).link)).toEqual({
+    joins: true,
     observers: true,
     batches: true,
     level: CLUSTER_VERSION,

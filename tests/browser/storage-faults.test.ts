@@ -26,10 +26,14 @@ afterEach(() => vi.restoreAllMocks());
 const disk: FaultyDisk = (step) => {
   onStep = step;
   const identity = { clusterId: 'cluster-of-faults', memberId: crypto.randomUUID() };
-  const open = () =>
-    openIndexedDbStorage(identity, (error) => {
-      throw error;
-    });
+  const onLost = (error: Error): never => {
+    throw error;
+  };
+  let openings = 0;
+  const open = () => {
+    openings += 1;
+    return openIndexedDbStorage(identity, onLost, openings > 1);
+  };
   return { open, inspect: open };
 };
 
