@@ -35,6 +35,7 @@ import {
 } from './fake-controller.ts';
 import { untilPainted } from './painting.ts';
 import { expectReachable } from './reachable.ts';
+import { running } from './running-module.ts';
 
 /** What the page promises: WCAG 2.2, level AA. There are no exceptions. */
 const STANDARD = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa'];
@@ -76,6 +77,11 @@ const STATES: Readonly<Record<string, State>> = {
     await page.getByText('Transaction', { exact: true }).first().click();
     await page.getByLabelText('Set absent').click();
     await button('Add row').click();
+  },
+  'a module with another workload': async (_, show) => {
+    const counter = { workload: 'counter', methods: ['add', 'read'], state: { total: '3' } } as const;
+    show(running(counter, counter, counter));
+    await expect.element(page.getByRole('button', { name: /^add/i })).toBeVisible();
   },
   'rules and presets': async (_, show) => {
     show({});
@@ -339,6 +345,7 @@ const STATES: Readonly<Record<string, State>> = {
 
 /** Where the page shows what the state is about. The others are at the lessons. */
 const PLACES: Readonly<Record<string, string>> = {
+  'a module with another workload': 'data',
   'the tour, with a menu open': 'start',
   'the tour, with a partition and a long answer': 'start',
   alone: 'start',

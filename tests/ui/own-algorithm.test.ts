@@ -2,12 +2,10 @@ import { expect, test } from 'vitest';
 import { page, userEvent } from 'vitest/browser';
 import type { TraceDetail, TraceEvent } from '../../src/instruments/trace/events/event.ts';
 import { pageTime } from '../../src/lab/model/page-time.ts';
-import type { PageView } from '../../src/lab/model/view.ts';
-import type { CustomDetail } from '../../src/lab/node/contract.ts';
 import { id } from '../support/core-cluster.ts';
-import { clusterOf, withReport } from './cluster-of.ts';
 import { testReport, testView } from './fake-controller.ts';
 import { labelFlaws } from './labels.ts';
+import { running } from './running-module.ts';
 import {
   all,
   button,
@@ -24,28 +22,6 @@ import {
 } from './stage-page.ts';
 
 openPageForEachTest();
-
-const MODULE: CustomDetail = {
-  file: 'register.js',
-  state: {},
-  instance: 'first',
-  workload: 'register',
-  methods: ['get', 'put'],
-  hasCas: false,
-  types: ['query', 'store'],
-  held: [],
-  hasMore: false,
-  emptiedBy: null,
-  error: null,
-};
-
-/** Three members run the module. Each change applies to the member at its place. */
-function running(...changes: Partial<CustomDetail>[]): Pick<PageView, 'live' | 'algorithmFile'> {
-  let cluster = clusterOf(3);
-  for (const at of [0, 1, 2])
-    cluster = withReport(cluster, at, {}, { custom: { ...MODULE, ...changes[at] } });
-  return { live: cluster.live, algorithmFile: MODULE.file };
-}
 
 const holding = (...pairs: [string, string][]) => ({ held: pairs.map(([key, value]) => ({ key, value })) });
 const banners = (): string[] =>
