@@ -56,6 +56,8 @@ const BUGS = [TypeError, ReferenceError, RangeError, SyntaxError];
 const NAMES = 'ABCDEFGHIJKLMNOPQRSTUVWXY';
 const MAX_ERRORS = 20;
 const MAX_EVENTS_PER_NODE_AND_SECOND = 20_000;
+/** Each call raises that second's limit, because hundreds of final reads can start together, and contend. */
+const MAX_EVENTS_PER_CALL = 1000;
 const CRASHED: InvokeResult = { outcome: 'failed', code: 'not-running', reason: 'This node has crashed.' };
 
 /** A cluster that runs a user's module in virtual time. Each event is one task, followed by all its microtasks. */
@@ -87,7 +89,7 @@ export class ModuleWorld {
   #events = 0;
   #invariant: unknown;
   readonly #toldStates = new Map<string, string>();
-  #second = { endMs: 0, steps: 0 };
+  #second = { endMs: 0, steps: 0, calls: 0 };
 
   constructor(
     readonly module: LoadedModule,
@@ -265,8 +267,11 @@ export class ModuleWorld {
 
   #watchRate(): void {
     const { now, steps } = this.scheduler;
-    if (now >= this.#second.endMs) this.#second = { endMs: now + 1000, steps };
-    const limit = MAX_EVENTS_PER_NODE_AND_SECOND * this.members.length;
+    const calls = this.clients.history.length;
+    if (now >= this.#second.endMs) this.#second = { endMs: now + 1000, steps, calls };
+    const limit =
+      MAX_EVENTS_PER_NODE_AND_SECOND * this.members.length +
+      MAX_EVENTS_PER_CALL * (calls - this.#second.calls);
     if (steps - this.#second.steps <= limit) return;
     const text = `More than ${limit} timers and messages were due within one simulated second. They seem to multiply without end.`;
     this.fail({ property: 'termination', text, isUndecided: true });

@@ -8,6 +8,10 @@ test.each(Object.entries(CLASSIC))('the default sweep catches the Raft that %s',
   expect((await sweep(text, { seeds: DEFAULT_SEEDS })).verdict).toBe('failed');
 });
 
+test('hundreds of final reads that contend are not taken for messages that multiply', async () => {
+  expect(await sweep(CASPAXOS, { from: 1313, seeds: 1 })).toMatchObject({ verdict: 'passed' });
+});
+
 test.each(Object.entries({ ...CORRECT, caspaxos: CASPAXOS }))(
   'the correct module %s passes',
   async (_, text) => {
