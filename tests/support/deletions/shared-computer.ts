@@ -48,7 +48,7 @@ interface OpenRoom {
   readonly keys: ClusterKeys;
 }
 
-export type TabFactory = (tabs: SimTabs, browser: SimBrowser) => SimTab;
+export type TabFactory = (tabs: SimTabs, browser?: SimBrowser) => SimTab;
 
 /**
  * The tabs of one browser create, join, leave and delete rooms at random, without waiting for each other. Another browser
@@ -86,12 +86,12 @@ export class SharedComputer {
   /** Without `hasDurableRequests`, the browser is never killed, and the app never clears `localStorage`. */
   constructor(
     seed: number,
-    createTab: TabFactory = (tabs, browser) => tabs.openTab(browser),
+    private readonly createTab: TabFactory = (tabs, browser) => tabs.openTab(browser),
     private readonly hasDurableRequests = true,
   ) {
     this.#tabs = new SimTabs({ seed, storageLagMs: STORAGE_LAG_MS[seed % STORAGE_LAG_MS.length] ?? 0 });
     this.#browser = this.#tabs.openTab().browser;
-    this.#visitor = this.#tabs.openTab();
+    this.#visitor = createTab(this.#tabs);
     this.#ledger = new Ledger(this.#browser, APP.app, this.#tabs.time);
     this.#own = Array.from({ length: TABS }, () => this.#watch(createTab(this.#tabs, this.#browser)));
   }
@@ -102,7 +102,7 @@ export class SharedComputer {
 
   async #play(): Promise<Tally> {
     const tabs = this.#tabs;
-    const host = await tabs.open();
+    const host = await tabs.open(this.createTab(tabs));
     for (const room of [host.cluster, await host.tab.createCluster(APP)])
       this.#guestLinks.push(await room.invite({ read: [''] }));
     await this.#shareRoom();
@@ -129,7 +129,7 @@ export class SharedComputer {
     const writes = await this.#checkWrites();
     await this.#checkSharedRoom();
     const [leak] = this.#ledger.leaks;
-    if (leak !== undefined) throw new Error(leak);
+    if (leak !== undefined) throw new Error(leak, { cause: this.#ledger.leaks });
     return { deletedRooms, writes, refusals: this.#refusals };
   }
 
@@ -163,7 +163,7 @@ export class SharedComputer {
     const keys = this.#shared;
     if (keys === null || this.#ledger.wasForced(keys)) return;
     if (this.#browser.storage.hasReplica(keys.clusterId))
-      await this.#tabs.openTab(this.#browser).openCluster({ ...APP, invitation: this.#sharedLink });
+      await this.createTab(this.#tabs, this.#browser).openCluster({ ...APP, invitation: this.#sharedLink });
     this.#isVisiting = false;
     const room = await this.#toggleVisitor();
     const entries = await room?.entries({}, { timeoutMs: 60_000 }).catch(() => undefined);

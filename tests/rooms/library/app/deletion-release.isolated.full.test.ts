@@ -4,7 +4,8 @@ import { SharedComputer } from '../../../support/deletions/shared-computer.ts';
 import { hasReleases } from '../../../support/release-sources.ts';
 import { loadRelease, ReleaseTab } from '../../../support/release-tabs.ts';
 
-const MAX_SEEDS = 500;
+/** Only about one seed in a thousand opens a hidden room without its link, as the first one does. */
+const SEEDS = [1148, ...Array.from({ length: 500 }, (_, at) => at + 1)];
 const BUGS = {
   '0.9.0': [
     `${LOST_WRITE} to an earlier deletion.`,
@@ -27,13 +28,17 @@ describe.runIf(hasReleases())('the deletion seeds', () => {
     async (version) => {
       const code = await loadRelease(version);
       const missing = new Set(BUGS[version]);
-      for (let seed = 1; seed <= MAX_SEEDS && missing.size > 0; seed += 1) {
+      for (const seed of SEEDS) {
+        if (missing.size === 0) break;
         const computer = new SharedComputer(
           seed,
           (tabs, browser) => new ReleaseTab(code, tabs, browser),
           false,
         );
-        await computer.run().catch((error: unknown) => missing.delete((error as Error).message));
+        await computer.run().catch((error: unknown) => {
+          const { message, cause = [] } = error as { message: string; cause?: string[] };
+          for (const found of [message, ...cause]) missing.delete(found);
+        });
       }
       expect([...missing]).toEqual([]);
     },

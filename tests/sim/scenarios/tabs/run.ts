@@ -199,7 +199,7 @@ class TabRun implements FaultTargets {
       const members = app?.cluster.status.members.map(({ id }) => id) ?? [];
       // A browser that only observes a full room keeps its absent member's copy, as proof of its return once there is a place.
       const isObserver = app?.cluster.status.role === 'observer';
-      const absent = (isObserver && tab.worker?.replica?.values.get(ABSENT_KEY)?.split(' ')) || [];
+      const absent = (isObserver ? tab.worker?.replica?.values.get(ABSENT_KEY)?.split(' ') : null) ?? [];
       const left = tab.browser.storage.members.filter(
         (id) => !members.includes(id) && !observers.has(id) && !absent.includes(id),
       );
