@@ -201,10 +201,11 @@ test.describe('the tools of the installed tarball', () => {
     const folder = join(profile, 'node_modules/@playwright/test');
     await mkdir(folder, { recursive: true });
     await writeFile(join(folder, 'package.json'), '{"version":"1.59.1","type":"module","main":"index.js"}');
-    await writeFile(join(folder, 'index.js'), 'export const test = {}, expect = {};');
+    await writeFile(join(folder, 'index.js'), 'export const test = { extend: (all) => all }, expect = {};');
     // A link would resolve Playwright from the package's real folder.
     await cp(join(installed.fromTarball, 'node_modules'), join(profile, 'node_modules'), { recursive: true });
-    const args = ['--input-type=module', '--eval', "import 'tabraft/playwright';"];
+    const useFixture = "import { test } from 'tabraft/playwright'; await test.tabraft[0]({});";
+    const args = ['--input-type=module', '--eval', useFixture];
     await expect(run(process.execPath, args, { cwd: profile })).rejects.toThrow(
       /1\.60 or newer[^]*@playwright\/test@latest/,
     );
