@@ -71,7 +71,7 @@ export const STORY_BUGS: readonly StoryBug[] = [
         const tail = raft.log.range(entry.index + 1, raft.log.lastIndex);
         truncateLog(raft, entry.index);
         for (const kept of [entry, ...tail]) appendToLog(raft, { ...kept, term: entry.term });
-        continue;
+        return;
       }`,
     },
   },
