@@ -24,6 +24,8 @@ export interface RegisterInFlight {
   answers: Map<string, Found | null>;
   /** The tag and value to store in the second phase. Null during the first phase. */
   stored: Found | null;
+  /** The ticks since its messages were last sent. */
+  waitedTicks: number;
 }
 
 export interface OperationsImage {
@@ -75,6 +77,7 @@ export class Operations {
       epoch: this.#epoch?.number ?? 0,
       answers: new Map(),
       stored: null,
+      waitedTicks: 0,
     };
     this.#inFlight.set(request, started);
     this.#ask(started);
@@ -95,8 +98,12 @@ export class Operations {
     }
   }
 
-  resend(): void {
-    for (const [, inFlight] of this.#inFlight) this.#ask(inFlight);
+  /** Each operation has its own timer. Resending all of them together would add to the load that delays them. */
+  onTick(): void {
+    for (const [, inFlight] of this.#inFlight) {
+      inFlight.waitedTicks += 1;
+      if (inFlight.waitedTicks >= this.options.resendTicks) this.#ask(inFlight);
+    }
   }
 
   expire(request: RequestId): void {
@@ -135,7 +142,9 @@ export class Operations {
   }
 
   /** Asks all replicas that have not responded yet. */
-  #ask({ request, operation, epoch, answers, stored }: RegisterInFlight): void {
+  #ask(inFlight: RegisterInFlight): void {
+    inFlight.waitedTicks = 0;
+    const { request, operation, epoch, answers, stored } = inFlight;
     const { key } = operation;
     for (const replica of this.#replicas) {
       if (answers.has(replica)) continue;

@@ -403,8 +403,8 @@ export class Registers {
 
   #onTick(): void {
     this.#ticks += 1;
+    this.#operations.onTick();
     if (this.#ticks % this.options.resendTicks !== 0) return;
-    this.#operations.resend();
     this.#transfer?.ask();
     this.#copy ??= this.#createCopy(null);
     this.#copy?.ask();

@@ -11,7 +11,7 @@ import { toJson } from './plain.ts';
 import { readInput, writeInput } from './step-codec.ts';
 
 /** The version of the files that `npm run replay` reads. Each file consists of JSON lines. */
-export const RECORDING_VERSION = 9;
+export const RECORDING_VERSION = 10;
 
 export interface RecordingHeader {
   readonly type: 'recording';

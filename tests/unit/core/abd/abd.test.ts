@@ -31,6 +31,21 @@ function filledCluster(members: string): RegisterCluster {
 }
 
 describe('reads and writes', () => {
+  it('an operation sends its messages again only after it has waited for a whole period', () => {
+    const cluster = three();
+    cluster.cut('BC');
+    cluster.tick();
+    const write = cluster.write('A', 'late');
+    cluster.settle();
+    cluster.cut('');
+    cluster.tick();
+    cluster.settle();
+    expect(cluster.outcome(write)).toBe('under way');
+    cluster.tick();
+    cluster.settle();
+    expect(cluster.outcome(write)).toBe('ok late');
+  });
+
   it('a write first queries a majority, then stores its value with a higher tag than any it found', () => {
     const cluster = three();
     for (const [name, value] of [
