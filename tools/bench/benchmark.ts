@@ -82,15 +82,15 @@ export interface Measured {
 export function rowOf(benchmark: string, { figure, unit, values, baseline, target }: Measured): Row {
   const spread = spreadOf(values);
   const below = baseline === undefined ? undefined : { what: baseline.what, ...spreadOf(baseline.values) };
-  const ratio = below === undefined ? undefined : spread.value / below.value;
+  const ratios = baseline === undefined ? undefined : ratiosOf(values, baseline.values);
+  const ratio = ratios?.value;
   return {
     benchmark,
     figure,
     unit,
     ...spread,
     ...(below === undefined ? {} : { baseline: below }),
-    ...(ratio === undefined ? {} : { ratio }),
-    ...(baseline === undefined ? {} : { ratios: ratiosOf(values, baseline.values) }),
+    ...(ratios === undefined ? {} : { ratio: ratios.value, ratios }),
     ...(target === undefined ? {} : judge(target, unit, target.of === 'value' ? spread.value : ratio)),
   };
 }
