@@ -2,7 +2,7 @@ import { afterAll, expect, it } from 'vitest';
 import { Visitors } from '../support/deletions/visitors.ts';
 
 /** `ABSENCE_SEEDS=1-500` runs more seeds, and `ABSENCE_SEEDS=17` repeats one. */
-const [first = 1, last = first] = (process.env['ABSENCE_SEEDS'] ?? '1-10').split('-').map(Number);
+const [first = 1, last = first] = (process.env['ABSENCE_SEEDS'] ?? '1-20').split('-').map(Number);
 if (!(Number.isInteger(first) && first <= last))
   throw new Error('ABSENCE_SEEDS: expected a seed, or a range such as 1-500');
 const SEEDS = Array.from({ length: last - first + 1 }, (_, at) => first + at);
