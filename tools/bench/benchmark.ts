@@ -55,7 +55,7 @@ export interface Row extends Spread {
   readonly others?: readonly Baseline[];
   /** The value divided by the baseline. */
   readonly ratio?: number;
-  /** The ratio of each run to the baseline's run next to it. With `--against`, `ratio` is their median. */
+  /** The ratio of each run to the baseline's run next to it. `ratio` is their median. */
   readonly ratios?: Spread;
   /** Only with `--against`: the figure is clearly worse than the commit's. */
   readonly isRegression?: boolean;

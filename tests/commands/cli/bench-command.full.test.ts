@@ -93,7 +93,7 @@ describe('npm run bench', () => {
 
 describe('benchmark figures', () => {
   const measured = { figure: 'p50', unit: 'ms', values: [5, 3, 4, 9] };
-  const baseline = { what: 'bare', values: [2, 4, 3] };
+  const baseline = { what: 'bare', values: [3, 2, 4] };
 
   it('a figure reports the median, minimum and maximum', () => {
     expect(rowOf('commit', measured)).toEqual({
@@ -121,6 +121,10 @@ describe('benchmark figures', () => {
       target: '≤ 5 ms',
       met: true,
     });
+  });
+
+  it('a ratio is the median of the pairs, rather than the ratio of the medians', () => {
+    expect(rowOf('commit', { ...measured, baseline: { ...baseline, values: [2, 4, 3] } }).ratio).toBe(4 / 3);
   });
 
   it('the baseline is measured before and after each run', async () => {

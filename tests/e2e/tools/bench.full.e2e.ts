@@ -39,7 +39,9 @@ test('npm run bench measures commits and locks in real tabs, and compares them w
   expect(p50).toMatchObject({
     baseline: { what: 'bare replication from the page', runs: 2 },
   });
-  expect(p50?.ratio).toBeCloseTo((p50?.value ?? 0) / (p50?.baseline?.value ?? 1));
+  // The only run is paired with one of the baseline's two.
+  const baselines = [p50?.baseline?.min ?? 1, p50?.baseline?.max ?? 1];
+  expect(baselines.map((baseline) => (p50?.value ?? 0) / baseline)).toContain(p50?.ratio);
 });
 
 test('npm run bench compares three tabs with three etcd nodes', async () => {
