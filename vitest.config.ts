@@ -54,7 +54,13 @@ function inSharedProcess(name: string, folders: string[], options: Options = {})
   const exclude = [...LEFT_OUT, ...isolated.include];
   const mocking = folders.flatMap(mockingTests);
   return [
-    inNode(name, folders, { ...options, ...nativeSources(LARGE_HEAP), exclude, isolate: false }),
+    inNode(name, folders, {
+      ...options,
+      ...nativeSources(LARGE_HEAP),
+      exclude,
+      isolate: false,
+      setupFiles: [...SHARED_SETUP, 'tests/support/closed-networks.ts'],
+    }),
     inNode(`${name}-isolated`, folders, {
       ...options,
       ...nativeSources(),

@@ -1,4 +1,4 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { withActions } from '../../../../../src/rooms/library/actions/index.ts';
 import { Watch } from '../../../../../src/tab/data/reads/watch.ts';
 import { PredictedItems } from '../../../../../src/rooms/library/data/views/predicted-items.ts';
@@ -9,6 +9,7 @@ import { createTestNetwork } from '../../../../../src/rooms/test-kits/index.ts';
 
 async function setUp() {
   const network = createTestNetwork({ seed: 1 });
+  onTestFinished(() => network.close());
   const [{ cluster }] = await network.openTabs(1, { app: 'test' });
   const actions = withActions(cluster, {
     version: 1,

@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { withActions, type ActionScope } from '../../../../../src/rooms/library/actions/index.ts';
 import type { PredictedSnapshot, PredictingView } from '../../../../../src/tab/api/types.ts';
 import { createTestNetwork } from '../../../../../src/rooms/test-kits/index.ts';
@@ -20,6 +20,7 @@ function record(view: PredictingView<unknown>): string[] {
 
 async function setUp(count = 3, seed = 1) {
   const network = createTestNetwork({ seed, latencyMs: 75 });
+  onTestFinished(() => network.close());
   const tabs = await network.openTabs(count, { app: 'test' });
   const [first] = tabs;
   const tab = tabs.at(-1);

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { withActions, type ActionScope } from '../../../../../src/rooms/library/actions/index.ts';
 import { openGuest } from '../../../../../src/rooms/library/guest.ts';
 import { createTestNetwork } from '../../../../../src/rooms/test-kits/index.ts';
@@ -9,6 +9,7 @@ const RULES = { version: 1, actions: { bid: (tx: ActionScope<string>) => tx.put(
 /** A guest watches a busy board, and its link stalls just after the receipt of its action has arrived. */
 async function bidWithStall(stallMs: number) {
   const network = createTestNetwork({ seed: 1, latencyMs: 100 });
+  onTestFinished(() => network.close());
   const [host] = await network.openTabs(1, OPTIONS);
   withActions(host.cluster, RULES);
   const invitation = await host.cluster.invite({ read: ['board/'], actions: ['bid'] });
