@@ -8,7 +8,7 @@ import {
 } from '../benchmark.ts';
 import { allocationRows } from './allocation-rows.ts';
 import { load, PAGE_REPLICATION, pageReplication, warmUp } from '../loads.ts';
-import { reportedUnder } from '../processes.ts';
+import { cpuMsUnder } from '../processes.ts';
 import type { LoadResult } from '../samples.ts';
 import { inLibrary, type Stage } from '../stage.ts';
 import { EtcdCluster, etcdVersion } from './cluster.ts';
@@ -76,7 +76,7 @@ async function measure(
 
 async function withCpu(pids: readonly number[], run: () => Promise<LoadResult>): Promise<Result> {
   const usedMs = async (): Promise<number> =>
-    (await Promise.all(pids.map(reportedUnder))).flat().reduce((sum, { cpuMs }) => sum + cpuMs, 0);
+    (await Promise.all(pids.map(cpuMsUnder))).reduce((sum, cpuMs) => sum + cpuMs, 0);
   const before = await usedMs();
   const result = await run();
   return { ...result, cpuUs: (1000 * ((await usedMs()) - before)) / result.count };

@@ -4,6 +4,7 @@ import type { StoredIdentity } from '../../../node/platform/stores.ts';
 import { databaseError } from '../../../node/storage/errors.ts';
 import { Packs, type PackId, type RowShape } from '../../../node/storage/indexeddb/packs.ts';
 import type { FreeSpace } from '../../../node/storage/storage.ts';
+import { batched } from '../../../shared/base/batched.ts';
 
 type Row = readonly [key: string, json: string];
 
@@ -62,14 +63,24 @@ export async function openDisk(
     ]);
     onCommitted();
   };
-  const batches = new Batches((rows) => withSpace(() => commit(rows)));
+  let isClosed = false;
+  /** The rows of a failed commit join the next, because a module may await only the last of several writes. */
+  const unwritten = new Map<string, string>();
+  /** Joins the writes that arrive during a commit, because each commit waits for the disk. */
+  const add = batched<Row>(async (rows) => {
+    // Writes that have not begun are lost and never settle, as in a crash.
+    if (isClosed) await new Promise(() => undefined);
+    for (const row of rows) unwritten.set(...row);
+    await withSpace(() => commit(unwritten));
+    unwritten.clear();
+  });
   return {
     rows: packs.rows,
     replaces:
       last !== undefined && last !== instance && (await db.count('values', rangeOf(last))) > 0 ? last : null,
-    write: (key, json) => batches.add(key, json),
+    write: (key, json) => add([key, json]),
     close() {
-      batches.close();
+      isClosed = true;
       db.close();
     },
   };
@@ -81,40 +92,6 @@ async function loadPacks(db: IDBPDatabase<Schema>, instance: string): Promise<Pa
   const [keys, records] = await Promise.all([store.getAllKeys(range), store.getAll(range)]);
   const stored = keys.map(([, id], at) => [id, typeof id === 'string' ? [records[at]] : records[at]]);
   return new Packs(SHAPE, stored as [PackId, Row[]][]);
-}
-
-/** Joins the writes that arrive during a commit, because each commit waits for the disk. */
-class Batches {
-  #last: Promise<unknown> = Promise.resolve();
-  #next: { readonly rows: Map<string, string>; readonly done: Promise<void> } | null = null;
-  /** The rows of a failed commit join the next, because a module may await only the last of several writes. */
-  readonly #unwritten = new Map<string, string>();
-  #isClosed = false;
-
-  constructor(private readonly commit: (rows: ReadonlyMap<string, string>) => Promise<void>) {}
-
-  add(key: string, json: string): Promise<void> {
-    if (this.#next === null) {
-      const rows = new Map<string, string>();
-      const done = this.#last.then(async () => {
-        this.#next = null;
-        if (this.#isClosed) await new Promise(() => undefined);
-        for (const row of rows) this.#unwritten.set(...row);
-        await this.commit(this.#unwritten);
-        this.#unwritten.clear();
-      });
-      // The writes of a failed batch get its error.
-      this.#last = done.catch(() => undefined);
-      this.#next = { rows, done };
-    }
-    this.#next.rows.set(key, json);
-    return this.#next.done;
-  }
-
-  /** Writes that have not begun are lost and never settle, as in a crash. */
-  close(): void {
-    this.#isClosed = true;
-  }
 }
 
 /** The disk of a member with `storage.kind` `memory`, which never restarts. */

@@ -1,9 +1,9 @@
 import { messageOf } from '../../../../core/common/error-text.ts';
+import { batched } from '../../../../shared/base/batched.ts';
 import { STORAGE_KEYS } from '../../../../shared/base/storage-keys.ts';
 import type { Platform } from '../../../../tab/index.ts';
 import { describeRules } from '../../../notices/fault-notices.ts';
 import type { LabHandle } from '../../tabs/lab-handle.ts';
-import { batched } from './batched.ts';
 import {
   entriesOf,
   isAnswer,
