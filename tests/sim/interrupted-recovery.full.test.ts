@@ -1,4 +1,4 @@
 import { OTHER_SWEEPS, testSweeps } from '../support/interrupted/suite.ts';
 
-// This file takes about half an hour. Its group starts early, so that it does not end alone on one core.
-testSweeps(OTHER_SWEEPS);
+// The other half is in interrupted-pairs.full.test.ts, because two files can use two cores.
+testSweeps(OTHER_SWEEPS.filter(({ tabs }) => tabs === 1));
