@@ -162,7 +162,7 @@ export default defineConfig({
             commands: { usedBackEnds: (_, requested: BackEnd) => usedBackEnds(requested) },
             instances: [
               { browser: 'chromium', exclude: [...LEFT_OUT, ...INDEXEDDB_TESTS] },
-              ...BACK_ENDS.map(instanceOf),
+              ...BACK_ENDS.slice(0, IS_GATE ? 1 : undefined).map(instanceOf),
             ],
           },
         },

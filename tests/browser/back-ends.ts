@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { BackEnd } from '../e2e/support/back-ends.ts';
 
-/** The browser tests that run once for each of Chromium's IndexedDB back ends, in a profile on disk. */
+/** The browser tests that run in a profile on disk, once for each of Chromium's IndexedDB back ends. The gate uses the first. */
 export const INDEXEDDB_TESTS = [
   'catalog',
   'deletion',

@@ -6,6 +6,7 @@ import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { CLASSIC } from '../../fixtures/algorithms/variants.ts';
 import { edited, REGISTER } from '../../support/algorithms.ts';
+import { gateSample } from '../../support/gate-sample.ts';
 
 const ROOT = join(import.meta.dirname, '../../..');
 const folder = mkdtempSync(join(tmpdir(), 'tabraft-sim-'));
@@ -85,21 +86,23 @@ test('a mistyped message type names the line that sent it', async () => {
   expect([status, out]).toEqual([1, expect.stringMatching(/mine\.js:1:\d+: .* no handler for "typo"/)]);
 });
 
-test.each([
-  ['an endless loop', 'setTimeout(() => { for (;;); }, 3000)', /mine\.js:1:\d+: .* endless loop/],
-  ['an endless chain of promises', '(async () => { for (;;) await null; })()', /endless chain of promises/],
-  [
-    'an endless chain of timers',
-    'const spin = () => setTimeout(spin); spin()',
-    /:1:\d+: .* endless chain of timers/,
-  ],
-  ['timers that multiply', 'const two = () => [setTimeout(two, 5), setTimeout(two, 5)]; two()', /multiply/],
-  [
-    'runaway memory',
-    'const all = []; setInterval(() => all.push(new Array(1e6).fill(1)), 1)',
-    /more than 512 MB/,
-  ],
-])('%s ends without a verdict, and names the cause', async (_, code, cause) => {
+test.each(
+  gateSample(1, [
+    ['an endless loop', 'setTimeout(() => { for (;;); }, 3000)', /mine\.js:1:\d+: .* endless loop/],
+    ['an endless chain of promises', '(async () => { for (;;) await null; })()', /endless chain of promises/],
+    [
+      'an endless chain of timers',
+      'const spin = () => setTimeout(spin); spin()',
+      /:1:\d+: .* endless chain of timers/,
+    ],
+    ['timers that multiply', 'const two = () => [setTimeout(two, 5), setTimeout(two, 5)]; two()', /multiply/],
+    [
+      'runaway memory',
+      'const all = []; setInterval(() => all.push(new Array(1e6).fill(1)), 1)',
+      /more than 512 MB/,
+    ],
+  ]),
+)('%s ends without a verdict, and names the cause', async (_, code, cause) => {
   const { status, out } = await sim(registerThat(code));
   expect([status, out]).toEqual([2, expect.stringMatching(cause)]);
 });

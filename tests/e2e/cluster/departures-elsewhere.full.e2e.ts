@@ -2,7 +2,7 @@ import { IN_ONE_BROWSER, test, type Driven } from '../support/app-site.ts';
 import { firefoxPath } from '../support/firefox.ts';
 import { WebKit, webKitPath } from '../support/webkit.ts';
 
-// The departures of departures.waiting.e2e.ts, in other browsers than Chromium.
+// The departures of departures.waiting.full.e2e.ts, in other browsers than Chromium.
 
 for (const [departure, play] of Object.entries(IN_ONE_BROWSER)) {
   test(`a single Firefox browser can write after ${departure}`, async ({ firefoxBrowser, site }) => {
