@@ -1,5 +1,4 @@
 import { ClusterError } from '../../../../src/rooms/library/index.ts';
-import { CONNECT_MS } from '../../../../src/rooms/library/member/hand-over.ts';
 import { configurationInForce } from '../../../../src/core/raft/state.ts';
 import { isStuck, type Judge } from './judge.ts';
 import type { DayPerson, DayRoom, Visit } from './room.ts';
@@ -172,11 +171,7 @@ export class Events {
     if (way.endsWith('close') || way.endsWith('leave')) {
       const isCut = way.startsWith('cut');
       const limitMs = isCut ? room.draw([0, 50 + 4 * room.roundTripMs]) : this.judge.limitMs;
-      const call = visit.cluster[way.endsWith('close') ? 'close' : 'leave']();
-      let result = await room.settle(call, limitMs);
-      // A new link to a sleeping browser looks like a slow one, for which `leave` waits.
-      if (result === null && way === 'leave' && room.people.some(({ browser }) => browser.isAsleep))
-        result = await room.settle(call, CONNECT_MS);
+      const result = await room.settle(visit.cluster[way.endsWith('close') ? 'close' : 'leave'](), limitMs);
       room.referee.check(isCut || result !== null, 'settles', `${way} of ${visit.name} is overdue`);
       const hasFailed = mustResolve && result instanceof ClusterError;
       room.referee.check(!hasFailed, 'handOver', `${way} of ${visit.name} has failed`);
