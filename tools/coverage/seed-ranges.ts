@@ -19,6 +19,8 @@ export const SEED_RANGES: readonly SeedRange[] = [
   { algorithm: 'days', rooms: 'own', nodes: 3, from: 301, seeds: 20 },
   { algorithm: 'days', nodes: 3, from: 321, seeds: 20 },
   { algorithm: 'days', rooms: 'own', nodes: 5, from: 401, seeds: 8 },
+  // A member leaves while two laptops sleep.
+  { algorithm: 'days', rooms: 'own', nodes: 3, from: 985_990_120, seeds: 1 },
   { algorithm: 'guests', rooms: 'own', nodes: 3, from: 501, seeds: 12 },
   { algorithm: 'guests', nodes: 3, from: 513, seeds: 12 },
   { algorithm: 'guests', rooms: 'own', nodes: 5, from: 601, seeds: 3 },

@@ -72,6 +72,7 @@ export interface PeerView {
   readonly isTooOld: boolean;
   /** How many attempts to connect have failed in a row. */
   readonly failures: number;
+  readonly isFirstAttempt: Remote['isFirstAttempt'];
   readonly link: Remote['link'];
   /** True if the other page is known to be in the same browser as this one. */
   readonly isLocal: boolean;
@@ -216,6 +217,7 @@ export class Mesh {
         state: remote.isConnected ? 'connected' : remote.hasFailed ? 'failed' : 'connecting',
         isTooOld: remote.isTooOld,
         failures: remote.failures,
+        isFirstAttempt: remote.isFirstAttempt,
         link: remote.link,
         isLocal: remote.isLocal,
         permission: remote.permission,

@@ -58,14 +58,19 @@ export async function handOver(
   }
 }
 
-/** Whether a first attempt to reach the server or another tab is in progress, or a link's round trip is unknown. */
+/**
+ * Whether a first attempt to reach the server or another tab is in progress, or the round trip of a link in use is
+ * unknown. The worker also lists circuits that are still opening, which a sleeping device never answers.
+ */
 function isConnecting(run: RoomRun): boolean {
   // A link to the other side of a fork carries no pings.
   const apart = run.status?.copies?.apart ?? [];
+  const isUnmeasured = (id: string): boolean =>
+    !apart.includes(id) &&
+    run.status?.links.some(({ link, roundTripMs }) => link === id && roundTripMs === null) === true;
   return (
     awaitsServer(run) ||
-    run.peers().some(({ state, failures }) => state === 'connecting' && failures === 0) ||
-    run.status?.links.some(({ link, roundTripMs }) => roundTripMs === null && !apart.includes(link)) === true
+    run.peers().some(({ isFirstAttempt, link }) => isFirstAttempt || (link !== null && isUnmeasured(link.id)))
   );
 }
 

@@ -119,6 +119,12 @@ export class Remote {
     return this.isTooOld || (!this.isConnected && this.#failures > 0);
   }
 
+  /** True if no path is open, and the first attempt at WebRTC or the first circuit may still open one. */
+  get isFirstAttempt(): boolean {
+    if (this.isConnected || this.isTooOld) return false;
+    return this.#failures === 0 || (this.#circuit !== null && this.#fallbacks <= 1);
+  }
+
   /** True if the other page or its node has shown an unsupported release. No path to it opens again. */
   get isTooOld(): boolean {
     return this.#control.isTooOld;

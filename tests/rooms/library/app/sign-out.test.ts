@@ -338,3 +338,20 @@ describe.each([800, 2000, 6000])('right after a reload, at a round trip of %i ms
     )(),
   );
 });
+
+describe.each([800, 2000, 4000])('through the relay alone, at a round trip of %i ms', (roundTripMs) => {
+  // The seed decides which of the two pages dials.
+  it.each([1, 2, 3, 4])('leave() right after a reload removes the member (seed %i)', (seed) =>
+    inTabs(
+      async (tabs) => {
+        const [{ tab }, other] = await tabs.gather('ab');
+        tabs.links.paths.blockDirect(tab.browser);
+        tab.closeWithGoodbye();
+        await (await tabs.open(tab)).cluster.leave();
+        expect(tab.browser.storage.members).toEqual([]);
+        await other.cluster.put('seat', 'Bob', { timeoutMs: 120_000 });
+      },
+      { seed, networkMs: [roundTripMs / 2, roundTripMs / 2] },
+    )(),
+  );
+});

@@ -451,6 +451,18 @@ describe('leave()', () => {
       expect([a.cluster.status.phase, a.tab.browser.storage.members.length]).toEqual(['closed', 1]);
     }),
   );
+
+  it.each([4000, 16_000, 24_000])(
+    'waits for at most one attempt to reconnect to laptops that fell asleep %i ms ago',
+    (afterMs) =>
+      inTabs(async (tabs) => {
+        const [a, ...others] = await tabs.gather('abbcc');
+        for (const { tab } of [others[0], others[2]]) tab.browser.sleep();
+        await tabs.sleep(afterMs);
+        const leaving = expect(a.cluster.leave()).rejects.toMatchObject({ code: 'not-handed-over' });
+        expect(await timeOf(tabs, leaving)).toBeLessThan(21_000);
+      })(),
+  );
 });
 
 describe('the status', () => {
