@@ -72,7 +72,7 @@ export interface PeerView {
   readonly isTooOld: boolean;
   /** How many attempts to connect have failed in a row. */
   readonly failures: number;
-  readonly isFirstAttempt: Remote['isFirstAttempt'];
+  readonly expectsPath: Remote['expectsPath'];
   readonly link: Remote['link'];
   /** True if the other page is known to be in the same browser as this one. */
   readonly isLocal: boolean;
@@ -217,7 +217,7 @@ export class Mesh {
         state: remote.isConnected ? 'connected' : remote.hasFailed ? 'failed' : 'connecting',
         isTooOld: remote.isTooOld,
         failures: remote.failures,
-        isFirstAttempt: remote.isFirstAttempt,
+        expectsPath: remote.expectsPath,
         link: remote.link,
         isLocal: remote.isLocal,
         permission: remote.permission,

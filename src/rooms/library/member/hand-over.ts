@@ -59,8 +59,8 @@ export async function handOver(
 }
 
 /**
- * Whether a first attempt to reach the server or another tab is in progress, or the round trip of a link in use is
- * unknown. The worker also lists circuits that are still opening, which a sleeping device never answers.
+ * Whether the tab expects to reach the server or another tab soon, or does not know the round trip of a link in use.
+ * The worker also lists circuits that are still opening, which a sleeping device never answers.
  */
 function isConnecting(run: RoomRun): boolean {
   // A link to the other side of a fork carries no pings.
@@ -70,7 +70,7 @@ function isConnecting(run: RoomRun): boolean {
     run.status?.links.some(({ link, roundTripMs }) => link === id && roundTripMs === null) === true;
   return (
     awaitsServer(run) ||
-    run.peers().some(({ isFirstAttempt, link }) => isFirstAttempt || (link !== null && isUnmeasured(link.id)))
+    run.peers().some(({ expectsPath, link }) => expectsPath || (link !== null && isUnmeasured(link.id)))
   );
 }
 

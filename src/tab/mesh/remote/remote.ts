@@ -119,10 +119,16 @@ export class Remote {
     return this.isTooOld || (!this.isConnected && this.#failures > 0);
   }
 
-  /** True if no path is open, and the first attempt at WebRTC or the first circuit may still open one. */
-  get isFirstAttempt(): boolean {
-    if (this.isConnected || this.isTooOld) return false;
-    return this.#failures === 0 || (this.#circuit !== null && this.#fallbacks <= 1);
+  /**
+   * True while a new path is likely to open: during the first attempt at WebRTC or at a circuit, or while a connection
+   * is being replaced after either device has changed its network. Silence alone may mean that the other device sleeps.
+   */
+  get expectsPath(): boolean {
+    if (this.isTooOld) return false;
+    if (!this.isConnected) return this.#failures === 0 || (this.#circuit !== null && this.#fallbacks <= 1);
+    if (this.#connection === null || this.#attempt === null) return false;
+    // If this page has no doubt, the other page has asked for the replacement.
+    return !this.isDoubted || this.#connection.link === this.#movedLink;
   }
 
   /** True if the other page or its node has shown an unsupported release. No path to it opens again. */

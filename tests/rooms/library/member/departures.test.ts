@@ -452,6 +452,36 @@ describe('leave()', () => {
     }),
   );
 
+  // The seed decides which of the two pages dials.
+  it.each([1, 2, 3].flatMap((seed) => ([0, 1] as const).map((moved) => [moved, seed] as const)))(
+    'hands over just after the device of tab %i has changed its network (seed %i)',
+    (moved, seed) =>
+      inTabs(
+        async (tabs) => {
+          const both = await tabs.gather('ab');
+          const { browser } = both[moved].tab;
+          await tabs.sleep(5000);
+          tabs.links.paths.blockDirect(browser);
+          browser.isOffline = true;
+          browser.isOffline = false;
+          await both[0].cluster.leave();
+          expect(both[0].tab.browser.storage.members).toEqual([]);
+        },
+        { seed, networkMs: [30, 30] },
+      )(),
+  );
+
+  it(
+    'does not take a working connection to a learner for one that is being replaced',
+    inTabs(async (tabs) => {
+      const [a, b, c] = await tabs.gather('abcd');
+      expect(votersIn(a)).toBe('ABC');
+      for (const { tab } of [b, c]) tab.browser.sleep();
+      const leaving = expect(a.cluster.leave()).rejects.toMatchObject({ code: 'not-handed-over' });
+      expect(await timeOf(tabs, leaving)).toBeLessThan(7000);
+    }),
+  );
+
   it.each([4000, 16_000, 24_000])(
     'waits for at most one attempt to reconnect to laptops that fell asleep %i ms ago',
     (afterMs) =>
