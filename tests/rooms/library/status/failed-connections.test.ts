@@ -8,6 +8,7 @@ const peer = (page: string, more: Partial<PeerView> = {}): PeerView => ({
   memberId: null,
   state: 'connecting',
   isTooOld: false,
+  expectsPath: false,
   link: null,
   isLocal: false,
   permission: null,
