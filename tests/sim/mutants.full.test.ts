@@ -58,9 +58,10 @@ it.each(sweptMutants(MUTANTS))(
     const profile = profileOfMutant(mutant);
     const algorithm = algorithmOfMutant(mutant);
     const first = firstSeeds.get(name) ?? 1;
-    const end = first + maxSeeds(algorithm);
     const others = new Set<string>();
-    for (let seed = first; seed < end; seed += 1) {
+    let seed = first;
+    for (let left = maxSeeds(algorithm); left > 0; left -= 1, seed += 1) {
+      while (mutant.suits?.(seed) === false) seed += 1;
       const options = seedOptionsOf(seed, { nodes: null, algorithm, profile, mutant });
       const { violation } = await run(options);
       if (violation === null) continue;
@@ -73,7 +74,7 @@ it.each(sweptMutants(MUTANTS))(
       return;
     }
     expect.fail(
-      `No seed from ${first} to ${end - 1} breaks "${invariant}". They break: ${[...others].join('; ') || 'nothing'}.`,
+      `No seed from ${first} to ${seed - 1} breaks "${invariant}". They break: ${[...others].join('; ') || 'nothing'}.`,
     );
   },
 );

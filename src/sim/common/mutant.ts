@@ -32,6 +32,8 @@ export interface Mutant {
   readonly patchTabs?: () => () => void;
   /** The workload that should catch this whole-tab bug. Defaults to `tabs`. */
   readonly runs?: string;
+  /** Whether a seed draws the conditions that this rare bug needs. The search for a failing seed skips the others. */
+  readonly suits?: (seed: number) => boolean;
   readonly rules?: (raft: () => Raft) => Partial<Rules>;
   readonly prepare?: (raft: Raft) => void;
   /** Replaces the Raft core's `step`. Only the explorer supports this. */

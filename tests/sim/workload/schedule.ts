@@ -162,7 +162,7 @@ function drawHostStalls(seed: number): ScheduledFault[] {
   }));
 }
 
-function hasLastingFaults(seed: number): boolean {
+export function hasLastingFaults(seed: number): boolean {
   return seed % 8 === 4 || (hasActions(seed) && seed % 8 === 0);
 }
 

@@ -1,6 +1,7 @@
 import { ActionCaller } from '../../../../src/rooms/library/actions/caller/caller.ts';
 import { ReceiptQuota } from '../../../../src/rooms/library/actions/executor/receipt-quota.ts';
 import { TimerSuspects } from '../../../../src/rooms/library/actions/executor/suspects.ts';
+import { hasLastingFaults } from '../../workload/schedule.ts';
 import { both, patch, type TabMutant } from '../tabs/patch.ts';
 
 function stampAnew(send: () => void, { pending, recentRevision }: ActionCaller): () => void {
@@ -27,6 +28,7 @@ export const RECEIPT_MUTANTS: readonly TabMutant[] = [
       patch(ActionCaller.prototype, 'ask', stampAnew),
       patch(ActionCaller.prototype, 'resend', stampAnew),
     ),
+    suits: hasLastingFaults,
   },
 ];
 

@@ -2,6 +2,7 @@ import { isOpening } from '../../../../src/tab/mesh/paths/circuit.ts';
 import { ControlChannel } from '../../../../src/tab/mesh/remote/control-channel.ts';
 import { CreditWindow } from '../../../../src/node/transport/credit-window.ts';
 import { Remote } from '../../../../src/tab/mesh/remote/remote.ts';
+import { drawTabSchedule } from '../../workload/schedule.ts';
 import { patch, type TabMutant } from './patch.ts';
 
 /** Bugs in the choice of paths, and in the paths themselves. */
@@ -25,5 +26,6 @@ export const MESH_MUTANTS: readonly TabMutant[] = [
     patchTabs: patch(Remote.prototype, 'onCircuit', (onCircuit, remote) => (payload) => {
       if (remote.memberId === null || !isOpening(payload)) onCircuit(payload);
     }),
+    suits: (seed) => drawTabSchedule(seed, 'tabs').some(({ kind }) => kind === 'direct-lost'),
   },
 ];

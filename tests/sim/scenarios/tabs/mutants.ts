@@ -17,6 +17,7 @@ import { OrderedCalls } from '../../../../src/node/calls/ordered-calls.ts';
 import { OrderedReads } from '../../../../src/node/calls/ordered-reads.ts';
 import { KeyValueMachine } from '../../../../src/core/kv/machine.ts';
 import { ACTION_MUTANTS } from './action-mutants.ts';
+import { drawNetwork } from './scenario-runner.ts';
 import { MESH_MUTANTS } from './mesh-mutants.ts';
 import { both, patch, type TabMutant } from './patch.ts';
 
@@ -226,6 +227,11 @@ export const TAB_MUTANTS: readonly TabMutant[] = [
     breaks: 'a committed entry is stored by a majority',
     bug: 'the sole voter of a room counts the new voters before its hand-over is durable (tabraft 0.3.0 to 0.7.0)',
     patchTabs: patch(RULES, 'mayCountReplicas', () => () => true),
+    // The new voters must store an entry and answer before the old one has stored it.
+    suits(seed) {
+      const { diskMs, networkMs } = drawNetwork(seed, 3, false);
+      return diskMs[1] >= 20 && networkMs[1] <= 8;
+    },
   },
   {
     name: 'write-stays-open',

@@ -1,3 +1,5 @@
+import type { Mutant } from '../../../../src/sim/common/mutant.ts';
+
 type Method = (...given: never[]) => unknown;
 type Patch = () => () => void;
 
@@ -7,6 +9,7 @@ export interface TabMutant {
   readonly breaks: string;
   readonly bug: string;
   readonly patchTabs: Patch;
+  readonly suits?: NonNullable<Mutant['suits']>;
 }
 
 /** Replaces a method of a class for one run. `change` gets the real method, bound to the instance. */
