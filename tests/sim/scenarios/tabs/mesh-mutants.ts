@@ -21,7 +21,7 @@ export const MESH_MUTANTS: readonly TabMutant[] = [
   },
   {
     name: 'relay-only-at-first',
-    breaks: 'calls succeed without faults',
+    breaks: 'the status is true',
     bug: 'a page rejects circuits from any page that it was connected to before',
     patchTabs: patch(Remote.prototype, 'onCircuit', (onCircuit, remote) => (payload) => {
       if (remote.memberId === null || !isOpening(payload)) onCircuit(payload);
