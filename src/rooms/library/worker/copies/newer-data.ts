@@ -16,7 +16,10 @@ export interface SiblingSources {
   readonly seenWrites: Readonly<Record<string, SeenWrite>>;
 }
 
-type SiblingState = Omit<Fallback, 'isForRejoin'>;
+interface SiblingState extends Omit<Fallback, 'isForRejoin'> {
+  /** False if the replica's first download may be incomplete. */
+  readonly wasMember: boolean;
+}
 
 export interface SiblingData {
   readonly newer: NewerData | null;
@@ -34,10 +37,10 @@ export async function findNewerData(
   own: StoredState,
   { memberId, otherMembers, seenWrites }: SiblingSources,
 ): Promise<SiblingData> {
-  const hasJoined = isMemberIn(own, memberId);
+  const hasJoined = listingsOf(own, memberId).at(-1) === true;
   const ownIndex = committedIndexOf(own, seenWrites[memberId]);
   const unreadable: string[] = [];
-  let fallback: Fallback | null = null;
+  let newest: SiblingState | null = null;
   let index = ownIndex;
   let isUnbounded = false;
   for (const other of otherMembers) {
@@ -46,21 +49,25 @@ export async function findNewerData(
     const found = await load(copies, other, seen);
     if (found === 'corrupt') unreadable.push(other.memberId);
     if (typeof found !== 'string') {
-      if (found.index > index) fallback = { ...found, isForRejoin: !hasJoined };
+      if (found.index > index) newest = found;
       index = Math.max(index, found.index);
     } else if (seen === undefined) isUnbounded = true;
     // Do not wait for a member that another tab is running. Both tabs would show it, and it may be one write ahead.
     else if (!hasJoined || found === 'corrupt') index = Math.max(index, seen.index);
   }
   if (index === ownIndex && !isUnbounded) return { newer: null, unreadable };
-  return { newer: { index, isUnbounded, fallback: fallback?.index === index ? fallback : null }, unreadable };
+  // A part of a download cannot stand for a replica whose position is unknown.
+  if (newest?.index !== index || (isUnbounded && !newest.wasMember))
+    return { newer: { index, isUnbounded, fallback: null }, unreadable };
+  return { newer: { index, isUnbounded, fallback: { ...newest, isForRejoin: !hasJoined } }, unreadable };
 }
 
-function isMemberIn({ snapshot, entries }: StoredState, member: MemberId): boolean {
-  const payload = entries.findLast((entry) => entry.payload.kind === 'configuration')?.payload;
-  const configuration =
-    payload?.kind === 'configuration' ? payload.configuration : snapshot?.metadata.configuration;
-  return configuration !== undefined && findMember(configuration, member) !== null;
+/** Whether each of a replica's configurations lists the member, oldest first. */
+function listingsOf({ snapshot, entries }: StoredState, member: MemberId): boolean[] {
+  return [
+    ...(snapshot ? [snapshot.metadata.configuration] : []),
+    ...entries.flatMap(({ payload }) => (payload.kind === 'configuration' ? [payload.configuration] : [])),
+  ].map((configuration) => findMember(configuration, member) !== null);
 }
 
 /** The stored commit index can lag behind the last write that the member applied, which `seen` identifies. */
@@ -82,7 +89,9 @@ async function load(
   const timeoutMs = runBy === 'stand-in' ? PREDECESSOR_TIMEOUT_MS : 0;
   try {
     const loaded = await copies.ifClosed(memberId, () => copies.load(memberId), timeoutMs);
-    return loaded === null ? 'unavailable' : committedStateOf(loaded, seen);
+    if (loaded === null) return 'unavailable';
+    const wasMember = listingsOf(loaded.stored, memberId).includes(true);
+    return { ...committedStateOf(loaded, seen), wasMember };
   } catch (error) {
     // The node must start even if another replica cannot be loaded. Local reads then wait for a leader.
     return error instanceof StorageError && error.kind === 'corrupt' ? 'corrupt' : 'unavailable';
@@ -90,7 +99,10 @@ async function load(
 }
 
 /** Applies only the committed entries, because a local read never shows a write that may be undone. */
-function committedStateOf({ stored, state, ahead }: Loaded, seen: SeenWrite | undefined): SiblingState {
+function committedStateOf(
+  { stored, state, ahead }: Loaded,
+  seen: SeenWrite | undefined,
+): Omit<Fallback, 'isForRejoin'> {
   const { snapshot, entries } = stored;
   const { machine, values } = state;
   if (snapshot?.data) machine.restore(snapshot.data);

@@ -30,6 +30,16 @@ interface Sibling {
   readonly stored: number | Error;
   readonly seen?: readonly [index: number, term: number];
   readonly runBy?: OtherMember['runBy'];
+  /** By default, each configuration in its log lists its member. */
+  readonly standing?: 'joining' | 'removed';
+}
+
+function siblingLogOf(member: string, commitIndex: number, standing: Sibling['standing']): StoredState {
+  const log = logOf(standing === 'joining' ? 'other' : member, commitIndex);
+  const [without] = logOf('other', 0).entries;
+  return standing === 'removed' && without
+    ? { ...log, entries: [...log.entries, { ...without, index: 11 }] }
+    : log;
 }
 
 async function find(own: StoredState, ...siblings: readonly Sibling[]) {
@@ -40,9 +50,9 @@ async function find(own: StoredState, ...siblings: readonly Sibling[]) {
       return work();
     },
     load: (member: string) => {
-      const { stored } = siblings[Number(member)] ?? expect.unreachable();
+      const { stored, standing } = siblings[Number(member)] ?? expect.unreachable();
       if (stored instanceof Error) return Promise.reject(stored);
-      return Promise.resolve({ stored: logOf(member, stored), state: createState() });
+      return Promise.resolve({ stored: siblingLogOf(member, stored, standing), state: createState() });
     },
   };
   const { newer, unreadable } = await findNewerData(copies as unknown as StoredCopies, own, {
@@ -88,6 +98,31 @@ it.each<[string, StoredState, Sibling[], object | null]>([
     [{ stored: 9, runBy: 'tab' }],
     awaited(0, true),
   ],
+  [
+    'a part of a download does not stand for a running replica whose log position is unknown',
+    EMPTY,
+    [
+      { stored: 3, standing: 'joining' },
+      { stored: 9, runBy: 'tab' },
+    ],
+    awaited(3, true),
+  ],
+  [
+    'a part of a download is used if it is all that the browser has',
+    EMPTY,
+    [{ stored: 3, standing: 'joining' }],
+    served(3),
+  ],
+  [
+    'a removed member’s replica is used while another tab rejoins too',
+    EMPTY,
+    [
+      { stored: 3, standing: 'removed' },
+      { stored: 0, runBy: 'tab' },
+    ],
+    { ...served(3), isUnbounded: true },
+  ],
+  ['a removed member uses a newer replica', siblingLogOf(OWN, 4, 'removed'), [{ stored: 7 }], served(7)],
   ['a removed member ignores an older replica', logOf('other', 4), [{ stored: 4 }], null],
   ['a member uses a replica with a later write', MEMBER, [{ stored: 5, seen: [5, 1] }], served(5)],
   ['a member ignores a running replica', MEMBER, [{ stored: 9, seen: [9, 1], runBy: 'tab' }], null],
