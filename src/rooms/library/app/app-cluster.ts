@@ -360,10 +360,9 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
     this.#recovering = recovering;
     try {
       await operation(deps);
-      // Throw if the tab has closed or its node has stopped meanwhile. A tab that has moved, and is only replacing its
-      // new member, must not report failure.
-      const isReplacing = supervisor.keys !== recovering.origin && supervisor.isChanging;
-      if (supervisor.isClosed || !isReplacing) this.#requireRun();
+      // Throw if the tab has closed or its node has stopped meanwhile. A move to another room has taken effect even if
+      // the new node stops, which the status then reports.
+      if (supervisor.isClosed || supervisor.keys === recovering.origin) this.#requireRun();
     } catch (error) {
       if (supervisor.isClosed) throw closed();
       if (error instanceof ClusterError) throw error;
