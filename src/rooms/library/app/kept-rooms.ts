@@ -29,7 +29,9 @@ export async function watchKeptRoom(
   try {
     let pauseMs = PAUSE_MS.first;
     while ((await deletion.states.of(room)) !== null) {
-      const member = await nextMember(deps, room);
+      // A tab that is handing over would take each visit for a member that is connecting, and wait for it.
+      const isBusy = await deletion.locks.isDeleting((id) => id === room.clusterId);
+      const member = isBusy ? null : await nextMember(deps, room);
       if (member !== null && !(await deps.platform.listReplicas(room.clusterId)).includes(member)) {
         if (
           await deletion.retry(room).then(
