@@ -30,7 +30,7 @@ export async function watchKeptRoom(
     let pauseMs = PAUSE_MS.first;
     while ((await deletion.states.of(room)) !== null) {
       // A tab that is handing over would take each visit for a member that is connecting, and wait for it.
-      const isBusy = await deletion.locks.isDeleting((id) => id === room.clusterId);
+      const isBusy = await deletion.eraser.isOpen(room.clusterId);
       const member = isBusy ? null : await nextMember(deps, room);
       if (member !== null && !(await deps.platform.listReplicas(room.clusterId)).includes(member)) {
         if (
