@@ -26,7 +26,7 @@ const ANSWER_MS = 1500;
 const SILENCE_MS = 8000;
 
 const NOT_RECORDED =
-  'The new room is running, but this browser could not record the move, so the old link still opens the old room. Keep the new link.';
+  'The new room was created, but this browser could not record the move, so the old link still opens the old room. Keep the new link.';
 
 /**
  * Creates a successor from the newest reachable replica, and resolves with null (docs/decisions/recovery.md). If
