@@ -41,6 +41,7 @@ describe('two pages that the server lists', () => {
         state: 'connected',
         isTooOld: false,
         failures: 0,
+        expectsPath: false,
         link: { id: b.linkTo(a), channel: 'worker', path: 'direct' },
         isLocal: false,
         permission: null,
