@@ -23,10 +23,11 @@ async function filesRunWith(tier: string): Promise<string[]> {
 }
 
 test.each(['gate', ''])('with TEST_TIER=%j, each file of that tier runs once', async (tier) => {
-  // The IndexedDB tests run a second time, on the other back end.
-  const expected = [...testFiles(), ...INDEXEDDB_TESTS].filter(
-    (file) => tier === '' || !file.includes('.full.'),
-  );
+  // In the full tier, the IndexedDB tests run a second time, on the other back end.
+  const expected =
+    tier === ''
+      ? [...testFiles(), ...INDEXEDDB_TESTS]
+      : testFiles().filter((file) => !file.includes('.full.'));
   expect(await filesRunWith(tier)).toEqual(expected.sort());
 });
 
