@@ -2,7 +2,16 @@ import { join } from 'node:path';
 import { chromium, type BrowserContext } from '@playwright/test';
 import { certificateFor } from '../../../src/cli/serve/certificate.ts';
 import { startServer } from '../../../src/cli/serve/http.ts';
-import { agreedLeader, expect, openCluster, ROOT, test, goTo, openMembers } from '../support/fixtures.ts';
+import {
+  agreedLeader,
+  builtLab,
+  expect,
+  openCluster,
+  ROOT,
+  test,
+  goTo,
+  openMembers,
+} from '../support/fixtures.ts';
 import { LAUNCH } from '../support/launch.ts';
 
 /** This machine by a name for which browsers make no exception, as they do for localhost. */
@@ -21,7 +30,7 @@ async function withSite(
 ): Promise<void> {
   const store = { directory: join(profile, 'certificates'), nowMs: Date.now() };
   const tls = isSecure ? await certificateFor([NAME], store) : null;
-  const files = { distDir: join(ROOT, 'dist'), configFile: join(ROOT, 'config.json') };
+  const files = { distDir: builtLab(), configFile: join(ROOT, 'config.json') };
   const origins = [`https://${NAME}`];
   const server = await startServer({ port: 0, host: '127.0.0.1', tls, origins, ...files });
   const context = await chromium.launchPersistentContext(join(profile, 'browser'), {

@@ -1,11 +1,10 @@
 import { execFile } from 'node:child_process';
-import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { reachOf } from '../../../src/cli/serve/addresses.ts';
 import { startServer } from '../../../src/cli/serve/http.ts';
 import { findProgram } from '../../support/programs.ts';
 import { firefoxPath, startFirefox } from '../support/firefox.ts';
-import { expect, ROOT, test as base } from '../support/fixtures.ts';
+import { builtLab, expect, test as base } from '../support/fixtures.ts';
 
 const STUN_CLIENT = findProgram('turnutils_stunclient');
 
@@ -23,7 +22,7 @@ const test = base.extend<{ stun: StunSite }>({
     const server = await startServer({
       port: 0,
       host: null,
-      distDir: join(ROOT, 'dist'),
+      distDir: builtLab(),
       configFile: null,
       stun: { port: 0, host: null },
     });

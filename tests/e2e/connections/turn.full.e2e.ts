@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { certificateFor } from '../../../src/cli/serve/certificate.ts';
 import { startServer } from '../../../src/cli/serve/http.ts';
-import { connectedTo, expect, ROOT, Tab, test } from '../support/fixtures.ts';
+import { builtLab, connectedTo, expect, Tab, test } from '../support/fixtures.ts';
 import {
   ip,
   isOwnNetwork,
@@ -77,7 +77,7 @@ test('tabs on machines with no direct route connect through a remote coturn, one
   const server = await startServer({
     port: 0,
     host: OWN_ADDRESS,
-    distDir: join(ROOT, 'dist'),
+    distDir: builtLab(),
     configFile,
     turnSecret: 'SECRET',
     relay: false,

@@ -4,7 +4,7 @@ import WebSocket from 'ws';
 import { writeCircuitFrame } from '../../../signaling/protocol/circuit-frames.ts';
 import { startServer } from '../../../src/cli/serve/http.ts';
 import { findFreePort } from '../../support/free-port.ts';
-import { agreedLeader, expect, goTo, openCluster, ROOT, Tab } from '../support/fixtures.ts';
+import { agreedLeader, builtLab, expect, goTo, openCluster, Tab } from '../support/fixtures.ts';
 import { documentedLocation, NGINX, startNginx } from '../support/nginx.ts';
 import { startStaticHost, test } from '../support/sites.ts';
 
@@ -44,7 +44,7 @@ test('an app’s server offers the relay behind nginx without knowing its public
   certificate,
 }) => {
   test.skip(NGINX === undefined, 'this machine has no nginx');
-  const folder = join(ROOT, 'dist');
+  const folder = builtLab();
   const server = await startServer({
     port: 0,
     host: null,

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { chromium, type Page } from '@playwright/test';
 import sirv from 'sirv';
 import { createServer as createDevServer } from 'vite';
-import { expect, ROOT, Tab, test, TestServer } from '../support/fixtures.ts';
+import { builtLab, expect, ROOT, Tab, test, TestServer } from '../support/fixtures.ts';
 import { LAUNCH } from '../support/launch.ts';
 import { expectToWork, kept } from '../support/offline.ts';
 
@@ -51,7 +51,7 @@ test('a server that accepts connections but never responds delays the page by tw
 });
 
 test('a page from a static host opens offline, but only under its own path', async ({ context }) => {
-  const files = sirv(join(ROOT, 'dist'));
+  const files = sirv(builtLab());
   const host = createHttpServer((request, response) => {
     const path = request.url?.replace(/^\/tabraft(?=\/)/, '') ?? '';
     if (path === request.url) response.writeHead(404).end('another program');

@@ -1,7 +1,7 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { RealBrowser } from '../../../src/cli/drive/browser.ts';
-import { expect, openCluster, openTabs, ROOT, Tab, test } from '../support/fixtures.ts';
+import { builtLab, expect, openCluster, openTabs, Tab, test } from '../support/fixtures.ts';
 import { LAUNCH } from '../support/launch.ts';
 import { expectToWork, kept } from '../support/offline.ts';
 
@@ -66,7 +66,7 @@ test('a browser that is killed and started again opens the page without a server
 
 // Vite emits a worker for every module that it visits, even if it then removes the code that starts that worker.
 test('the offline cache lists only scripts that the page can load', async () => {
-  const read = (file: string) => readFile(join(ROOT, 'dist', file), 'utf8');
+  const read = (file: string) => readFile(join(builtLab(), file), 'utf8');
   const { files } = JSON.parse(await read('build.json')) as { files: object };
   const unused = new Set(Object.keys(files).filter((file) => /^assets\/.+\.js$/.test(file)));
   expect([...unused]).toContainEqual(expect.stringContaining('worker'));

@@ -1,16 +1,15 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import sirv from 'sirv';
 import { createSignalingServer } from '../../../signaling/index.ts';
 import {
   agreedLeader,
+  builtLab,
   expect,
   goTo,
   openCluster,
-  ROOT,
   ScriptedTab,
   Tab,
   test,
@@ -99,7 +98,7 @@ test('a page reports that the class is full, and joins once a place is free', as
   context,
   otherBrowser,
 }) => {
-  const files = sirv(join(ROOT, 'dist'));
+  const files = sirv(builtLab());
   const host = createServer((request, response) => files(request, response));
   const signaling = createSignalingServer({ server: host, limits: { peersPerRoom: 2 } });
   await once(host.listen(0, 'localhost'), 'listening');

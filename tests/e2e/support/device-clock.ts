@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BrowserContext, Page } from '@playwright/test';
-import { ROOT } from './fixtures.ts';
+import { builtLab } from './fixtures.ts';
 
 const CHANNEL = 'device-clock';
 
@@ -24,7 +24,7 @@ export async function setDeviceClock(context: BrowserContext, aheadMs = 0): Prom
   // Init scripts do not run in workers. The files are read from the disk, because a page may ask for one while the test
   // ends, and a request that the test passed on to the server would then fail.
   await context.route(/\/assets\/.*\.js$/, async (route) => {
-    const source = await readFile(join(ROOT, 'dist', new URL(route.request().url()).pathname), 'utf8');
+    const source = await readFile(join(builtLab(), new URL(route.request().url()).pathname), 'utf8');
     const body = `if (typeof document === 'undefined') ${script}\n${source}`;
     await route.fulfill({ contentType: 'text/javascript', body });
   });

@@ -10,6 +10,12 @@ import { RealBrowser, untilLoaded } from '../../../src/cli/drive/browser.ts';
 
 export const ROOT = join(import.meta.dirname, '../../..');
 
+/**
+ * The folder of the built lab. Tests get a copy of dist/ from the global setup, because `npm run client` and other commands
+ * rewrite dist/ while tests load it.
+ */
+export const builtLab = (): string => process.env['TEST_LAB_DIR'] ?? join(ROOT, 'dist');
+
 /** The server that `npm start` runs, over the built page; it can go away and come back on its port. */
 export class TestServer {
   #running: RunningServer | null = null;
@@ -17,7 +23,7 @@ export class TestServer {
 
   constructor(
     private readonly configFile = join(ROOT, 'config.json'),
-    private readonly distDir = join(ROOT, 'dist'),
+    private readonly distDir = builtLab(),
     private readonly algorithmFile: string | null = null,
   ) {}
 

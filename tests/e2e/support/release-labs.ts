@@ -1,7 +1,7 @@
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { BrowserContext } from '@playwright/test';
-import { expect, goTo, openCluster, ROOT, Tab, TestServer } from './fixtures.ts';
+import { builtLab, expect, goTo, openCluster, Tab, TestServer } from './fixtures.ts';
 import { buildReleasePage } from './release-builds.ts';
 
 /** Checks that the lab of `release` and the current one show each other's members, and obey each other's faults. */
@@ -17,7 +17,7 @@ export async function expectLabsToCooperate(
   try {
     const [old] = await openCluster(context, server.url, 1);
     if (old === undefined) throw new Error('one tab');
-    await cp(join(ROOT, 'dist'), distDir, { recursive: true });
+    await cp(builtLab(), distDir, { recursive: true });
     const current = await Tab.openBehind(context, server.url);
     await current.ready();
     for (const [tab, other] of [

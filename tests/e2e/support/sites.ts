@@ -6,7 +6,7 @@ import { chromium, type BrowserContext } from '@playwright/test';
 import sirv from 'sirv';
 import { certificateFor, type Certificate } from '../../../src/cli/serve/certificate.ts';
 import { startServer } from '../../../src/cli/serve/http.ts';
-import { ROOT, test as base } from './fixtures.ts';
+import { builtLab, ROOT, test as base } from './fixtures.ts';
 import { LAUNCH } from './launch.ts';
 import { openWindow } from './window.ts';
 
@@ -37,7 +37,7 @@ export const test = base.extend<Fixtures>({
   },
   serve: async ({ certificate }, use) => {
     const running: { close(): Promise<void> }[] = [];
-    const files = { distDir: join(ROOT, 'dist'), configFile: join(ROOT, 'config.json') };
+    const files = { distDir: builtLab(), configFile: join(ROOT, 'config.json') };
     await use(async ({ isSecure, ...options }) => {
       const tls = isSecure ? certificate : null;
       const server = await startServer({ port: 0, host: '127.0.0.1', tls, ...options, ...files });
@@ -50,7 +50,7 @@ export const test = base.extend<Fixtures>({
 
 /** Serves the built page and nothing else, as a static host does. */
 export async function startStaticHost(certificate: Certificate): Promise<{ server: Server; port: number }> {
-  const server = createServer(certificate, sirv(join(ROOT, 'dist')));
+  const server = createServer(certificate, sirv(builtLab()));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   return { server, port: (server.address() as AddressInfo).port };
 }
