@@ -12,7 +12,7 @@ test('npx playwright test builds the page from the current source', async ({ pro
   await writeFile(
     join(copy, 'tests/e2e/edited.e2e.ts'),
     `import { readFileSync } from 'node:fs';
-    import { builtLab, expect, test } from '@playwright/test';
+    import { expect, test } from '@playwright/test';
     test('edited', () => expect(readFileSync('dist/index.html', 'utf8')).toContain('<p>edited</p>'));`,
   );
   const { code, output } = await runAsUser(copy, 'npx', '--no', '--', 'playwright', 'test', 'edited.e2e');
