@@ -29,6 +29,8 @@ export const SEED_RANGES: readonly SeedRange[] = [
   { algorithm: 'waits', rooms: 'own', nodes: 5, from: 801, seeds: 3 },
   { algorithm: 'copies', rooms: 'own', nodes: 3, from: 901, seeds: 14 },
   { algorithm: 'copies', nodes: 3, from: 915, seeds: 16 },
+  // All browsers crash a minute after a fork is resolved.
+  { algorithm: 'copies', rooms: 'own', nodes: 3, from: 217_341_216, seeds: 1 },
   { algorithm: 'advice', rooms: 'own', nodes: 3, from: 1001, seeds: 20 },
   { algorithm: 'advice', nodes: 3, from: 1021, seeds: 20 },
   { algorithm: 'rest', rooms: 'own', nodes: 3, from: 1101, seeds: 18 },

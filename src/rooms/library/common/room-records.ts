@@ -18,6 +18,8 @@ export interface RoomRecords {
   readonly revocations: Revocations;
   /** The room's part of the app's `SeenHistories`. */
   readonly histories: { readonly app: string; readonly seen: readonly SeenHistory[] };
+  /** The latest `ForkRecord`. `until` is the device's date at which the report expires, or 0 if it has ended. */
+  readonly fork: { readonly stamp: number; readonly kind: string; readonly until: number };
 }
 
 /**

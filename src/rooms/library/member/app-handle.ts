@@ -10,6 +10,7 @@ import { Lineage, type Successor } from '../successors/lineage.ts';
 import { Survivors } from '../successors/survivors.ts';
 import { Announcements } from './announcements.ts';
 import { DeletionLocks } from './deletion-locks.ts';
+import { ForkRecordStore } from './fork-record-store.ts';
 import { handOver } from './hand-over.ts';
 import type { HistoryRecord } from '../common/history-record.ts';
 import { historyRecordOf } from './history-record.ts';
@@ -50,6 +51,7 @@ interface AppHandleOptions extends HandleOptions<RoomConfig> {
 export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
   /** This browser's record of the cluster's predecessors, successor and forks. */
   readonly lineage: Lineage;
+  readonly forkRecord: ForkRecordStore;
   readonly lastVoters: LastVoters;
   readonly otherBrowsers: OtherBrowsers;
   readonly replica: ReplicaTransfer;
@@ -80,6 +82,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     this.lineage = new Lineage(options.platform, options.keys.clusterId, () =>
       parseAncestors(this.status?.ancestors),
     );
+    this.forkRecord = new ForkRecordStore(options.platform, options.keys.clusterId, this.lineage);
     this.lastVoters = new LastVoters(options.platform.browserStorage, options.keys.clusterId);
     this.otherBrowsers = new OtherBrowsers(options.platform.openCatalog(options.app), options.keys.secret);
     this.#seenWrites = new SeenWrites(options.platform.browserStorage, options.keys.clusterId, (hint) =>
@@ -121,7 +124,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     // A stand-in runs a member that is already stored, and a handover during a deletion may need its vote.
     if (isStandIn === true) return super.start();
     const startNode = async (): Promise<string | null> => {
-      await this.#unlistedRooms.add(keys.clusterId);
+      await Promise.all([this.#unlistedRooms.add(keys.clusterId), this.forkRecord.restore()]);
       const started = await super.start();
       if (this.isNewMember && this.memberId !== null) onCreated(this.memberId);
       return started;
@@ -208,6 +211,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     void this.#sayGoodbye();
     this.terminate();
     void this.#historyRecord.close();
+    void this.forkRecord.close();
   }
 
   /**
@@ -239,7 +243,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     await this.#sayGoodbye();
     if (wipe || this.isOutdated || this.status?.removed === true) await this.#retire();
     const problem = await super.end(wipe, formerMembers);
-    await this.#historyRecord.close();
+    await Promise.all([this.#historyRecord.close(), this.forkRecord.close()]);
     // Wiping a room's creator undoes the creation.
     if (wipe && problem === null && this.options.bootstrap)
       await this.#unlistedRooms.remove(this.options.keys.clusterId);
@@ -309,6 +313,7 @@ export class AppHandle extends NodeHandle<RoomStatus, RoomConfig, RoomApi> {
     if (this.status !== null && this.#seenWrites.onStatus(this.status))
       this.lineage.reportFork('copied-browser');
     this.survivors?.onChange();
+    if (this.status !== null) this.forkRecord.onChange();
     for (const check of this.#waiting) check();
     super.onChange();
   }

@@ -14,9 +14,12 @@ const CLOSING_TIMEOUTS = 3;
 /** Clears the fork report for all members, without creating a cluster, moving a tab or deleting a replica. */
 export async function dismissFork<V>({ run }: RecoveryDeps<V>): Promise<void> {
   const forks = run.survivors?.forks;
-  if (forks === undefined || !run.lineage.isForked) return;
+  if (forks === undefined) return;
+  // An earlier dismissal may not be durable yet.
+  if (!run.lineage.isForked) return run.forkRecord.save();
   const limitMs = CLOSING_MS + CLOSING_TIMEOUTS * electionTimeoutOf(run.status);
   await run.until(() => !run.isRunning || forks.otherSide?.kind !== 'restored-backup', limitMs);
   if (forks.otherSide !== null) throw invalid(STILL_OPEN);
   forks.end();
+  await run.forkRecord.save();
 }

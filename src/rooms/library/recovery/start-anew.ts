@@ -76,6 +76,7 @@ async function ignoreOtherSide<V>(deps: RecoveryDeps<V>): Promise<void> {
   if (isClosed && (lineage.isForked || hasClosedCopy)) {
     if (status?.hasQuorum === true) replica.checkSpace(await node.dropOtherSide(replica.target));
     survivors?.forks.end();
+    await deps.run.forkRecord.save();
   } else if (isClosed && lineage.hasEndedFork) throw invalid(HAS_ENDED);
   else await createSuccessor(deps, false);
 }

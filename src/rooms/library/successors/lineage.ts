@@ -54,6 +54,7 @@ const MAX_PREDECESSORS = 6;
 /**
  * Stores a cluster's successor, predecessors and fork report in `localStorage`. Related clusters are identified by
  * their secrets. A fork is reported for a week, or until a member ends the report. All of this data is advisory.
+ * `ForkRecordStore` keeps a durable copy of the report.
  *
  * When an update writes several keys, the key that marks it as complete is written last, so that an interrupted update
  * is repeated. To clear a key for other tabs too, overwrite it instead of removing it, because tabs of 1.0.0 restore

@@ -383,7 +383,10 @@ describe('diverged histories', () => {
       const mixed = ada.tab.browser.backUp();
       const hints = [...mixed.localStorage].filter(([key]) => !key.includes('/fork'));
       const disks = new Map([...mixed.disks, ...bob.tab.browser.backUp().disks]);
-      let first = await tabs.open(laptopWith(tabs, { ...mixed, disks, localStorage: new Map(hints) }));
+      const records = new Map([...mixed.records].filter(([key]) => !key.endsWith('/fork')));
+      let first = await tabs.open(
+        laptopWith(tabs, { ...mixed, disks, records, localStorage: new Map(hints) }),
+      );
       await tabs.sleep(40_000);
       expect(first.cluster.status).toMatchObject({ ...FORKED, advice: 'dismiss-fork' });
       await first.cluster.dismissFork();

@@ -55,6 +55,7 @@ function fakeHandle(browser: ReturnType<typeof fakeBrowser>, secret: string, ste
     stopCode: null as string | null,
     newestLog: null as object | null,
     revisions: { histories: { paths: [] as string[][] } },
+    forkRecord: { save: () => Promise.resolve() },
     peers: base.mesh.peers,
     start: () => act('start'),
     refresh: () => act('refresh'),
