@@ -444,7 +444,8 @@ export interface Cluster<V = string, S extends Schemas = NoSchemas> extends Shar
   joinOtherSide(options?: JoinOptions): Promise<void>;
   /**
    * Stops reporting a fork in the whole room. Any member can call it. It creates no room, moves no tab and deletes no
-   * replica. It throws `invalid` while the other side is open.
+   * replica. It throws `invalid` while the other side is open. The outcome is `unknown` if the browser cannot store the
+   * dismissal.
    *
    * It needs no majority, and does nothing if no fork is reported. Offline members learn of it when they reconnect to a
    * member that knows. The report returns if the other side does, if a guest has used that side since, or if a new tab

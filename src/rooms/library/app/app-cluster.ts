@@ -346,6 +346,7 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       this.#model.update();
       return this.#fetchingRun;
     };
+    const progress = { isDismissed: false };
     const deps = {
       tab: this.#tab,
       run: this.#requireRun(),
@@ -354,17 +355,21 @@ export class AppCluster<V> extends ClusterCalls<V> implements Cluster<V> {
       // The operation needs these settings to enter the signaling rooms of related clusters.
       visits: this.#setup,
       onNotice: this.#setup.onNotice,
+      onDismissed: () => {
+        progress.isDismissed = true;
+      },
       createRun,
     };
     const recovering = new RecoveringRooms(supervisor.keys, this.#tab.catalog);
     this.#recovering = recovering;
     try {
       await operation(deps);
+      if (progress.isDismissed) return;
       // Throw if the tab has closed or its node has stopped meanwhile. A move to another room has taken effect even if
       // the new node stops, which the status then reports.
       if (supervisor.isClosed || supervisor.keys === recovering.origin) this.#requireRun();
     } catch (error) {
-      if (supervisor.isClosed) throw closed();
+      if (supervisor.isClosed && !progress.isDismissed) throw closed();
       if (error instanceof ClusterError) throw error;
       throw new ClusterError('not-running', 'failed', messageOf(error), { cause: error });
     } finally {

@@ -18,8 +18,15 @@ export interface RoomRecords {
   readonly revocations: Revocations;
   /** The room's part of the app's `SeenHistories`. */
   readonly histories: { readonly app: string; readonly seen: readonly SeenHistory[] };
-  /** The latest `ForkRecord`. `until` is the device's date at which the report expires, or 0 if it has ended. */
-  readonly fork: { readonly stamp: number; readonly kind: string; readonly until: number };
+  /** The latest `ForkRecord`. */
+  readonly fork: {
+    readonly stamp: number;
+    readonly kind: string;
+    /** The device's date at which the report expires, or 0 if it has ended. */
+    readonly until: number;
+    /** The members whose closed replicas have been reported. */
+    readonly reported: readonly string[];
+  };
 }
 
 /**

@@ -12,14 +12,22 @@ const CLOSING_MS = 6000;
 const CLOSING_TIMEOUTS = 3;
 
 /** Clears the fork report for all members, without creating a cluster, moving a tab or deleting a replica. */
-export async function dismissFork<V>({ run }: RecoveryDeps<V>): Promise<void> {
+export async function dismissFork<V>(deps: RecoveryDeps<V>): Promise<void> {
+  const { run } = deps;
   const forks = run.survivors?.forks;
   if (forks === undefined) return;
   // An earlier dismissal may not be durable yet.
-  if (!run.lineage.isForked) return run.forkRecord.save();
+  if (run.lineage.hasEndedFork) return run.forkRecord.save();
+  if (!run.lineage.isForked) return;
   const limitMs = CLOSING_MS + CLOSING_TIMEOUTS * electionTimeoutOf(run.status);
   await run.until(() => !run.isRunning || forks.otherSide?.kind !== 'restored-backup', limitMs);
   if (forks.otherSide !== null) throw invalid(STILL_OPEN);
-  forks.end();
-  await run.forkRecord.save();
+  await endReport(deps);
+}
+
+/** Ends the fork report, and resolves once that is durable in this browser. */
+export async function endReport<V>(deps: RecoveryDeps<V>): Promise<void> {
+  deps.run.survivors?.forks.end();
+  deps.onDismissed();
+  await deps.run.forkRecord.save();
 }

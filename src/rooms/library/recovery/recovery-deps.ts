@@ -16,6 +16,8 @@ export interface RecoveryDeps<V> {
   readonly renewal: CopyRenewal<V>;
   readonly visits: VisitDeps;
   readonly onNotice: (notice: NodeNotice) => void;
+  /** Called once a dismissal has taken effect. From then on, a tab that closes or stops does not fail the call. */
+  onDismissed(): void;
   /** Creates a run alongside the tab's own. */
   createRun(options: RunOptions): AppHandle;
 }

@@ -4,6 +4,7 @@ import type { StartAnewOptions } from '../api/types.ts';
 import type { Successor } from '../successors/lineage.ts';
 import { changeCopy } from './change-copy.ts';
 import { createSuccessor } from './create-successor.ts';
+import { endReport } from './dismiss-fork.ts';
 import { joinCluster } from './join-cluster.ts';
 import type { RecoveryDeps } from './recovery-deps.ts';
 
@@ -75,8 +76,9 @@ async function ignoreOtherSide<V>(deps: RecoveryDeps<V>): Promise<void> {
   const hasClosedCopy = status?.forkedSiblings !== undefined;
   if (isClosed && (lineage.isForked || hasClosedCopy)) {
     if (status?.hasQuorum === true) replica.checkSpace(await node.dropOtherSide(replica.target));
-    survivors?.forks.end();
+    await endReport(deps);
+  } else if (isClosed && lineage.hasEndedFork) {
     await deps.run.forkRecord.save();
-  } else if (isClosed && lineage.hasEndedFork) throw invalid(HAS_ENDED);
-  else await createSuccessor(deps, false);
+    throw invalid(HAS_ENDED);
+  } else await createSuccessor(deps, false);
 }

@@ -61,6 +61,9 @@ const MAX_PREDECESSORS = 6;
  * removed keys from their in-memory copies.
  */
 export class Lineage {
+  /** The members that this instance knows to have been reported by `reportClosedCopy`. */
+  readonly reportedCopies = new Set<string>();
+
   constructor(
     private readonly platform: Pick<Platform, 'clock' | 'browserStorage'>,
     private readonly clusterId: string,
@@ -276,9 +279,15 @@ export class Lineage {
    * only once, because its replica stays stored and would otherwise reopen a dismissed report.
    */
   reportClosedCopy(member: string): void {
-    if (this.#get(STORAGE_KEYS.reportedMember.key(this.clusterId, member)) !== null) return;
-    this.reportFork('copied-browser');
-    this.#set(STORAGE_KEYS.reportedMember.key(this.clusterId, member), '1');
+    if (this.#get(STORAGE_KEYS.reportedMember.key(this.clusterId, member)) === null)
+      this.reportFork('copied-browser');
+    this.markReported(member);
+  }
+
+  markReported(member: string): void {
+    const key = STORAGE_KEYS.reportedMember.key(this.clusterId, member);
+    if (this.#get(key) === null) this.#set(key, '1');
+    this.reportedCopies.add(member);
   }
 
   /** Updates the fork report. The new `stamp` exceeds the current one even if this device's clock is behind. */

@@ -185,6 +185,7 @@ export function fakeTab() {
     },
     renewal: { renew: vi.fn(() => step('renew').then(() => true)) },
     onNotice: vi.fn(),
+    onDismissed: vi.fn(),
     createRun: vi.fn(({ keys }: RunOptions) => {
       const created = fakeHandle(browser, keys.secret, step).run;
       nextRuns.shift()?.(created);
